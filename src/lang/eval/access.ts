@@ -1,6 +1,4 @@
-/**
- * @module `.name` and `[key]` on a value.
- */
+/** @module Evaluates attribute access (`.name`) and indexing (`[key]`) on a value. */
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { BigFloat } from "../../values/big-float.ts";
@@ -10,10 +8,15 @@ import { Unknown, unknownValue, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 import { anything, type Evaluator, failed, withMarksOf } from "./evaluator.ts";
 
-/** An object's attribute or a map's element. `range` is that of the name. */
+/**
+ * Returns an attribute of an object or an element of a map. Reports an error and returns an unknown value if it does
+ * not exist.
+ *
+ * @param range the source range of the attribute name
+ */
 export function attributeOf(value: Value, written: string, range: SourceRange, at: Evaluator): Value {
   const { type, data } = value;
-  // Keys of values are in NFC; declared names are as written.
+  // The keys of values are normalised to NFC, but declared names keep their original form, so both forms are tried.
   const name = isEntries(data) && data.has(written) ? written : written.normalize("NFC");
   if (data === null) {
     return failed(
@@ -66,12 +69,20 @@ function noAttributes(type: Type, name: string): string {
   return "This value does not have any attributes.";
 }
 
-/** Keys to suggest. Those of a sensitive value are sensitive as well, and never suggested. */
+/**
+ * Checks whether a value has marks. The keys of a sensitive value are also sensitive, so error messages must not
+ * suggest them.
+ */
 const isHidden = ({ marks }: Value): boolean => marks !== undefined && marks.size > 0;
 
 const noSuchElement = "The given key does not identify an element in this collection value";
 
-/** A collection's element, or an object's attribute by its name. `range` is that of the key. */
+/**
+ * Returns the element of a collection, or the attribute of an object, that a key selects. Reports an error and returns
+ * an unknown value if the key is invalid.
+ *
+ * @param range the source range of the key
+ */
 export function elementOf(collection: Value, key: Value, range: SourceRange, at: Evaluator): Value {
   const invalid = (detail: string): Value => failed(at, range, "invalid-index", "Invalid index", detail);
   if (collection.data === null) {
@@ -84,7 +95,7 @@ export function elementOf(collection: Value, key: Value, range: SourceRange, at:
   return withMarksOf(found, found, collection, key);
 }
 
-/** The element, which may be unknown; or why there is none. */
+/** Returns the element for a key, which may be unknown, or an error message if the key selects no element. */
 function find(collection: Value, key: Value, hidden: boolean): Value | string {
   const { type } = collection;
   switch (type.kind) {

@@ -1,6 +1,6 @@
 /**
- * @module Function calls. Arguments are counted, expanded and converted here, and nulls, unknowns and marks handled,
- * so that a function gets only what it declares.
+ * @module Evaluates function calls. This module counts, expands and converts the arguments and handles nulls, unknown
+ * values and marks, so a function receives only the values that its parameters allow.
  */
 
 import { didYouMean } from "../../diagnostics/nearest.ts";
@@ -23,12 +23,16 @@ import {
   type Parameter,
 } from "./function-definition.ts";
 
-/** An argument and where it was written. */
+/** An evaluated argument and its source range. */
 interface Argument {
   readonly value: Value;
   readonly range: SourceRange;
 }
 
+/**
+ * Evaluates a function call. Reports an error and returns an unknown value if the function does not exist, an argument
+ * is invalid or the call fails.
+ */
 export function evaluateCall(call: FunctionCall, at: Evaluator): Value {
   const definition = at.scope.functions.get(call.name.replace(/^core::/, ""));
   if (definition === undefined) {
@@ -68,7 +72,10 @@ function callLazily(definition: LazyFunction, call: FunctionCall, at: Evaluator)
 
 type Arguments = { readonly args: readonly Argument[] } | { readonly unknown: Value };
 
-/** The arguments, the last one expanded if `...` follows it; or an unknown argument that cannot be expanded yet. */
+/**
+ * Evaluates the arguments of a call, and expands the last one if `...` follows it. Returns `unknown` if that argument
+ * cannot be expanded.
+ */
 function argumentsOf(call: FunctionCall, at: Evaluator): Arguments {
   const written = call.expandFinal ? call.args.slice(0, -1) : call.args;
   const args = written.map((expression): Argument => ({ value: at.evaluate(expression), range: expression }));
@@ -77,7 +84,7 @@ function argumentsOf(call: FunctionCall, at: Evaluator): Arguments {
   return "unknown" in expanded ? expanded : { args: [...args, ...expanded.args] };
 }
 
-/** The elements of `expression...` as arguments, with its marks. */
+/** Expands `expression...` into one argument per element. Each element inherits the marks of the collection. */
 function expandFinal(expression: Expression, at: Evaluator): Arguments {
   const value = at.evaluate(expression);
   const { type, data } = value;
@@ -130,7 +137,10 @@ function parameterAt(definition: EagerFunction, index: number): Parameter {
   return definition.params[index] ?? definition.variadic!;
 }
 
-/** Undefined after reporting that an argument does not fit. */
+/**
+ * Converts each argument to the type of its parameter. Reports an error and returns undefined if any argument is
+ * invalid.
+ */
 function convertAll(
   definition: EagerFunction,
   args: readonly Argument[],
@@ -199,12 +209,15 @@ function applied(
   return marked;
 }
 
-/** A function's error may quote its arguments, which must not be shown when one of them is sensitive. */
+/** Replaces the message of a function error with a generic one, because the original may quote a sensitive argument. */
 function withoutReason({ argument }: FunctionError): FunctionError {
   return functionError("the reason is not shown, because an argument is sensitive or ephemeral", argument);
 }
 
-/** Calls the function, unless an unknown argument prevents that. */
+/**
+ * Calls a function with arguments whose marks have been handled. Returns an unknown result instead if an argument is
+ * unknown and its parameter does not allow that.
+ */
 function applyPlain(definition: EagerFunction, args: readonly Value[]): Value | FunctionError {
   const type =
     typeof definition.returnType === "function" ? definition.returnType(args) : definition.returnType;

@@ -1,6 +1,4 @@
-/**
- * @module `condition ? then : otherwise`
- */
+/** @module Evaluates conditional expressions: `condition ? then : otherwise`. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { BigFloat } from "../../values/big-float.ts";
@@ -24,8 +22,9 @@ export function evaluateConditional(expression: Conditional, at: Evaluator): Val
 }
 
 /**
- * One of two results, converted to their common type. Both are evaluated, but only the diagnostics of the
- * chosen one count: `x == null ? 0 : x.size` must not fail.
+ * Selects one of two evaluated branches and converts it to the common type of both.
+ *
+ * Only the diagnostics of the selected branch are reported, so `x == null ? 0 : x.size` does not fail when `x` is null.
  */
 export function choose(
   at: Evaluator,
@@ -61,7 +60,7 @@ export function choose(
   const chosen = bool.value.data === true ? then : otherwise;
   reportAll(at, chosen.diagnostics);
   const converted = convert(chosen.value, type);
-  // The result has the marks of both sides, so that they do not reveal which one was chosen.
+  // The result inherits the marks of both branches, so that its marks do not reveal which branch was selected.
   if (!isConversionError(converted)) {
     return withMarksOf(converted.value, bool.value, then.value, otherwise.value);
   }
@@ -74,14 +73,20 @@ function reportAll(at: Evaluator, diagnostics: readonly Diagnostic[]): void {
   for (const diagnostic of diagnostics) at.report(diagnostic);
 }
 
-/** The result for an unknown condition: its type, and whether it is not null, or the same on both sides. */
+/**
+ * Returns the result of a conditional whose condition is unknown. The result is known only if both branches are equal,
+ * and is refined as non-null if neither branch can be null.
+ */
 function unknownChoice(type: Type, then: Value, otherwise: Value): Value {
   if (isSame(then.data, otherwise.data)) return { type, data: then.data };
   const refined = notNull(then) && notNull(otherwise);
   return { type, data: new Unknown(refined ? { notNull: true } : undefined) };
 }
 
-/** Whether both sides are the same, as far as OpenTofu compares them: two nulls, or two equal numbers. */
+/**
+ * Checks whether two branch values are both null or are equal numbers. OpenTofu compares no other values when the
+ * condition is unknown.
+ */
 function isSame(a: Data, b: Data): boolean {
   return a === null ? b === null : a instanceof BigFloat && b instanceof BigFloat && a.equals(b);
 }
@@ -90,7 +95,10 @@ function notNull({ data }: Value): boolean {
   return data !== null && (!(data instanceof Unknown) || data.refinement?.notNull === true);
 }
 
-/** A bare `null` takes the other side's type, and an unknown of no known type leaves the result's type open. */
+/**
+ * Returns the common type of two branches, or undefined if they are incompatible. An untyped `null` adopts the type of
+ * the other branch, and an unknown value of unknown type makes the result dynamic.
+ */
 function commonType(then: Value, otherwise: Value): Type | undefined {
   if (isBareNull(then)) return otherwise.type;
   if (isBareNull(otherwise)) return then.type;
@@ -102,7 +110,7 @@ function isBareNull(value: Value): boolean {
   return value.data === null && value.type.kind === "dynamic";
 }
 
-/** Where the two types differ, the innermost path that can be named. */
+/** Describes the innermost difference between the types of two branches, for use in an error message. */
 function describeDifference(then: Type, otherwise: Type): string {
   if (then.kind === "object" && otherwise.kind === "object") {
     for (const name of Object.keys(then.attributes).sort()) {

@@ -19,7 +19,7 @@ function filled(type: string, value: Value): string {
 
 const constant = (text: string): Value => evaluate(parsed(text), scopeOf({})).value;
 
-// More of them are compared with a real engine in test/differential.
+// The tests in test/differential compare more cases with a real engine.
 describe("applyDefaults", () => {
   it.each([
     ["object({ a = optional(string, 5) })", "{}", '{ "a" = "5" }'],
@@ -34,17 +34,17 @@ describe("applyDefaults", () => {
     ["map(object({ a = optional(bool, true) }))", "{ x = {} }", 'tomap({ "x" = { "a" = true } })'],
     ["tuple([object({ a = optional(number, 1) })])", "[{}]", '[ { "a" = 1 }, ]'],
     ["set(object({ a = optional(number, 1) }))", "[{}, { a = 1 }]", 'toset([ { "a" = 1 }, ])'],
-  ])("of %s fills %s", (type, text, result) => {
+  ])("applies the defaults of %s to %s", (type, text, result) => {
     expect(filled(type, constant(text))).toBe(result);
   });
 
-  it("keeps marks", () => {
+  it("preserves the marks of the value", () => {
     const value = withMark(constant("{}"), "sensitive");
     const { defaults } = typeConstraint(parsed("object({ a = optional(number, 1) })"));
     expect(applyDefaults(value, defaults).marks?.has("sensitive")).toBe(true);
   });
 
-  it("leaves what is unknown or has no defaults", () => {
+  it("returns the value unchanged if it is unknown or the type has no defaults", () => {
     const unknown = unknownValue(stringType);
     expect(applyDefaults(unknown, { values: new Map() })).toBe(unknown);
     expect(applyDefaults(unknown, undefined)).toBe(unknown);

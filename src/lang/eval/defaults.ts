@@ -1,5 +1,5 @@
 /**
- * @module Defaults of optional attributes, put in before a value is converted to its type.
+ * @module Applies the defaults of optional object attributes to a value before it is converted to its type constraint.
  */
 import { convert, isConversionError } from "../../values/convert.ts";
 import { mapOf } from "../../values/type.ts";
@@ -7,21 +7,26 @@ import { unify } from "../../values/unify.ts";
 import { isUnknown, objectValue, tupleValue, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 
-/** The defaults inside a type. Which members there are depends on the kind of type. */
+/**
+ * The default values that a type constraint declares, at any depth. The kind of the type determines which properties
+ * are set.
+ */
 export interface Defaults {
-  /** For an object: the default values of attributes. */
+  /** The default value of each optional attribute of an object type. */
   readonly values?: ReadonlyMap<string, Value>;
-  /** For an object: the defaults inside its attributes. */
+  /** The defaults that are nested in the attribute types of an object type. */
   readonly attributes?: ReadonlyMap<string, Defaults>;
-  /** For a list, set or map: the defaults inside its elements. */
+  /** The defaults that are nested in the element type of a list, set or map. */
   readonly element?: Defaults;
-  /** For a tuple: the defaults inside its elements, by position. */
+  /** The defaults that are nested in the element types of a tuple, by index. */
   readonly elements?: ReadonlyMap<number, Defaults>;
 }
 
 /**
- * The value with a default for each optional attribute that is missing or null, also inside of defaults themselves.
- * It is to be converted to the constraint's type next. Marks stay.
+ * Replaces each missing or null optional attribute of a value with its default. Nested defaults also apply to default
+ * values, and marks are preserved.
+ *
+ * The caller must convert the result to the constraint's type afterwards.
  */
 export function applyDefaults(value: Value, defaults: Defaults | undefined): Value {
   if (defaults === undefined || value.data === null || isUnknown(value)) return value;
@@ -31,7 +36,8 @@ export function applyDefaults(value: Value, defaults: Defaults | undefined): Val
     const filled = data.map((element, i) =>
       applyDefaults(element, defaults.element ?? defaults.elements?.get(i)),
     );
-    // Defaults add attributes, so the common type of the elements is determined again.
+    // Defaults can add attributes to some elements, so this returns a tuple and leaves the common element type to the
+    // conversion.
     return unchanged(data, filled) ? value : withMarks(tupleValue(filled), value);
   }
   if (!isEntries(data) || defaults.element === undefined) return value;
@@ -54,7 +60,10 @@ function toObject(value: Value, defaults: Defaults): Value {
   return withMarks(objectValue(filled), value);
 }
 
-/** A map's elements have one type; where the defaults left them without one, it is an object from here on. */
+/**
+ * Builds a map from entries whose defaults have been applied. Returns an object instead if the entries no longer have a
+ * common type.
+ */
 function asMap(entries: ReadonlyMap<string, Value>, original: Value): Value {
   const type = unify([...entries.values()].map((element) => element.type));
   const object = withMarks(objectValue(entries), original);

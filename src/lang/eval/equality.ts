@@ -1,20 +1,22 @@
-/**
- * @module The language's `==`: equal, not equal, or not known yet.
- */
+/** @module Implements the `==` operator, whose result is true, false or unknown. */
 import { valuesEqual } from "../../values/equal.ts";
 import { marksDeep } from "../../values/marks.ts";
 import { hasDynamic, type Type, typeEquals } from "../../values/type.ts";
 import { type Mark, Unknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../../values/walk.ts";
 
+/** The result of comparing two values. */
 export interface Equality {
-  /** Undefined when it depends on an unknown value. */
+  /** Whether the values are equal, or undefined if the result depends on an unknown value. */
   readonly equal: boolean | undefined;
-  /** The marks of everything that was compared. */
+  /** All marks of both values, including the marks of nested values. */
   readonly marks: ReadonlySet<Mark>;
 }
 
-/** Values of different types are different, `1` and `"1"` too; all nulls are equal. */
+/**
+ * Compares two values as `==` does. Values of different types, such as `1` and `"1"`, are not equal, but all nulls are
+ * equal.
+ */
 export function equalValues(a: Value, b: Value): Equality {
   return { equal: compare(a, b), marks: union(marksDeep(a), marksDeep(b)) };
 }
@@ -42,7 +44,10 @@ function compareWithNull(a: Value, b: Value): boolean | undefined {
   return other.data.refinement?.notNull ? false : undefined;
 }
 
-/** Whether a known string differs from an unknown one because it lacks the known prefix of that. */
+/**
+ * Compares an unknown value with another value. Returns false if the other value is a string that lacks the unknown
+ * value's known prefix, and undefined otherwise.
+ */
 function compareUnknown(a: Value, b: Value): boolean | undefined {
   const [unknown, other] = a.data instanceof Unknown ? [a.data, b.data] : [b.data as Unknown, a.data];
   const prefix = unknown.refinement?.prefix;
@@ -54,7 +59,7 @@ function compareParts(a: Value, b: Value): boolean | undefined {
   if (isElements(a.data) && isElements(b.data)) {
     if (a.data.length !== b.data.length) return false;
     const others = b.data;
-    // In order: an unknown element hides what comes after it.
+    // Elements are compared in order, so an unknown element makes the result unknown even if a later element differs.
     for (const [i, element] of a.data.entries()) {
       const equal = compare(element, others[i]!);
       if (equal !== true) return equal;
@@ -78,7 +83,7 @@ function all(results: readonly (boolean | undefined)[]): boolean | undefined {
   return results.includes(undefined) ? undefined : true;
 }
 
-/** Whether the types are the same as far as they are known. */
+/** Checks whether two types could turn out to be equal once their dynamic parts are known. */
 function mayBeSame(a: Type, b: Type): boolean {
   if (a.kind === "dynamic" || b.kind === "dynamic") return true;
   if (a.kind !== b.kind) return false;

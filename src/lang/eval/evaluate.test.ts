@@ -42,7 +42,7 @@ function value(text: string, where: Scope = scope): Value {
   return outcome.value;
 }
 
-/** Diagnostics with the text that they underline. */
+/** Evaluates an expression and returns its diagnostics, each with the source text that it underlines. */
 function problems(text: string): unknown[] {
   return evaluate(parsed(text), scope).diagnostics.map(({ summary, detail, range }) => ({
     summary,
@@ -60,11 +60,11 @@ describe("evaluate", () => {
     ["[for var in [1] : var]", "[\n  1,\n]"],
     ["try(var.nope, var.name)", '"x"'],
     ["can(var.nope)", "false"],
-  ])("%s is %s", (text, shown) => {
+  ])("evaluates %s to %s", (text, shown) => {
     expect(showValue(value(text.startsWith("$") ? JSON.stringify(text) : text))).toBe(shown);
   });
 
-  // Summaries and details are OpenTofu's, plus the suggestion.
+  // The summaries and details match OpenTofu's, except for the added suggestions.
   it.each([
     ["vra.name", "Unknown variable", 'There is no variable named "vra". Did you mean "var"?', "vra"],
     [
@@ -151,15 +151,15 @@ describe("evaluate", () => {
       'There is no function named "provider::x::y". Functions of other providers cannot be called here.',
       "provider::x::y",
     ],
-  ])("%s: %s", (text, summary, detail, at) => {
+  ])('rejects %s with the error "%s"', (text, summary, detail, at) => {
     expect(problems(text)).toEqual([{ summary, detail, at }]);
   });
 
-  it("finds all problems, each one once", () => {
+  it("reports every error in an expression exactly once", () => {
     expect(problems("[nope1, nope2, [for x in [1, 2, 3] : nope3]]")).toHaveLength(3);
   });
 
-  it("goes on with an unknown after a problem", () => {
+  it("continues with an unknown value after an error", () => {
     const outcome = evaluate(parsed("[nope, 1]"), scope);
     expect(showValue(outcome.value)).toBe("[\n  (known after apply),\n  1,\n]");
   });
@@ -184,13 +184,13 @@ describe("evaluate", () => {
     '{ for x in sensitive(["geheim", "geheim"]) : x => 1 }',
     '"%{ for x in sensitive(["geheim"]) }${tonumber(x)}%{ endfor }"',
     '[for x in sensitive(["geheim"]) : x == "" ? 1 : parseint(x, 10)]',
-  ])("tells no secret about %s", (text) => {
+  ])("does not reveal a sensitive value in the error for %s", (text) => {
     const { diagnostics } = evaluate(parsed(text), scope);
     expect(diagnostics).not.toEqual([]);
     for (const { detail } of diagnostics) expect(detail.replace("geheim2", "")).not.toMatch(/geheim|"s"/);
   });
 
-  it("never shows a sensitive key", () => {
+  it("does not show a sensitive key in the duplicate key error", () => {
     const [problem] = evaluate(parsed("{ for x in [1, 2] : var.secret => x }"), scope).diagnostics;
     expect(problem?.summary).toBe("Duplicate object key");
     expect(problem?.detail).not.toContain('"s"');
@@ -208,20 +208,20 @@ describe("unknown values", () => {
     ["upper(unknown.any)", "string"],
     ['"a${unknown.any}"', "string"],
     ["[for x in unknown.list : x]", "any"],
-  ])("%s has the type %s", (text, type) => {
+  ])("evaluates %s to an unknown value of type %s", (text, type) => {
     const result = value(text);
     expect(result.data).toBeInstanceOf(Unknown);
     expect(typeText(result.type)).toBe(type);
   });
 
-  it("of templates know how they begin", () => {
+  it("keeps the known prefix of a template with an unknown interpolation", () => {
     const { data } = value('"https://${unknown.string}/x"');
     expect((data as Unknown).refinement).toEqual({ notNull: true, prefix: "https://" });
     expect((value('"café${unknown.string}"').data as Unknown).refinement?.prefix).toBe("caf");
   });
 });
 
-describe("resolve", () => {
+describe("Scope.resolve", () => {
   const asked: unknown[] = [];
   const lazy: Scope = {
     ...scope,
@@ -238,12 +238,12 @@ describe("resolve", () => {
     },
   };
 
-  it("is asked with all steps and takes as many as it wants", () => {
+  it("receives all steps of a reference and can consume only some of them", () => {
     expect(value("conn3x_file.web__config[var.name].revision", lazy).data).toBe("web__config/x");
     expect(asked.pop()).toEqual([{ attribute: "web__config" }, { key: "x" }, { attribute: "revision" }]);
   });
 
-  it("gets no key that is unknown or sensitive", () => {
+  it("does not receive unknown or sensitive keys", () => {
     value("conn3x_file.web__config[unknown.string].revision", lazy);
     expect(asked.pop()).toEqual([{ attribute: "web__config" }]);
     const revision = value("conn3x_file.web__config[var.secret].revision", lazy);
@@ -251,7 +251,7 @@ describe("resolve", () => {
     expect(revision.marks?.has("sensitive")).toBe(true);
   });
 
-  it("may say what is wrong", () => {
+  it("can return an error, which is reported for the whole reference", () => {
     const text = "conn3x_file[0].x";
     const [problem] = evaluate(parsed(text), lazy).diagnostics;
     expect(problem).toMatchObject({
@@ -263,7 +263,7 @@ describe("resolve", () => {
     asked.pop();
   });
 
-  it("is not asked for the variable of a for", () => {
+  it("is not called for the variable of a for expression", () => {
     expect(value("[for conn3x_file in [1] : conn3x_file]", lazy).type.kind).toBe("tuple");
     expect(asked).toEqual([]);
   });

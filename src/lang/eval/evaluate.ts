@@ -1,8 +1,8 @@
 /**
- * @module Expressions → values, with HCL's semantics.
+ * @module Evaluates expressions to values with the semantics of HCL.
  *
- * Every problem becomes a diagnostic with a range, and evaluation goes on with an unknown value in its place, so that
- * all problems of an expression are found. Source: HCL Native Syntax Specification, "Expressions".
+ * Each error becomes a diagnostic with a source range. Evaluation then continues with an unknown value, so that one
+ * pass finds all errors in an expression. Source: HCL Native Syntax Specification, "Expressions".
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
@@ -22,12 +22,15 @@ import { evaluateSplat } from "./splat.ts";
 import { evaluateTemplate } from "./template.ts";
 import { evaluateTraversal } from "./traversal.ts";
 
-/** The value of an expression, unknown where there were errors, and its diagnostics. */
+/**
+ * Evaluates an expression in a scope and returns its value and diagnostics. Any part that fails evaluates to an unknown
+ * value.
+ */
 export function evaluate(expression: Expression, scope: Scope): Outcome {
   return outcomeOf(expression, scope, false, { items: 0 });
 }
 
-/** What is collected while an expression is evaluated. */
+/** Counts the items that all loops of one expression have visited. */
 interface Tally {
   items: number;
 }
@@ -50,7 +53,10 @@ function outcomeOf(expression: Expression, scope: Scope, secret: boolean, tally:
   }
 }
 
-/** The value of a template file: a string, or the value of its only interpolation. */
+/**
+ * Evaluates a parsed template file. The result is a string, unless the template is a single interpolation, whose value
+ * is returned unconverted.
+ */
 export function evaluateTemplateFile(
   file: SourceFile,
   parts: readonly TemplatePart[],
@@ -65,7 +71,7 @@ function evaluatorFor(scope: Scope, diagnostics: Diagnostic[], secret: boolean, 
     secret,
     evaluate: (expression) => evaluated(expression, evaluator),
     report: (diagnostic) => {
-      // A `for` may meet the same problem with each of thousands of elements.
+      // A `for` expression can produce the same error for thousands of elements, so duplicates are dropped.
       if (!diagnostics.some((other) => isSame(other, diagnostic))) diagnostics.push(diagnostic);
     },
     within: (inner, hides) => evaluatorFor(inner, diagnostics, secret || hides, tally),

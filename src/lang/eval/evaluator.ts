@@ -1,5 +1,6 @@
 /**
- * @module What the parts of the evaluator share: the scope, evaluation of sub-expressions, diagnostics.
+ * @module Defines the evaluator, which gives the code for each kind of expression access to the scope, to
+ * subexpressions and to error reporting.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -12,30 +13,43 @@ import type { Expression } from "../hcl/tree.ts";
 import type { Outcome } from "./function-definition.ts";
 import type { Scope } from "./scope.ts";
 
+/** The context in which an expression is evaluated. */
 export interface Evaluator {
   readonly scope: Scope;
   readonly evaluate: (expression: Expression) => Value;
   readonly report: Report;
   /**
-   * True inside a `for` or splat over a sensitive value: the elements have no marks of their own, but must not be
-   * quoted by diagnostics either.
+   * Whether evaluation is inside a `for` expression or splat over a sensitive value. The elements of such a value are
+   * not marked individually, but diagnostics must still not quote them.
    */
   readonly secret: boolean;
-  /** A copy with another scope, or a secret one, that has the same report. */
+  /**
+   * Creates a nested evaluator with the given scope that reports to the same diagnostics. It is secret if either this
+   * evaluator or `secret` is.
+   */
   readonly within: (scope: Scope, secret: boolean) => Evaluator;
-  /** Counts visited items; false when there are more than {@link mostItems} in the whole expression. */
+  /**
+   * Adds to the number of visited items. Returns false once the whole expression has visited more than
+   * {@link mostItems}.
+   */
   readonly count: (items: number) => boolean;
-  /** Evaluates and returns the diagnostics instead of reporting them, so that they can be dropped. */
+  /**
+   * Evaluates a subexpression and returns its diagnostics instead of reporting them, so that the caller can discard
+   * them.
+   */
   readonly apart: (expression: Expression) => Outcome;
 }
 
-/** How many items one expression may visit: nested `for`s could fill any memory. */
+/**
+ * The maximum number of items that one expression may visit. Without a limit, nested `for` expressions could exhaust
+ * the memory.
+ */
 export const mostItems = 2_000_000;
 
-/** The value in place of one that could not be determined: unknown, of unknown type. */
+/** An unknown value of unknown type. It stands in for any value that could not be determined. */
 export const anything: Value = unknownValue(dynamicType);
 
-/** Reports an error and goes on with {@link anything}. */
+/** Reports an error at a source range and returns {@link anything}, so that evaluation can continue. */
 export function failed(
   at: Evaluator,
   range: SourceRange,
@@ -51,14 +65,17 @@ export function failed(
   return anything;
 }
 
-/** The value with the marks of all of `sources` too. */
+/** Returns `value` with the marks of all `sources`. */
 export function withMarksOf(value: Value, ...sources: readonly Value[]): Value {
   const marks = new Set<Mark>();
   for (const source of sources) for (const mark of source.marks ?? []) marks.add(mark);
   return withMarks(value, marks);
 }
 
-/** The message for a RangeError of V8; other errors have one already. */
+/**
+ * Returns a user-facing message for a `RangeError`. V8's messages about stack and size limits are reworded, and other
+ * messages are returned unchanged.
+ */
 export function tooLarge({ message }: RangeError): string {
   if (/call stack/.test(message)) return "a value or expression is nested too deeply";
   return /^Invalid (?:string|array|count)|[Mm]aximum|too (?:large|big)/.test(message)

@@ -1,6 +1,4 @@
-/**
- * @module `[for …]` and `{for …}`.
- */
+/** @module Evaluates `for` expressions: `[for …]` and `{for …}`. */
 
 import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
@@ -38,7 +36,10 @@ export function evaluateFor(expression: For, at: Evaluator): Value {
   return withMarks(result ?? anything, marks);
 }
 
-/** Undefined while the collection is unknown, and after reporting that it is none. */
+/**
+ * Returns the items that a `for` iterates over, or undefined if the collection is unknown. Reports an error and returns
+ * undefined if the value is null or not iterable.
+ */
 export function iterated(
   collection: Value,
   expression: Expression,
@@ -58,7 +59,7 @@ export function iterated(
   return itemsOf(collection);
 }
 
-/** An evaluator in which a `for`'s variables have the item's key and value. */
+/** Creates an evaluator in which the variables of a `for` are bound to the key and value of one item. */
 export function withItem(
   names: { readonly keyName: string | undefined; readonly valueName: string },
   item: Item,
@@ -67,7 +68,7 @@ export function withItem(
 ): Evaluator {
   const locals = new Map<string, Value>();
   if (names.keyName !== undefined) locals.set(names.keyName, item.key);
-  // Of two of one name the value counts, as in OpenTofu.
+  // If both variables have the same name, the value takes precedence, as in OpenTofu.
   locals.set(names.valueName, item.value);
   return at.within(innerScope(at.scope, locals), (collection.marks?.size ?? 0) > 0);
 }
@@ -125,7 +126,10 @@ function objectOfItems(
   return objectValue(new Map(entries));
 }
 
-/** Undefined while it is not known, and after reporting that the condition is none. */
+/**
+ * Evaluates the `if` clause of a `for` expression. Returns undefined if the result is unknown, or if it is invalid,
+ * which is reported as an error.
+ */
 function isIncluded(condition: Expression | undefined, at: Evaluator, marks: Set<Mark>): boolean | undefined {
   if (condition === undefined) return true;
   const value = at.evaluate(condition);
@@ -178,8 +182,9 @@ function duplicate(expression: Expression, key: Value, at: Evaluator): void {
   );
 }
 
+/** The key and value for one iteration over a collection. */
 export interface Item {
-  /** Position in a list or tuple, name in a map or object; in a set the element itself. */
+  /** The index in a list or tuple, the key in a map or object, or the element itself in a set. */
   readonly key: Value;
   readonly value: Value;
 }

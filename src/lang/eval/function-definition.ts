@@ -1,36 +1,39 @@
-/**
- * @module The definition of a function: its parameters, and how it handles nulls, unknowns and marks.
- */
+/** @module Defines how a function declares its parameters and its handling of nulls, unknown values and marks. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Path } from "../../values/path.ts";
 import type { Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 
+/** A parameter of a function in the expression language. */
 export interface Parameter {
   readonly name: string;
   /** The type that arguments are converted to. */
   readonly type: Type;
-  /** Whether null is allowed; otherwise it is an error, and the function is not called. */
+  /** Whether the argument may be null. By default, a null argument is an error and the function is not called. */
   readonly allowNull?: boolean;
   /**
-   * Whether unknown values are allowed. Otherwise an argument that is unknown at any depth makes the result unknown
-   * without a call; with `"inside"` only an argument that is itself unknown does.
+   * Whether the argument may be unknown. By default, an unknown value at any depth makes the result unknown, and the
+   * function is not called. With `"inside"`, the argument may contain unknown values but must be known itself.
    */
   readonly allowUnknown?: true | "inside";
   /**
-   * Whether the function handles marks. Otherwise they are removed at any depth and added to the result; with
-   * `"inside"` only the argument's own marks are, and those of its elements are left to the function.
+   * Whether the function handles the argument's marks itself. By default, marks at any depth are moved from the
+   * argument to the result. With `"inside"`, only the top-level marks are moved, and the function handles the marks of
+   * the elements.
    */
   readonly allowMarked?: true | "inside";
-  /** Parts of the argument that no error of the function quotes: the reason is shown although they are marked. */
+  /**
+   * The paths within the argument that the function's errors never quote. Marks at these paths do not cause an error
+   * message to be hidden.
+   */
   readonly neverQuoted?: readonly Path[];
 }
 
-/** Why a function cannot be called, without a full stop. */
+/** An error that a function returns instead of a result. The message has no trailing full stop. */
 export interface FunctionError {
   readonly error: string;
-  /** Position of the invalid argument, from 0. */
+  /** The zero-based index of the invalid argument. */
   readonly argument?: number;
 }
 
@@ -43,14 +46,17 @@ export const isFunctionError = (result: object): result is FunctionError => "err
 export interface EagerFunction {
   readonly name: string;
   readonly params: readonly Parameter[];
-  /** The parameter for all further arguments. */
+  /** The parameter that receives all arguments after the fixed ones. */
   readonly variadic?: Parameter;
-  /** The type of an unknown result. The arguments may be unknown themselves. */
+  /**
+   * The return type, or a function that derives it from arguments that may be unknown. It is used when the result is
+   * unknown.
+   */
   readonly returnType: Type | ((args: readonly Value[]) => Type | FunctionError);
   readonly call: (args: readonly Value[]) => Value | FunctionError;
 }
 
-/** A function that gets the diagnostics of its arguments instead of having them reported: `try` and `can`. */
+/** A function that evaluates its arguments on demand and handles their diagnostics itself, as `try` and `can` do. */
 export interface LazyFunction {
   readonly name: string;
   readonly callLazily: (args: readonly (() => Outcome)[]) => Value | FunctionError;

@@ -7,13 +7,13 @@ import { parsed } from "./testing.ts";
 
 const scope = scopeOf({}, functionTable({ baseDirectory: "/nonexistent" }));
 
-/** What is said of an expression. */
+/** Evaluates an expression and returns the detail of its first diagnostic, if any. */
 const detail = (text: string): string | undefined =>
   evaluate(parsed(text), scope).diagnostics[0]?.detail.replace(/^Call to function "\w+" failed: /, "");
 
 const aliases = Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} {x: *a${i}, y: *a${i}}\\n`);
 
-describe("what would fill the memory or never end", () => {
+describe("memory and time limits", () => {
   it.each([
     ['format("%1000000000d", 1)', "width and precision must not exceed 1000000"],
     ['format("%.1000000000f", 1)', "width and precision must not exceed 1000000"],
@@ -25,25 +25,25 @@ describe("what would fill the memory or never end", () => {
     [`yamldecode("a0: &a0 {a: 1}\\n${aliases.join("")}")`, "document contains excessive aliasing."],
     ["sum([1 / 0, -1 / 0])", "the result is not a number."],
     ['join(format("%1000000d", 1), range(1000))', "the result would be too large."],
-  ])("%s", (text, problem) => {
+  ])("rejects %s", (text, problem) => {
     expect(detail(text)).toContain(problem);
   });
 
-  it("takes documents with ordinary aliases", () => {
+  it("accepts a YAML document with a moderate number of aliases", () => {
     expect(detail(`yamldecode("a0: &a0 {a: 1}\\n${aliases.slice(0, 10).join("")}")`)).toBeUndefined();
   });
 
   it.each([
     ["trimspace", " ", "x"],
     ["chomp", "\\n", "x"],
-  ])("%s takes time in proportion to its text", (name, space, letter) => {
+  ])("runs %s in linear time", (name, space, letter) => {
     const seconds = measureCpuSeconds(() => {
       expect(detail(`${name}("${space.repeat(300_000)}${letter}")`)).toBeUndefined();
     });
     expect(seconds).toBeLessThan(5);
   });
 
-  it("flattens as many lists as there are", () => {
+  it("flattens 250,000 nested lists", () => {
     expect(detail("flatten([for a in range(500): [for b in range(500): [a, b]]])")).toBeUndefined();
   });
 });

@@ -1,6 +1,4 @@
-/**
- * @module `{ key = value }`
- */
+/** @module Evaluates object constructors: `{ key = value }`. */
 
 import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
@@ -9,7 +7,10 @@ import { isUnknown, type Mark, objectValue, stringValue, type Value } from "../.
 import type { Expression, ObjectExpression } from "../hcl/tree.ts";
 import { anything, type Evaluator, failed } from "./evaluator.ts";
 
-/** An object. A key that is not known yet leaves all of it unknown; of equal keys the last one counts. */
+/**
+ * Evaluates an object constructor. The whole object is unknown if any key is unknown. If a key occurs more than once,
+ * the last value wins.
+ */
 export function evaluateObject(expression: ObjectExpression, at: Evaluator): Value {
   const attributes = new Map<string, Value>();
   const marks = new Set<Mark>();
@@ -24,7 +25,10 @@ export function evaluateObject(expression: ObjectExpression, at: Evaluator): Val
   return withMarks(known ? objectValue(attributes) : anything, marks);
 }
 
-/** A key as a string or an unknown; undefined when it can be none, which has been reported then. */
+/**
+ * Evaluates an object key to a string or an unknown value. Reports an error and returns undefined if the key is
+ * invalid.
+ */
 function keyOf(expression: Expression, at: Evaluator): Value | undefined {
   if (expression.kind === "variable") return stringValue(expression.name);
   if (expression.kind === "keyword") return stringValue(String(expression.value));

@@ -1,6 +1,4 @@
-/**
- * @module Arithmetic, comparison and logic.
- */
+/** @module Evaluates the arithmetic, comparison and logical operators. */
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
@@ -38,8 +36,11 @@ export function evaluateBinary(expression: Binary, at: Evaluator): Value {
 }
 
 /**
- * Both sides are always evaluated, and either one may decide: then the other one's problems do not matter, nor that it
- * is unknown. An unknown left side hides the problems of a right side that has no value. OpenTofu takes a null beside `&&` for false; beside `||` it is an error unless the other side is true.
+ * Evaluates `&&` or `||`.
+ *
+ * Both operands are always evaluated. If either one determines the result, errors in the other operand are discarded,
+ * and it may be unknown. As in OpenTofu, a null operand of `&&` counts as false, and a null operand of `||` is an error
+ * unless the other operand is true.
  */
 function evaluateLogic(expression: Binary, operator: "&&" | "||", at: Evaluator): Value {
   const outcomes = { left: at.apart(expression.left), right: at.apart(expression.right) };
@@ -53,7 +54,8 @@ function evaluateLogic(expression: Binary, operator: "&&" | "||", at: Evaluator)
     return withMarksOf(boolValue(operator === "||"), left, right);
   }
   reportAll(outcomes.left, at);
-  // As HCL has it: beside something that is not known yet it is not known whether the right side will count.
+  // As in HCL, errors in the right operand are suppressed while the left one is unknown, because it may still determine
+  // the result.
   const mayNotCount = isUnknown(left) && isUnknown(right) && !hasErrors(outcomes.left.diagnostics);
   if (!mayNotCount) reportAll(outcomes.right, at);
   if (left.data === null || right.data === null) return nullOperand(expression, boolType, at);
@@ -77,7 +79,7 @@ function evaluateEquality(expression: Binary, at: Evaluator): Value {
   return withMarks(boolValue(expression.operator === "==" ? equal : !equal), marks);
 }
 
-/** The operand as one of `type`; undefined when it cannot be, which has been reported then. */
+/** Converts an operand to the given type. Reports an error and returns undefined if the conversion fails. */
 function operandOf(
   expression: Expression,
   value: Value,
@@ -103,7 +105,7 @@ function nullOperand(expression: Expression, type: Type, at: Evaluator): Value {
   return unknownValue(type);
 }
 
-/** The result, or what is wrong. */
+/** Applies an arithmetic or ordering operator to two numbers. Returns an error message if the result is undefined. */
 function calculation(operator: BinaryOperator, left: Value, right: Value): Value | string {
   const result = operator in arithmetic ? numberType : boolType;
   if (!(left.data instanceof BigFloat && right.data instanceof BigFloat)) {
@@ -130,7 +132,7 @@ const comparison = {
 
 interface Arithmetic {
   readonly calculate: (left: BigFloat, right: BigFloat) => BigFloat;
-  /** What is reported when the result is not a number. */
+  /** The error message for operands whose result would be NaN. */
   readonly impossible: string;
 }
 

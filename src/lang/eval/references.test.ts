@@ -3,7 +3,7 @@ import { formatPath } from "../../values/path.ts";
 import { references } from "./references.ts";
 import { parsed } from "./testing.ts";
 
-/** Each reference as root and steps, and the text of its range. */
+/** Returns the formatted path and the source text of each reference in an expression. */
 function found(text: string): (readonly [string, string])[] {
   return references(parsed(text)).map(({ root, steps, range }) => [
     formatPath([{ attribute: root }, ...steps]),
@@ -78,7 +78,7 @@ describe("references", () => {
         ["b[0].c", "b.0.c"],
       ],
     ],
-  ])("of %s", (text, expected) => {
+  ])("finds the references in %s", (text, expected) => {
     expect(found(text)).toEqual(expected);
   });
 });

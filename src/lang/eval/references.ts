@@ -1,25 +1,28 @@
-/**
- * @module What an expression refers to, found without evaluating it.
- */
+/** @module Finds the references in an expression without evaluating it. */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { PathStep } from "../../values/path.ts";
 import { type BoundNames, eachPart, noNames } from "../hcl/parts.ts";
 import type { Expression } from "../hcl/tree.ts";
 
-/** A name from outside of the expression, and the steps after it that are there to be read: `var.a["b"][0]`. */
+/**
+ * A reference to a name that is defined outside the expression, together with the attributes and keys that follow it,
+ * as in `var.a["b"][0]`.
+ */
 export interface Reference {
   readonly root: string;
-  /** The steps before the first that is neither a name nor a literal key: `a` for `module.a[each.key].b`. */
+  /** The leading steps that are attribute names or literal keys. For `module.a[each.key].b`, this is only `a`. */
   readonly steps: readonly PathStep[];
-  /** That step and those after it, undefined for each that cannot be read: `[undefined, b]` for `module.a[each.key].b`. */
+  /**
+   * The remaining steps, with undefined for each computed key. For `module.a[each.key].b`, these are `[undefined, b]`.
+   */
   readonly beyond?: readonly (PathStep | undefined)[];
-  /** Range of the name and `steps`. */
+  /** The source range that covers `root` and `steps`. */
   readonly range: SourceRange;
 }
 
 /**
- * All references of an expression in the order of the text, those in keys of an index included, without the variables
- * of a `for`.
+ * Returns all references in an expression in source order. References inside index keys are included, but the variables
+ * of a `for` are not.
  */
 export function references(expression: Expression): readonly Reference[] {
   const found: Reference[] = [];
@@ -33,7 +36,7 @@ function visit(expression: Expression, bound: BoundNames, found: Reference[]): v
   else eachPart(expression, bound, (part, inner) => visit(part, inner, found));
 }
 
-/** Goes down to the name that a traversal starts with, and keeps the steps that directly follow it. */
+/** Records the reference for a chain of attribute and index accesses, and any references inside its keys. */
 function visitTraversal(expression: Expression, bound: BoundNames, found: Reference[]): void {
   const steps: { readonly step: PathStep | undefined; readonly end: number }[] = [];
   let base = expression;

@@ -1,30 +1,35 @@
-/**
- * @module What an expression can refer to: names and functions.
- */
+/** @module Defines scopes, which provide the names and functions that an expression can use. */
 import type { PathStep } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import type { FunctionDefinition } from "./function-definition.ts";
 
+/** The names and functions that are available to an expression. */
 export interface Scope {
-  /** The value of a root name: `var`, `local`, `each`, `path`. Undefined when there is no such name. */
+  /**
+   * Returns the value of a root name such as `var`, `local`, `each` or `path`, or undefined if the name is not defined.
+   */
   readonly lookup: (name: string) => Value | undefined;
   /**
-   * Asked before {@link lookup}, with the root name and the steps that follow it, so that a reference to one of
-   * thousands of instances needs no value that holds them all. Steps end before the first key that is unknown or
-   * marked. Undefined leaves the name to `lookup`.
+   * Resolves a root name together with the steps that follow it, or returns undefined to fall back to {@link lookup}.
+   *
+   * This allows a reference to one of thousands of instances to be resolved without building a value that contains them
+   * all. `steps` ends before the first key that is unknown or marked.
    */
   readonly resolve?: (root: string, steps: readonly PathStep[]) => Resolution | undefined;
-  /** All root names, for suggestions. */
+  /** Returns all root names, which are used for suggestions in error messages. */
   readonly names: () => Iterable<string>;
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
 }
 
-/** The value of a root name and the first `consumed` steps, to which the evaluator applies the rest; or why there is none. */
+/**
+ * The result of `Scope.resolve`: either an error, or the value of the root name and the first `consumed` steps. The
+ * evaluator applies the remaining steps to that value.
+ */
 export type Resolution =
   | { readonly value: Value; readonly consumed: number }
   | { readonly code: string; readonly summary: string; readonly detail: string };
 
-/** A scope in which names stand for given values. */
+/** Creates a scope from a fixed set of named values. */
 export function scopeOf(
   values: Readonly<Record<string, Value>>,
   functions: ReadonlyMap<string, FunctionDefinition> = new Map(),
@@ -36,7 +41,7 @@ export function scopeOf(
   };
 }
 
-/** A scope with additional names, which hide outer ones: the variables of a `for`. */
+/** Creates a nested scope whose local names, such as the variables of a `for`, shadow the names of the outer scope. */
 export function innerScope(outer: Scope, locals: ReadonlyMap<string, Value>): Scope {
   return {
     lookup: (name) => locals.get(name) ?? outer.lookup(name),

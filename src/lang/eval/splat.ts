@@ -1,5 +1,6 @@
 /**
- * @module `source[*].name` and `source.*.name`: the same steps on each element.
+ * @module Evaluates the splat expressions `source[*].name` and `source.*.name`, which apply the same steps to each
+ * element.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { listOf, type Type, tupleOf, typeEquals } from "../../values/type.ts";
@@ -9,7 +10,10 @@ import type { Splat, SplatStep } from "../hcl/tree.ts";
 import { attributeOf, elementOf } from "./access.ts";
 import { anything, type Evaluator, failed, withMarksOf } from "./evaluator.ts";
 
-/** Null counts as no elements, anything but a list, tuple or set as a single one. The result for a list or set is a list. */
+/**
+ * Evaluates a splat expression. A list or set yields a list. A value that is not a list, tuple or set is treated as a
+ * single element, or as empty if it is null.
+ */
 export function evaluateSplat(expression: Splat, at: Evaluator): Value {
   const apply = prepared(expression.steps, at);
   return splat(at.evaluate(expression.source), apply, expression, at);
@@ -17,7 +21,7 @@ export function evaluateSplat(expression: Splat, at: Evaluator): Value {
 
 type Apply = (value: Value, at: Evaluator) => Value;
 
-/** The steps as a function. Their keys are evaluated once, not for each element. */
+/** Compiles the steps of a splat into a function. Index keys are evaluated once rather than for each element. */
 function prepared(steps: readonly SplatStep[], at: Evaluator): Apply {
   const functions = steps.map((step): Apply => {
     if (step.kind === "attribute") return (value, where) => attributeOf(value, step.name, step, where);
@@ -44,7 +48,7 @@ function splat(source: Value, steps: Apply, range: SourceRange, at: Evaluator): 
   if (type.kind === "dynamic") return withMarksOf(anything, source);
   if (!isSequence) {
     const value = apply(source);
-    // Whether it will be null, and so the number of elements, is not known yet.
+    // An unknown source may turn out to be null, so the number of elements is unknown.
     return withMarksOf(isUnknown(source) ? anything : tupleValue([value]), source);
   }
   if (!isElements(data)) return withMarksOf(unknownResult(type, apply), source);
@@ -56,7 +60,7 @@ type SequenceType = Extract<Type, { kind: "list" | "set" | "tuple" }>;
 function knownResult(type: SequenceType, values: readonly Value[], apply: (value: Value) => Value): Value {
   if (type.kind === "tuple") return tupleValue(values);
   const element = values[0]?.type ?? apply(unknownValue(type.element)).type;
-  // What is of any type may differ from element to element.
+  // With a dynamic element type, the results can differ in type and cannot form a list.
   if (!values.every((value) => typeEquals(value.type, element))) return tupleValue(values);
   return { type: listOf(element), data: values };
 }

@@ -1,6 +1,4 @@
-/**
- * @module Templates: text with interpolations and directives.
- */
+/** @module Evaluates string templates, including their interpolations and directives. */
 
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
@@ -14,7 +12,10 @@ import { type Evaluator, failed, withMarksOf } from "./evaluator.ts";
 import { iterated, withItem } from "./for-expression.ts";
 import type { Outcome } from "./function-definition.ts";
 
-/** A string; but a lone interpolation keeps the type of its expression. */
+/**
+ * Evaluates a template to a string. If the template is a single interpolation, its value is returned without
+ * conversion.
+ */
 export function evaluateTemplate(parts: readonly TemplatePart[], at: Evaluator): Value {
   const [first] = parts;
   if (parts.length === 1 && first?.kind === "interpolation") return at.evaluate(first.expression);
@@ -30,13 +31,16 @@ function join(parts: readonly TemplatePart[], at: Evaluator): Value {
   return text.value();
 }
 
-/** What an interpolation or directive puts into the text, not yet a string. */
+/** Evaluates an interpolation or directive without converting the result to a string. */
 function partValue(part: Exclude<TemplatePart, { kind: "literal" }>, at: Evaluator): Value {
   if (part.kind === "interpolation") return at.evaluate(part.expression);
   return part.kind === "if" ? evaluateIf(part, at) : evaluateForDirective(part, at);
 }
 
-/** The value as a string, which may be unknown. A value that cannot be converted is reported and counts as unknown. */
+/**
+ * Converts a value to a string, which may be unknown. Reports an error and returns an unknown string if the conversion
+ * fails.
+ */
 function asText(value: Value, range: SourceRange, at: Evaluator): Value {
   const invalid = (detail: string): Value => {
     failed(at, range, "invalid-template-interpolation", "Invalid template interpolation value", detail);
@@ -62,7 +66,7 @@ function evaluateIf(part: TemplateIf, at: Evaluator): Value {
   );
 }
 
-/** A branch as an expression of its own. */
+/** Wraps one branch of an `if` directive in a template expression, so that it can be evaluated separately. */
 function templateOf(parts: readonly TemplatePart[], { file, start, end }: SourceRange) {
   return { kind: "template", form: "quoted", parts, file, start, end } as const;
 }
@@ -79,7 +83,10 @@ function evaluateForDirective(part: TemplateFor, at: Evaluator): Value {
   return withMarksOf(text.value(), text.value(), collection);
 }
 
-/** Text that is known up to the first unknown piece. */
+/**
+ * Concatenates string values. If any of them is unknown, the result is an unknown string whose prefix is the text known
+ * so far.
+ */
 class TextBuilder {
   #text = "";
   #known = true;
@@ -107,7 +114,10 @@ class TextBuilder {
   }
 }
 
-/** Without the last character unless it is ASCII punctuation: what follows may combine with it (NFC). */
+/**
+ * Returns the part of a known prefix that appended text cannot change. The last character is dropped unless it is
+ * whitespace or ASCII punctuation, because NFC could combine it with the next one.
+ */
 function safePrefix(text: string): string {
   const whole = text.normalize("NFC");
   return /[\s!-/:-@[-`{-~]$/.test(whole) ? whole : whole.replace(/.[\p{M}\u200d]*$/su, "");

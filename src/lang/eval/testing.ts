@@ -1,12 +1,14 @@
-/**
- * @module For tests: expressions from text.
- */
+/** @module Provides a test helper that parses an expression from a string. */
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../hcl/parse/parse.ts";
 import type { Expression } from "../hcl/tree.ts";
 
-/** @throws Error for what is no expression */
+/**
+ * Parses an expression for a test.
+ *
+ * @throws Error if the string has a syntax error
+ */
 export function parsed(text: string): Expression {
   const { expression, diagnostics } = parseExpression(new SourceFile("expression", text));
   if (hasErrors(diagnostics)) throw new Error(`${text}: ${diagnostics[0]!.detail}`);

@@ -1,5 +1,6 @@
 /**
- * @module Names and what follows them: `var.network[0].name`, `conn3x_file.web__config[each.key].revision`.
+ * @module Evaluates traversals, which are names followed by attribute and index accesses, such as
+ * `var.network[0].name`.
  */
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import { BigFloat } from "../../values/big-float.ts";
@@ -11,10 +12,10 @@ import { type Evaluator, failed } from "./evaluator.ts";
 
 type Access = AttributeAccess | IndexAccess;
 
-/** An attribute's name, or an index's key once it has been evaluated. */
+/** One attribute or index access in a traversal. */
 interface Step {
   readonly access: Access;
-  /** Only of an index. */
+  /** The evaluated key of an index access, or undefined for an attribute access. */
   readonly key: Value | undefined;
 }
 
@@ -60,7 +61,10 @@ function resolve(
   return { value, consumed: steps.length };
 }
 
-/** The steps before the first whose key is not known yet or has a mark, which would get lost. */
+/**
+ * Converts the leading steps of a traversal to path steps. It stops at the first key that is unknown or marked, because
+ * a path step cannot carry marks.
+ */
 function staticSteps(steps: readonly Step[]): readonly PathStep[] {
   const found: PathStep[] = [];
   for (const { access, key } of steps) {

@@ -3,9 +3,9 @@ import { typeText } from "../../values/type-text.ts";
 import { parsed } from "./testing.ts";
 import { typeConstraint } from "./type-constraint.ts";
 
-// What valid constraints do is compared with a real engine in test/differential.
+// The tests in test/differential compare the behaviour of valid constraints with a real engine.
 describe("typeConstraint", () => {
-  it("reads types of any depth", () => {
+  it("parses deeply nested types", () => {
     const text = "map(list(object({ a = optional(tuple([set(string), any]), null), b = number })))";
     const { type, diagnostics } = typeConstraint(parsed(text));
     expect(diagnostics).toEqual([]);
@@ -53,15 +53,15 @@ describe("typeConstraint", () => {
       "A type specification is either a primitive type keyword (bool, number, string), the keyword any, or a complex type constructor call, like list(string).",
       "1 + 1",
     ],
-  ])("refuses %s", (text, detail, at) => {
+  ])("rejects %s", (text, detail, at) => {
     const { diagnostics } = typeConstraint(parsed(text));
     expect(diagnostics.map((problem) => problem.detail)).toEqual([detail]);
     const { range } = diagnostics[0]!;
     expect(text.slice(range!.start, range!.end)).toBe(at);
   });
 
-  // As OpenTofu 1.12 has it.
-  it("takes keywords for names of attributes", () => {
+  // This matches OpenTofu 1.12.
+  it("accepts keywords as attribute names", () => {
     const { type, diagnostics } = typeConstraint(parsed("object({ true = bool, null = optional(string) })"));
     expect(diagnostics).toEqual([]);
     expect(type).toMatchObject({
@@ -77,14 +77,14 @@ describe("typeConstraint", () => {
     ["(string)", "(string)"],
     ["object({ a = string, a = number })", "a"],
     ["object({ true = bool, true = string })", "true"],
-  ])("refuses %s as OpenTofu does", (text, at) => {
+  ])("rejects %s as OpenTofu does", (text, at) => {
     const { diagnostics } = typeConstraint(parsed(text));
     expect(diagnostics.map(({ summary }) => summary)).toEqual(["Invalid type specification"]);
     const { range } = diagnostics[0]!;
     expect(text.slice(range!.start, range!.end)).toBe(at);
   });
 
-  it("takes a whole type in quotes", () => {
+  it("accepts a legacy quoted type at the top level", () => {
     expect(typeConstraint(parsed('"list"'))).toMatchObject({ type: { kind: "list" }, diagnostics: [] });
   });
 });

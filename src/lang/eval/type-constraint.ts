@@ -1,8 +1,8 @@
 /**
- * @module Type expressions: `list(object({ name = string, port = optional(number, 22) }))`.
+ * @module Parses type constraints such as `list(object({ name = string, port = optional(number, 22) }))`.
  *
- * They look like expressions but are read by their form: `string` is no variable, `list(…)` no call.
- * Source: OpenTofu's language documentation, "Type Constraints".
+ * Type constraints use expression syntax but are not evaluated, so `string` is not a variable and `list(…)` is not a
+ * function call. Source: OpenTofu's language documentation, "Type Constraints".
  */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
@@ -26,13 +26,20 @@ import type { Defaults } from "./defaults.ts";
 import { evaluate } from "./evaluate.ts";
 import { scopeOf } from "./scope.ts";
 
+/** A type together with the default values of its optional attributes. */
 export interface TypeConstraint {
   readonly type: Type;
-  /** Of `optional(type, default)`, at any depth; undefined when there is none. See `applyDefaults`. */
+  /**
+   * The defaults that `optional(type, default)` declares at any depth, or undefined if the type has no defaults. See
+   * `applyDefaults`.
+   */
   readonly defaults: Defaults | undefined;
 }
 
-/** The type that a type expression describes. With errors it is dynamic where it could not be understood. */
+/**
+ * Parses a type expression into a type constraint. Each invalid part produces a diagnostic and becomes the dynamic
+ * type.
+ */
 export function typeConstraint(expression: Expression): TypeConstraint & {
   readonly diagnostics: readonly Diagnostic[];
 } {
@@ -99,7 +106,10 @@ function readName(name: string, range: SourceRange, refuse: Refuse): TypeConstra
   return anyType;
 }
 
-/** An old form that is still accepted, for a whole type only: "string", "list" and "map" in quotes. */
+/**
+ * Parses the legacy quoted types "string", "list" and "map", which are valid only at the top level. Returns undefined
+ * if the expression is not a literal string.
+ */
 function readQuoted(expression: Expression, refuse: Refuse): TypeConstraint | undefined {
   const [part] = expression.kind === "template" ? expression.parts : [];
   if (expression.kind !== "template" || part?.kind !== "literal" || expression.parts.length !== 1)
@@ -219,7 +229,7 @@ function attributeName(key: Expression, refuse: Refuse): string | undefined {
 
 interface AttributeConstraint extends TypeConstraint {
   readonly optional: boolean;
-  /** The default, of the attribute's type. */
+  /** The default value, converted to the attribute's type. */
   readonly value?: Value;
 }
 
@@ -242,7 +252,10 @@ function readAttribute(expression: Expression, refuse: Refuse): AttributeConstra
   return value === undefined ? constraint : { ...constraint, value };
 }
 
-/** A default is a constant expression. */
+/**
+ * Evaluates the default of an optional attribute, which must be a constant, and converts it to `type`. Reports an error
+ * and returns undefined if either step fails.
+ */
 function readDefault(expression: Expression, type: Type, refuse: Refuse): Value | undefined {
   const { value, diagnostics } = evaluate(expression, scopeOf({}));
   if (hasErrors(diagnostics)) {

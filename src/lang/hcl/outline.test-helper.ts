@@ -1,8 +1,8 @@
 /**
- * @module Trees as short texts, for tests to compare with.
+ * @module Renders syntax trees as compact strings that tests can compare.
  *
- * Calls and operators come in prefix form: `(+ 1 (* 2 a))`. Texts are JSON strings, parentheses of the source are
- * `(paren …)`.
+ * Operators use prefix notation, as in `(+ 1 (* 2 a))`. Literal text is shown as a JSON string, and parentheses in the
+ * source as `(paren …)`.
  */
 import type { Body, Expression, SplatStep, Strip, TemplatePart } from "./tree.ts";
 
@@ -78,7 +78,10 @@ function outlineStep(step: SplatStep): string {
 
 const strips = ({ left, right }: Strip): string => `${left ? "~" : ""}${right ? "^" : ""}`;
 
-/** Literals as JSON strings; sequences with `~` for a marker at their beginning and `^` for one at their end. */
+/**
+ * Renders the parts of a template. Literals become JSON strings, a leading strip marker is shown as `~`, and a trailing
+ * one as `^`.
+ */
 export const outlineParts = (parts: readonly TemplatePart[]): string => parts.map(outlinePart).join(" ");
 
 function outlinePart(part: TemplatePart): string {

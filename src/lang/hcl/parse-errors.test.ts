@@ -3,7 +3,7 @@ import { SourceFile } from "../../diagnostics/source.ts";
 import { outlineBody } from "./outline.test-helper.ts";
 import { parseExpression, parseFile, parseTemplate } from "./parse/parse.ts";
 
-/** Each error as `LINE: SUMMARY «what is underlined»`. */
+/** Parses a file and returns each error in the form `LINE: SUMMARY «UNDERLINED TEXT»`. */
 function errors(text: string): string[] {
   const file = new SourceFile("test.hcl", text);
   return parseFile(file).diagnostics.map(({ severity, summary, range }) => {
@@ -16,7 +16,7 @@ function errors(text: string): string[] {
 const details = (text: string): string[] =>
   parseFile(new SourceFile("test.hcl", text)).diagnostics.map(({ detail }) => detail);
 
-describe("each error is reported once, where it is", () => {
+describe("syntax errors", () => {
   test.each<[text: string, ...wanted: string[]]>([
     ["x 1\n", '1: Missing "=" «1»'],
     ["x: 1\n", '1: Missing "=" «:»'],
@@ -75,12 +75,12 @@ describe("each error is reported once, where it is", () => {
     ["/* a\nx = 1\n", "1: Unclosed comment «/*»"],
     ["x = \u00a01\n", "1: Invalid no-break space «\u00a0»"],
     ["x = 1\ry = 2\n", "1: Carriage return without line feed «\r»"],
-  ])("%j", (text, ...wanted) => {
+  ])("reports each error in %j once, at the correct position", (text, ...wanted) => {
     expect(errors(text)).toEqual(wanted);
   });
 });
 
-describe("templates", () => {
+describe("template syntax errors", () => {
   test.each<[text: string, ...wanted: string[]]>([
     ['x = "abc\ny = 2\nz = "d"\n', '1: Unterminated string «"abc»'],
     ['x = "abc\ndef"\ny = 2\n', '1: Invalid multi-line string «"abc»'],
@@ -106,18 +106,18 @@ describe("templates", () => {
     ["x = <<EOT \na\nEOT\ny = 1\n", "1: Unexpected text after heredoc marker «<<EOT»"],
     ["x = <<'EOT'\na\nEOT\ny = 1\n", "1: Quoted heredoc marker «<<'EOT'»"],
     ["x = <<EOT\na\rb\nEOT\n", "2: Carriage return without line feed «\r»"],
-  ])("%j", (text, ...wanted) => {
+  ])("reports each error in %j once, at the correct position", (text, ...wanted) => {
     expect(errors(text)).toEqual(wanted);
   });
 
-  test("a heredoc's end is looked for", () => {
+  test("explains why a misplaced end marker does not close a heredoc", () => {
     expect(details("x = f(<<EOT\na\nEOT)\n")[0]).toContain("Other text follows the marker on line 3");
     expect(details("x = <<EOT\na\nEOT")[0]).toContain("The file ends immediately after the marker on line 3");
   });
 });
 
-describe("recovery", () => {
-  test("errors in the items of lists, objects and bodies do not hide each other", () => {
+describe("error recovery", () => {
+  test("reports errors in several items of the same list, object or body", () => {
     const text = [
       "a = [1 2, 3 4, 'x']",
       "b = {",
@@ -148,7 +148,7 @@ describe("recovery", () => {
     ]);
   });
 
-  test("an unclosed bracket does not take the items after it", () => {
+  test("still parses the attributes that follow an unclosed bracket", () => {
     const text = "a {\n  b = [\n    1,\n  c = 2\n}\nd {\n  e = (1\n  f = 3\n}\ng = 4\n";
     expect(errors(text)).toEqual(["2: Unclosed bracket «[»", "7: Unclosed parenthesis «(»"]);
     const { body } = parseFile(new SourceFile("test.hcl", text));
@@ -157,7 +157,7 @@ describe("recovery", () => {
     expect(outlineBody(body)).toContain("g=4");
   });
 
-  test("an unclosed block names its line and where its end may be missing", () => {
+  test("reports the line of an unclosed block and the likely position of the missing brace", () => {
     expect(errors('a "b" {\n  c = 1\n\nd {\n}\n')).toEqual(['1: Unclosed block «a "b"»']);
     expect(details('a "b" {\n  c = 1\n\nd {\n}\n')[0]).toMatch(
       /on line 1 is never closed.*is missing before line 4/,
@@ -167,17 +167,17 @@ describe("recovery", () => {
     );
   });
 
-  test("the good items are kept", () => {
+  test("keeps the valid items of a file that has errors", () => {
     const { body } = parseFile(new SourceFile("test.hcl", "a = 1\nb = \nc {\n  d = 2\n  e 3\n}\nf = 4\n"));
     expect(outlineBody(body)).toBe("a=1; b=NOT UNDERSTOOD; c{d=2}; f=4");
   });
 });
 
-test("every detail says something", () => {
+test("ends the detail of every error with a full stop", () => {
   for (const detail of details("a\nb = \nc 1\n'\nd = [\n")) expect(detail).toMatch(/\.$/);
 });
 
-test("lone expressions and templates end with their text", () => {
+test("requires a standalone expression or template to end exactly at the end of its input", () => {
   const summaries = (text: string): string[] =>
     parseExpression(new SourceFile("x", text)).diagnostics.map(({ summary }) => summary);
   expect(summaries("1 2")).toEqual(["Extra characters after expression"]);
@@ -187,7 +187,7 @@ test("lone expressions and templates end with their text", () => {
   expect(diagnostics.map(({ summary }) => summary)).toEqual(["Unclosed template sequence"]);
 });
 
-describe("nesting", () => {
+describe("nesting limit", () => {
   test.each([
     ["[", "]"],
     ["(", ")"],
@@ -197,18 +197,21 @@ describe("nesting", () => {
     ["-", ""],
     ["a ? b : ", ""],
     ["[for a in ", " : 1]"],
-  ])("of %s and %s", (open, close) => {
+  ])("limits the nesting depth of %s and %s", (open, close) => {
     const nested = (depth: number): string => `x = ${open.repeat(depth)}1${close.repeat(depth)}\n`;
     expect(errors(nested(200))).toEqual([]);
     expect(errors(nested(100_000)).map((error) => error.slice(3, 19))).toEqual(["Nesting too deep"]);
     expect(errors(`x = ${open.repeat(100_000)}`)).toHaveLength(1);
   });
 
-  test.each([" + 1", ".a", "[0]", ".*", "[*]", " ? 1 : 1"])("of chains of %s", (link) => {
-    expect(errors(`x = a${link.repeat(100_000)}\n`)).toHaveLength(1);
-  });
+  test.each(["reports one error for a very long chain of %s", ".a", "[0]", ".*", "[*]", " ? 1 : 1"])(
+    "of chains of %s",
+    (link) => {
+      expect(errors(`x = a${link.repeat(100_000)}\n`)).toHaveLength(1);
+    },
+  );
 
-  test("of blocks and directives", () => {
+  test("reports one error for blocks or directives that are nested too deeply", () => {
     expect(errors("a {\n".repeat(100_000))).toHaveLength(1);
     expect(errors(`x = <<E\n${"%{ if a }".repeat(100_000)}\nE\n`)).toHaveLength(1);
   });

@@ -3,7 +3,7 @@ import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "./parse/parse.ts";
 import { eachPart, noNames } from "./parts.ts";
 
-/** The text of each direct part, with the names bound there. */
+/** Returns the source text of each direct subexpression, followed by the names that are bound in it. */
 function parts(text: string): readonly string[] {
   const { expression } = parseExpression(new SourceFile("test", text));
   const found: string[] = [];
@@ -29,6 +29,6 @@ test.each<[string, readonly string[]]>([
     '"x${a}%{ if b }${c}%{ else }${d}%{ endif }%{ for v in e }${f}%{ endfor }"',
     ["a", "b", "c", "d", "e", "f with v"],
   ],
-])("%s", (text, expected) => {
+])("visits the direct subexpressions of %s", (text, expected) => {
   expect(parts(text)).toEqual(expected);
 });

@@ -1,18 +1,18 @@
 /**
- * @module The expressions that an expression is directly made of, each with the names that are bound where it stands.
+ * @module Visits the direct subexpressions of an expression and tracks the `for` variables that are in scope for each.
  */
 import type { Expression, For, SplatStep, Template, TemplatePart } from "./tree.ts";
 
-/** Names of the `for` variables around an expression: they hide whatever else has these names. */
+/** The variable names of the `for` expressions and directives that enclose an expression. They shadow other names. */
 export type BoundNames = ReadonlySet<string>;
 
 export const noNames: BoundNames = new Set();
 
 /**
- * Calls `visit` for each direct part of an expression, in the order of the text. A bare name as the key of an object is
- * the string of that name, so it is not a part.
+ * Calls `visit` for each direct subexpression in source order. An unquoted object key is a literal string, so it is not
+ * visited.
  *
- * @param bound the names that are bound where the expression stands
+ * @param bound the `for` variables that are in scope for `expression`
  */
 export function eachPart(
   expression: Expression,
@@ -28,7 +28,7 @@ export function eachPart(
   } else for (const part of partsOf(expression)) visit(part, bound);
 }
 
-/** The direct parts of an expression that binds no names. */
+/** Returns the direct subexpressions of an expression that cannot bind names. */
 function partsOf(expression: Exclude<Expression, Template | For>): readonly Expression[] {
   switch (expression.kind) {
     case "number":
@@ -83,7 +83,7 @@ function eachTemplatePart(
   }
 }
 
-/** The bound names with the variables of a `for` added. */
+/** Returns the bound names extended with the variables of a `for`. */
 export function withNames(
   bound: BoundNames,
   { keyName, valueName }: { readonly keyName: string | undefined; readonly valueName: string },

@@ -1,20 +1,19 @@
 /**
- * @module The syntax tree of the HCL native syntax.
+ * @module Defines the syntax tree for HCL's native syntax.
  *
- * Every node is a {@link SourceRange}. A node that the compiler makes has the range of what it was made from,
- * so that a diagnostic about it points to what the user wrote.
- * Source: HCL Native Syntax Specification.
+ * Every node is a {@link SourceRange}. A node that the compiler generates has the range of the code it was derived
+ * from, so its diagnostics point to the user's source. Source: HCL Native Syntax Specification.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 
-/** A file's or a block's content, in source order. */
+/** The attributes and blocks of a file or block, in source order. */
 export interface Body extends SourceRange {
   readonly items: readonly (Attribute | Block)[];
-  /** After syntax errors: the text between items that was not understood, and may contain further items. */
+  /** The ranges between items that could not be parsed because of syntax errors. They may contain further items. */
   readonly gaps?: readonly SourceRange[];
 }
 
-/** `name = expression` */
+/** An attribute definition: `name = expression`. */
 export interface Attribute extends SourceRange {
   readonly kind: "attribute";
   readonly name: string;
@@ -22,20 +21,20 @@ export interface Attribute extends SourceRange {
   readonly expression: Expression;
 }
 
-/** `type "label" { … }` */
+/** A block: `type "label" { … }`. */
 export interface Block extends SourceRange {
   readonly kind: "block";
   readonly type: string;
   readonly typeRange: SourceRange;
   readonly labels: readonly Label[];
-  /** Range of `type "label"`, without the body: what a diagnostic about the whole block underlines. */
+  /** The range of the block's type and labels. Diagnostics about the whole block underline this range. */
   readonly header: SourceRange;
   readonly body: Body;
 }
 
 export interface Label extends SourceRange {
   readonly value: string;
-  /** False for a bare identifier. */
+  /** Whether the label is a quoted string rather than an identifier. */
   readonly quoted: boolean;
 }
 
@@ -58,19 +57,24 @@ export type Expression =
   | Meant;
 
 /**
- * What a compiler means and the syntax has no word for, with how it can be written all the same. No text is
- * parsed to it. Whoever reads or prints a tree takes `written`; an evaluator that knows the meaning takes that.
+ * A compiler-generated expression with two equivalent forms. The parser never produces this node.
+ *
+ * `written` is the plain HCL form, which is used to print and analyse the tree. `meaning` expresses the compiler's
+ * intent with internal constructs, and an evaluator that supports them uses it instead.
  */
 export interface Meant extends SourceRange {
   readonly kind: "meant";
-  /** It may have root names that are no identifiers, so that nothing in a text can be taken for them. */
+  /**
+   * The internal form of the expression. It may use root names that are not valid identifiers, so they cannot collide
+   * with names in the source.
+   */
   readonly meaning: Expression;
   readonly written: Expression;
 }
 
 export interface NumberLiteral extends SourceRange {
   readonly kind: "number";
-  /** The number as written: `0755`, `1E-3`. */
+  /** The source text of the number, such as `0755` or `1E-3`. */
   readonly text: string;
 }
 
@@ -79,11 +83,11 @@ export interface KeywordLiteral extends SourceRange {
   readonly value: true | false | null;
 }
 
-/** A quoted template (a plain string is one with a single literal part, the empty string one without parts) or a heredoc. */
+/** A quoted template or a heredoc. A plain string has a single literal part, and the empty string has no parts. */
 export interface Template extends SourceRange {
   readonly kind: "template";
   readonly form: "quoted" | "heredoc";
-  /** Heredoc only: its marker, and whether it is the indented form `<<-`. */
+  /** The marker of a heredoc, and whether it uses the indented form `<<-`. This is absent for a quoted template. */
   readonly heredoc?: { readonly marker: string; readonly indented: boolean };
   readonly parts: readonly TemplatePart[];
 }
@@ -91,33 +95,35 @@ export interface Template extends SourceRange {
 export type TemplatePart = TemplateLiteral | TemplateInterpolation | TemplateIf | TemplateFor;
 
 /**
- * Text after unescaping, after a heredoc's indentation and after what neighbouring `~` markers strip.
- * Never empty, except beside a lone interpolation: `" ${~ x}"` is always a string, while `"${x}"` is what `x` is.
+ * Literal text in a template, after escapes, heredoc indentation and adjacent `~` markers have been processed.
+ *
+ * The text is empty only next to a single interpolation. This distinguishes `" ${~ x}"`, which is always a string, from
+ * `"${x}"`, which has the type of `x`.
  */
 export interface TemplateLiteral extends SourceRange {
   readonly kind: "literal";
   readonly value: string;
 }
 
-/** `${ expression }` */
+/** An interpolation in a template: `${ expression }`. */
 export interface TemplateInterpolation extends SourceRange {
   readonly kind: "interpolation";
   readonly expression: Expression;
   readonly strip: Strip;
 }
 
-/** `%{ if … } … %{ else } … %{ endif }` */
+/** An `if` directive in a template: `%{ if … } … %{ else } … %{ endif }`. */
 export interface TemplateIf extends SourceRange {
   readonly kind: "if";
   readonly condition: Expression;
   readonly then: readonly TemplatePart[];
-  /** Undefined without an `else`. */
+  /** The parts of the `else` branch, or undefined if the directive has no `else`. */
   readonly otherwise: readonly TemplatePart[] | undefined;
   /** The strip markers of the `if`, `else` and `endif` sequences. */
   readonly strips: { readonly if: Strip; readonly else?: Strip; readonly endif: Strip };
 }
 
-/** `%{ for k, v in … } … %{ endfor }` */
+/** A `for` directive in a template: `%{ for k, v in … } … %{ endfor }`. */
 export interface TemplateFor extends SourceRange {
   readonly kind: "for";
   readonly keyName: string | undefined;
@@ -127,19 +133,19 @@ export interface TemplateFor extends SourceRange {
   readonly strips: { readonly for: Strip; readonly endfor: Strip };
 }
 
-/** Which sides of a template sequence have the `~` marker. */
+/** The sides of a template sequence that have a `~` strip marker. */
 export interface Strip {
   readonly left: boolean;
   readonly right: boolean;
 }
 
-/** A root name: `var`, `each`, `conn3x_file`, a `for` variable. */
+/** A reference to a root name, such as `var`, `each`, `conn3x_file` or a `for` variable. */
 export interface Variable extends SourceRange {
   readonly kind: "variable";
   readonly name: string;
 }
 
-/** `object.name` */
+/** An attribute access: `object.name`. */
 export interface AttributeAccess extends SourceRange {
   readonly kind: "attributeAccess";
   readonly object: Expression;
@@ -147,7 +153,7 @@ export interface AttributeAccess extends SourceRange {
   readonly nameRange: SourceRange;
 }
 
-/** `collection[key]`, or the legacy `collection.0`. */
+/** An index access: `collection[key]`, or the legacy form `collection.0`. */
 export interface IndexAccess extends SourceRange {
   readonly kind: "index";
   readonly collection: Expression;
@@ -155,7 +161,7 @@ export interface IndexAccess extends SourceRange {
   readonly legacy: boolean;
 }
 
-/** `source.*.a.b` (attribute form, attribute steps only) or `source[*].a[0]` (full form). */
+/** A splat expression, in either the attribute form `source.*.a.b` or the full form `source[*].a[0]`. */
 export interface Splat extends SourceRange {
   readonly kind: "splat";
   readonly form: "attribute" | "full";
@@ -163,7 +169,7 @@ export interface Splat extends SourceRange {
   readonly steps: readonly SplatStep[];
 }
 
-/** A nested splat, `[*]` or `.*` after a full splat, applies the steps it holds to each element of what it is applied to. */
+/** One access that a splat applies to each element. A step can itself be a nested splat with its own steps. */
 export type SplatStep =
   | (SourceRange & { readonly kind: "attribute"; readonly name: string })
   | (SourceRange & { readonly kind: "index"; readonly key: Expression; readonly legacy: boolean })
@@ -175,7 +181,7 @@ export type SplatStep =
 
 export interface FunctionCall extends SourceRange {
   readonly kind: "call";
-  /** With its namespaces: `provider::conn3x::name`. */
+  /** The name of the function including any namespaces, such as `provider::conn3x::name`. */
   readonly name: string;
   readonly nameRange: SourceRange;
   readonly args: readonly Expression[];
@@ -234,29 +240,32 @@ export interface ObjectExpression extends SourceRange {
 }
 
 export interface ObjectItem {
-  /** A bare identifier as key is a {@link Variable} here; it means the string of its name. `(name)` means the variable. */
+  /**
+   * The key expression. An unquoted identifier is stored as a {@link Variable} but denotes a literal string, whereas
+   * `(name)` refers to the variable.
+   */
   readonly key: Expression;
   readonly value: Expression;
 }
 
-/** `[for k, v in c : value if cond]`, `{for k, v in c : key => value... if cond}` */
+/** A `for` expression: `[for k, v in c : value if cond]` or `{for k, v in c : key => value... if cond}`. */
 export interface For extends SourceRange {
   readonly kind: "for";
   readonly keyName: string | undefined;
   readonly valueName: string;
   readonly collection: Expression;
-  /** Only in the object form. */
+  /** The key expression of the object form, or undefined for the tuple form. */
   readonly key: Expression | undefined;
   readonly value: Expression;
   readonly condition: Expression | undefined;
-  /** `...` after the value: values with equal keys are grouped. */
+  /** Whether `...` follows the value, which groups the values that have the same key. */
   readonly grouped: boolean;
 }
 
 /** The variable name of the node that replaces an invalid expression. No identifier contains a space, so it cannot collide. */
 export const brokenRoot = "NOT UNDERSTOOD";
 
-/** The node in place of something wrong that was reported: nothing is known of its value. */
+/** Creates the node that replaces an invalid expression whose error has already been reported. Its value is unknown. */
 export const brokenAt = ({ file, start, end }: SourceRange): Expression => ({
   kind: "variable",
   name: brokenRoot,
@@ -265,6 +274,6 @@ export const brokenAt = ({ file, start, end }: SourceRange): Expression => ({
   end,
 });
 
-/** Whether the expression is such a node. */
+/** Checks whether an expression is the replacement node for an invalid expression. */
 export const isBroken = (expression: Expression): boolean =>
   expression.kind === "variable" && expression.name === brokenRoot;

@@ -68,7 +68,10 @@ const characterClasses = new Map([
 /** A character class, or one character with the optional end of its range. */
 const classOrRange = /\[:(\w+):\]|(\[=.=\]|\[\..\.\]|\\?.)(?:-(\[\..\.\]|\\?.))?/gs;
 
-/** Translates the inside of a bracket expression. A reversed range is empty. With an unknown class, nothing matches at all. */
+/**
+ * Translates the content of a bracket expression. A reversed range is empty, and an unknown class makes the whole
+ * expression match nothing.
+ */
 function translateBracket(members: string, isNegated: boolean): string {
   const character = (written: string) => (written.length > 2 ? written[2]! : written.at(-1)!);
   const escaped = (single: string) => single.replace(/[\\\]^-]/, "\\$&");
@@ -98,7 +101,7 @@ export function hostGlobRegExp(pattern: string): RegExp | undefined {
   }
 }
 
-/** Translates one character outside brackets. A star stays as it is, for {@link joinAtStars}. */
+/** Translates one character outside brackets. A star is returned unchanged, because {@link joinAtStars} handles it. */
 function translate(character: string): string {
   if (character === "*") return character;
   return character === "?" ? "." : literal(character);

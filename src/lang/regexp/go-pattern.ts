@@ -1,20 +1,25 @@
 /**
- * @module Rewrites patterns that Go accepts to what the library accepts: groups that share a name, and
- * Unicode classes by their long names in any spelling.
+ * @module Rewrites the regular expression syntax that Go accepts but re2js does not: duplicate group names, and
+ * alternative spellings of Unicode class names.
  *
- * Source: Go's regexp/syntax as of Go 1.25, which OpenTofu is built with.
+ * Source: the regexp/syntax package of Go 1.25, which OpenTofu is built with.
  */
 
+/** A Go pattern that has been rewritten for re2js. */
 export interface PreparedPattern {
   readonly pattern: string;
-  /** The original names of renamed groups. */
+  /** The original name of each renamed group, keyed by its new name. */
   readonly names: ReadonlyMap<string, string>;
 }
 
-/** Tokens: quoted text, a Unicode class, an escape, a named group, a character class or its end, anything else. */
+/**
+ * Matches one token of a pattern: quoted text, a Unicode class, an escape, the start of a named group, a POSIX class,
+ * an opening bracket or any other character.
+ */
 const piece =
   /\\Q[\s\S]*?(?:\\E|$)|\\[pP](?:\{[^}]*\}|[A-Za-z])|\\[\s\S]|\(\?P?<\w+>|\[:\^?\w+:\]|\[\^?\]?|[\s\S]/gu;
 
+/** Rewrites a Go pattern for re2js by making group names unique and normalising the names of Unicode classes. */
 export function preparedPattern(pattern: string): PreparedPattern {
   const names = new Map<string, string>();
   const seen = new Set<string>();
@@ -42,7 +47,7 @@ function uniqueGroup(text: string, seen: Set<string>, names: Map<string, string>
   return `(?P<${other}>`;
 }
 
-/** `\p{…}`, `\P{…}` or `\pL`. */
+/** Rewrites a Unicode class such as `\p{…}`, `\P{…}` or `\pL` in a form that re2js accepts. */
 function unicodeClass(text: string, inBrackets: boolean): string {
   const {
     sign = "p",
@@ -60,7 +65,10 @@ function unicodeClass(text: string, inBrackets: boolean): string {
 const capitalized = (key: string): string =>
   key === "lc" ? "LC" : `${key.charAt(0).toUpperCase()}${key.slice(1)}`;
 
-/** General categories by their long names (PropertyValueAliases.txt of the Unicode Character Database). */
+/**
+ * Maps the long name of each Unicode general category to its abbreviation. Source: PropertyValueAliases.txt in the
+ * Unicode Character Database.
+ */
 const categories: ReadonlyMap<string, string> = new Map(
   Object.entries({
     C: "other",

@@ -8,7 +8,8 @@ function matches(pattern: string, text: string): readonly GoMatch[] {
   return [...regExp.matches(text)];
 }
 
-// Meanings by the syntax page of Go's regexp package; more are compared with a real engine in test/differential.
+// The expected results follow the syntax documentation of Go's regexp package. The tests in test/differential compare
+// more cases with a real engine.
 describe("goRegExp", () => {
   it.each([
     ["(?i)ABC", "xabc", "abc"],
@@ -25,7 +26,7 @@ describe("goRegExp", () => {
     ["\\pL+", "1éa", "éa"],
     ["\\p{Greek}+", "aαβ", "αβ"],
     ["\\PL", "a1", "1"],
-    // However a class of Unicode's is written, as of Go 1.25.
+    // Go 1.25 accepts these alternative spellings of Unicode class names.
     ["\\p{latin}+", "1ab", "ab"],
     ["\\P{^LATIN}+", "1ab", "ab"],
     ["\\p{Uppercase Letter}", "aB", "B"],
@@ -47,7 +48,7 @@ describe("goRegExp", () => {
     ["\\s", "\v", undefined],
     ["\\w", "é", undefined],
     [".", "🐈", "🐈"],
-  ])("%s finds in %j", (pattern, text, match) => {
+  ])("matches %s against %j as Go does", (pattern, text, match) => {
     expect(matches(pattern, text)[0]?.text).toBe(match);
   });
 
@@ -59,20 +60,23 @@ describe("goRegExp", () => {
     ["a{1001}", "invalid repeat count in {1001}"],
     ["\\p{Foo}", "invalid character class range in \\p{Foo}"],
     ["a\\", "trailing backslash at end of expression"],
-    // The mistake, and not what only the library does not take.
+    // The error must describe the actual mistake, not the valid Go syntax that re2js lacks.
     ["(?P<a>x)(?P<a>y)[", "missing closing ] in ["],
     ["(?P<a>x)(?P<a>y)**", "invalid nested repetition operator in **"],
     ["\\p{letter}(?=a)", "does not support lookaround"],
     ["\\p{letter}[", "missing closing ] in ["],
-  ])("refuses %s", (pattern, problem) => {
+  ])("rejects %s", (pattern, problem) => {
     expect(goRegExp(pattern)).toEqual({ problem: expect.stringContaining(problem) });
   });
 
-  it.each(["(?=a)", "(?!a)", "(?<=a)b", "(?<!a)b", "(a)\\1"])("tells what %s is not", (pattern) => {
-    expect(goRegExp(pattern)).toEqual({ problem: expect.stringContaining("does not support lookaround") });
-  });
+  it.each(["explains that %s is not supported in RE2 syntax", "(?!a)", "(?<=a)b", "(?<!a)b", "(a)\\1"])(
+    "tells what %s is not",
+    (pattern) => {
+      expect(goRegExp(pattern)).toEqual({ problem: expect.stringContaining("does not support lookaround") });
+    },
+  );
 
-  it("takes time in proportion to the text", () => {
+  it("matches in linear time", () => {
     const text = `${"a".repeat(100_000)}!`;
     const seconds = measureCpuSeconds(() => {
       expect(matches("^(a+)+$", text)).toEqual([]);
@@ -81,7 +85,7 @@ describe("goRegExp", () => {
     expect(seconds).toBeLessThan(5);
   });
 
-  it("knows its groups", () => {
+  it("returns the names and the matched text of capture groups", () => {
     expect(goRegExp("(a)(?P<n>b)?(?:c)")).toMatchObject({ groupNames: [undefined, "n"] });
     expect(matches("(a)(?P<n>b)?", "aab").map(({ groups }) => groups)).toEqual([
       ["a", undefined],
@@ -89,7 +93,7 @@ describe("goRegExp", () => {
     ]);
   });
 
-  it("counts no empty match right after another one, and splits no character", () => {
+  it("skips an empty match directly after another match, and never splits a surrogate pair", () => {
     expect(matches("a*", "baab").map(({ start, end }) => [start, end])).toEqual([
       [0, 0],
       [1, 3],
@@ -111,7 +115,7 @@ describe("expandReplacement", () => {
     ["$", "$"],
     ["${", "${"],
     ["\\1", "\\1"],
-  ])("%s", (replacement, result) => {
+  ])("expands %s", (replacement, result) => {
     expect(expandReplacement(replacement, matches("(a)(?P<second>b)", "ab")[0]!)).toBe(result);
   });
 });

@@ -1,39 +1,46 @@
 /**
- * @module Regular expressions in Go's syntax (RE2), matched in linear time for every pattern: a circuit means the
- * same in every engine, and no pattern can make a plan hang. The expression language and the step kinds share them.
+ * @module Compiles regular expressions in Go's RE2 syntax, for both the expression language and the kinds.
+ *
+ * Using Go's syntax makes a circuit behave the same in every engine. Matching takes linear time, so no pattern can make
+ * a plan hang.
  */
 import type { RE2JS, RE2JSSyntaxException } from "re2js";
 import { preparedPattern } from "./go-pattern.ts";
 
+/** A compiled regular expression in Go's syntax. */
 export interface GoRegExp {
-  /** Whether it matches anywhere in the text. */
+  /** Checks whether the pattern matches anywhere in a string. */
   readonly test: (text: string) => boolean;
-  /** The names of the groups in order; undefined for a group without a name. */
+  /** The name of each capture group in order, or undefined for an unnamed group. */
   readonly groupNames: readonly (string | undefined)[];
-  /** All matches from left to right, without overlaps. As in Go, an empty one right after another match does not count. */
+  /**
+   * Returns all non-overlapping matches from left to right. As in Go, an empty match directly after another match is
+   * skipped.
+   */
   readonly matches: (text: string) => Iterable<GoMatch>;
 }
 
+/** One match of a {@link GoRegExp}. */
 export interface GoMatch {
-  /** Start in UTF-16 code units. */
+  /** The offset at which the match starts, in UTF-16 code units. */
   readonly start: number;
   readonly end: number;
   /** The matched text. */
   readonly text: string;
-  /** The groups' text by position; undefined for a group that took no part. */
+  /** The text of each capture group, or undefined for a group that did not participate in the match. */
   readonly groups: readonly (string | undefined)[];
-  /** The positions of the groups of each name, in order. */
+  /** The indexes in `groups` for each group name, in ascending order. */
   readonly positions: ReadonlyMap<string, readonly number[]>;
 }
 
-/** What the first group of a name that took part matched; undefined when none did. */
+/** Returns the text of the first group with the given name that participated in the match, or undefined if none did. */
 export const groupNamed = ({ groups, positions }: GoMatch, name: string): string | undefined =>
   positions
     .get(name)
     ?.map((position) => groups[position])
     .find((group) => group !== undefined);
 
-/** Go's error for an invalid pattern, without a full stop. */
+/** The error for an invalid pattern. The message follows Go's wording and has no trailing full stop. */
 export interface PatternProblem {
   readonly problem: string;
 }
@@ -41,11 +48,11 @@ export interface PatternProblem {
 export const isGoRegExp = (compiled: GoRegExp | PatternProblem): compiled is GoRegExp =>
   "matches" in compiled;
 
-/** Compiled patterns: circuits have few, and use them for every host. */
+/** The cache of compiled patterns. A circuit typically has few patterns but evaluates them for every host. */
 const compiled = new Map<string, GoRegExp | PatternProblem>();
 const mostCompiled = 200;
 
-/** @returns a problem for a pattern that Go would refuse */
+/** Compiles a pattern in Go's syntax and caches the result. Returns an error object if Go would reject the pattern. */
 export function goRegExp(pattern: string): GoRegExp | PatternProblem {
   const known = compiled.get(pattern);
   if (known !== undefined) return known;
@@ -56,7 +63,7 @@ export function goRegExp(pattern: string): GoRegExp | PatternProblem {
 }
 
 function compile(pattern: string): GoRegExp | PatternProblem {
-  // Not imported, so that a plan without regular expressions does not load the library.
+  // The library is loaded on demand, so that a plan without regular expressions does not pay for loading it.
   const library: typeof import("re2js") = require("re2js");
   try {
     return goRegExpOf(library.RE2JS.compile(pattern), new Map());
@@ -67,7 +74,7 @@ function compile(pattern: string): GoRegExp | PatternProblem {
       try {
         return goRegExpOf(library.RE2JS.compile(prepared.pattern), prepared.names);
       } catch (other) {
-        // The first error was about the original pattern, which is Go's.
+        // The first error may concern valid Go syntax that the rewrite has fixed, so the second error is reported.
         error = other;
       }
     }
@@ -77,7 +84,11 @@ function compile(pattern: string): GoRegExp | PatternProblem {
   }
 }
 
-/** @param names original names of renamed groups */
+/**
+ * Wraps a compiled re2js pattern in the {@link GoRegExp} interface.
+ *
+ * @param names the original name of each renamed group
+ */
 function goRegExpOf(regExp: RE2JS, names: ReadonlyMap<string, string>): GoRegExp {
   const groupNames: (string | undefined)[] = new Array(regExp.groupCount()).fill(undefined);
   for (const [name, group] of Object.entries(regExp.namedGroups()))
@@ -111,8 +122,8 @@ function invalid({ error, input }: RE2JSSyntaxException): PatternProblem {
 }
 
 /**
- * Expands Go's replacement syntax for a match: `$1`, `${1}`, `$name`, `$$`. A name is as long as possible: `$1x`
- * is the group "1x", and empty when there is none.
+ * Expands a replacement string for a match, using Go's syntax: `$1`, `${1}`, `$name` and `$$`. Names are read greedily,
+ * so `$1x` refers to the group "1x". A missing group expands to the empty string.
  */
 export function expandReplacement(replacement: string, match: GoMatch): string {
   return replacement.replace(

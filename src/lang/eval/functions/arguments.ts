@@ -1,6 +1,6 @@
 /**
- * @module What the function families share: declaring parameters, and reading arguments that have been converted and
- * are known and not null already.
+ * @module Provides helpers for declaring function parameters and reading arguments. The readers assume that an argument
+ * has already been converted, is known and is not null.
  */
 
 import { BigFloat } from "../../../values/big-float.ts";
@@ -23,41 +23,50 @@ export const parameter = (name: string, type: Type, flags: Flags = {}): Paramete
   ...flags,
 });
 
-/** What is inside a container may be unknown or marked, and stays so. */
+/**
+ * The flags for a collection parameter whose elements may be unknown or marked and are passed to the function
+ * unchanged.
+ */
 export const inside: Flags = { allowUnknown: "inside", allowMarked: "inside" };
 
-/** A parameter of any type for a container, whose elements are taken as they are. */
+/** Declares a collection parameter of any type whose elements are passed to the function unchanged. */
 export const container = (name: string): Parameter => parameter(name, dynamicType, inside);
 
-/** An argument that is no regular expression. */
+/** Creates the error for an argument that is not a valid regular expression. */
 export const badPattern = ({ problem }: PatternProblem, argument: number): FunctionError =>
   functionError(`invalid regexp pattern: ${problem}`, argument);
 
+/** Returns the value of a string argument. */
 export const text = (value: Value | undefined): string => String(value?.data);
 
-/** An argument of the type number. */
+/** Returns the value of a number argument. */
 export function number(value: Value | undefined): BigFloat {
   return value?.data instanceof BigFloat ? value.data : BigFloat.zero;
 }
 
-/** The elements of a list, set or tuple; of anything else none. */
+/** Returns the elements of a list, set or tuple, or an empty array for any other value. */
 export function elements(value: Value | undefined): readonly Value[] {
   return value !== undefined && isElements(value.data) ? value.data : [];
 }
 
-/** The entries of a map or object; of anything else none. */
+/** Returns the entries of a map or object, or an empty map for any other value. */
 export function entries(value: Value | undefined): ReadonlyMap<string, Value> {
   return value !== undefined && isEntries(value.data) ? value.data : new Map();
 }
 
-/** A list or tuple. A set counts only where its order does not matter. */
+/** Checks whether a value is a list or tuple. Sets are excluded because they are unordered. */
 export const isSequence = ({ type }: Value): boolean => type.kind === "list" || type.kind === "tuple";
 
-/** Whether the type has elements. */
+/** Checks whether a value is a list, tuple or set. */
 export const isCollection = ({ type }: Value): boolean =>
   isSequence({ type, data: null }) || type.kind === "set";
 
-/** A whole number from `least` to `most`, or why the argument is none. */
+/**
+ * Reads a number argument as an integer. Returns an error if it has a fractional part or lies outside the inclusive
+ * bounds.
+ *
+ * @param argument the zero-based index of the argument, for the error
+ */
 export function wholeNumber(
   value: Value | undefined,
   argument: number,
@@ -71,7 +80,7 @@ export function wholeNumber(
   return whole > most ? { error: `must be less than or equal to ${most}`, argument } : whole;
 }
 
-/** A function from strings to a string. */
+/** Declares a function whose parameters and result are all strings. */
 export function stringFunction(
   name: string,
   params: readonly string[],
@@ -88,7 +97,7 @@ export function stringFunction(
   };
 }
 
-/** A function from numbers to a number. */
+/** Declares a function whose parameters and result are all numbers. */
 export function numberFunction(
   name: string,
   params: readonly string[],
@@ -105,9 +114,12 @@ export function numberFunction(
   };
 }
 
-/** The type of all elements of a list or set; dynamic for a tuple. */
+/** Returns the element type of a list, set or map, or the dynamic type for any other value. */
 export const elementTypeOf = (value: Value | undefined): Type =>
   value !== undefined && "element" in value.type ? value.type.element : dynamicType;
 
-/** Go's machine integers have 64 bits, which shows when one length is divided by another. */
+/**
+ * Converts a length or index to a number with the 64-bit precision of a Go integer. The precision affects the result
+ * when one length is divided by another.
+ */
 export const size = (count: number): Value => numberValue(BigFloat.of(count, 64));

@@ -1,14 +1,18 @@
 /**
- * @module Long texts by what a reader takes for characters.
+ * @module Splits strings into user-perceived characters (grapheme clusters), using little memory even for long strings.
  */
 import { charactersOf } from "../../../diagnostics/characters.ts";
 
-/** Code units that are looked at together: what the segmenter holds while it walks is many times the text's size. */
+/**
+ * The number of UTF-16 code units that are segmented at a time. The segmenter needs many times as much memory as its
+ * input.
+ */
 const windowSize = 1024;
 
+/** Splits a string into grapheme clusters. */
 export const characters = (value: string): string[] => [...clusters(value)];
 
-/** How many characters there are. */
+/** Returns the number of grapheme clusters in a string. */
 export function characterCount(value: string): number {
   if (isPlain(value)) return value.length;
   let count = 0;
@@ -16,7 +20,7 @@ export function characterCount(value: string): number {
   return count;
 }
 
-/** The first characters, at most `count` of them. */
+/** Returns at most the first `count` grapheme clusters of a string. */
 export function firstCharacters(value: string, count: number): string {
   if (isPlain(value)) return value.slice(0, count);
   let result = "";
@@ -28,8 +32,11 @@ export function firstCharacters(value: string, count: number): string {
   return result;
 }
 
-/** Whether each code unit is a character: ASCII, where only a carriage return joins what follows it. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: all of ASCII but one
+/**
+ * Checks whether each code unit of a string is a whole character. This holds for ASCII without carriage returns, which
+ * combine with a following line feed.
+ */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern covers all of ASCII except the carriage return
 const isPlain = (value: string): boolean => /^[\0-\x0c\x0e-\x7f]*$/.test(value);
 
 const isHighSurrogate = (code: number): boolean => code >= 0xd800 && code < 0xdc00;
@@ -40,7 +47,7 @@ function* clusters(value: string): Generator<string> {
     const cut = start + size;
     const end = isHighSurrogate(value.charCodeAt(cut - 1)) ? cut + 1 : cut;
     const found = [...charactersOf(value.slice(start, end))];
-    // The window's last character may go on behind it.
+    // The last character in the window may continue beyond it, so it is left for the next window.
     if (end < value.length) found.pop();
     if (found.length === 0) {
       size *= 2;

@@ -1,6 +1,4 @@
-/**
- * @module `tostring` and its like.
- */
+/** @module Implements the type conversion functions, such as `tostring` and `tolist`. */
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { withMarks } from "../../../values/marks.ts";
 import {
@@ -23,7 +21,8 @@ function conversion(name: string, type: Type): EagerFunction {
     const given = value ?? nullValue(dynamicType);
     const converted = convert(given, type);
     if (!isConversionError(converted)) {
-      // A conversion for another function knows how many elements there will be; this one waits for them.
+      // An implicit conversion can derive the number of elements from an unknown value's type, but an explicit
+      // conversion must stay unknown.
       return isUnknown(given) && !isUnknown(converted.value)
         ? withMarks(unknownValue(converted.value.type, { notNull: true }), given.marks ?? [])
         : converted.value;

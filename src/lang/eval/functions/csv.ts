@@ -1,9 +1,10 @@
-/**
- * @module Comma-separated values (RFC 4180), read as strictly as Go's `encoding/csv` does.
- */
+/** @module Parses comma-separated values (RFC 4180) as strictly as Go's `encoding/csv` does. */
 import { type FunctionError, functionError } from "../function-definition.ts";
 
-/** The records, empty lines left out; all of them must have as many fields as the first. */
+/**
+ * Parses CSV into records and skips empty lines. Returns an error if a quote is misplaced or the records differ in
+ * their number of fields.
+ */
 export function parseCsv(source: string): readonly (readonly string[])[] | FunctionError {
   const records: string[][] = [];
   const field = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r?\n|$)/y;

@@ -1,6 +1,4 @@
-/**
- * @module Encodings of text: Base64, JSON, CSV, URL, gzip.
- */
+/** @module Implements the encoding and decoding functions for Base64, JSON, CSV, URLs and gzip. */
 import { constants, crc32, deflateRawSync, gunzipSync } from "node:zlib";
 import { BigFloat } from "../../../values/big-float.ts";
 import { toJson } from "../../../values/json/json.ts";
@@ -30,7 +28,7 @@ import { parseCsv } from "./csv.ts";
 
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Bytes as text; undefined when they are not UTF-8. */
+/** Decodes bytes as UTF-8. Returns undefined if they are not valid UTF-8. */
 export function utf8(bytes: Uint8Array): string | undefined {
   try {
     return strictUtf8.decode(bytes);
@@ -39,7 +37,7 @@ export function utf8(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** The bytes of Base64 text with its padding; line ends do not matter. */
+/** Decodes a Base64 string. Padding is required, and line breaks are ignored. */
 function fromBase64(encoded: string): Uint8Array | FunctionError {
   const compact = encoded.replace(/[\r\n]/g, "");
   const proper = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(compact);
@@ -52,7 +50,10 @@ function decodedText(bytes: Uint8Array | FunctionError): string | FunctionError 
   return utf8(bytes) ?? functionError("the result of decoding the provided string is not valid UTF-8");
 }
 
-/** Go's writer ends its output with a flush and an empty block, and names no operating system. */
+/**
+ * Compresses a string with gzip and encodes it as Base64. To match Go's writer, the header specifies no operating
+ * system, and the stream ends with a flush and an empty block.
+ */
 function gzip(value: string): string {
   const bytes = Buffer.from(value);
   const trailer = Buffer.alloc(8);
@@ -66,7 +67,7 @@ function gzip(value: string): string {
   ]).toString("base64");
 }
 
-/** What is unpacked at most: a few bytes can make gigabytes. Bytes. */
+/** The maximum size of decompressed data, in bytes. A small input could otherwise expand to gigabytes. */
 const longestText = 256 * 2 ** 20;
 
 function gunzip(encoded: string): string | FunctionError {
@@ -116,7 +117,7 @@ const jsonencode: EagerFunction = {
   },
 };
 
-/** How the text will begin, which follows from its type. */
+/** Returns the prefix that the JSON encoding of a partly unknown value must have, based on the value's type. */
 function jsonPrefix(value: Value): { readonly prefix?: string } {
   if (isUnknown(value)) return {};
   const { kind } = value.type;
@@ -124,7 +125,9 @@ function jsonPrefix(value: Value): { readonly prefix?: string } {
   return kind === "map" || kind === "object" ? { prefix: "{" } : {};
 }
 
-/** A JSON tree as a value of the type that it has by itself: objects and tuples. */
+/**
+ * Converts parsed JSON to a value of its implied type, in which arrays become tuples and JSON objects become objects.
+ */
 function impliedValue(json: Json): Value {
   if (json === null) return nullValue(dynamicType);
   if (typeof json === "string") return stringValue(json);
@@ -171,7 +174,10 @@ const csvdecode: EagerFunction = {
   },
 };
 
-/** Names of encodings for Node's decoder and, where it can also write them, its buffers. */
+/**
+ * Returns the encoder for a named character encoding, or undefined if the encoding is not supported. The encoder
+ * returns undefined for a string that it cannot represent.
+ */
 function textEncoder(encoding: string): ((value: string) => Uint8Array | undefined) | undefined {
   switch (encoding.toUpperCase().replace(/_/g, "-")) {
     case "UTF-8":
@@ -200,7 +206,10 @@ function singleBytes(value: string, most: number): Uint8Array | undefined {
     : undefined;
 }
 
-/** What windows-1252 has where ISO 8859-1 has control characters, from 0x80; Node's decoder leaves them out. */
+/**
+ * The windows-1252 characters from 0x80 to 0x9F, where ISO 8859-1 has control characters. Node's decoder does not map
+ * this range.
+ */
 const windows1252 = "€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ";
 
 function toWindows1252(value: string): Uint8Array | undefined {

@@ -1,6 +1,4 @@
-/**
- * @module `try` and `can`: expressions that may fail.
- */
+/** @module Implements `try` and `can`, which catch errors in their arguments. */
 import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { marksDeep, withMarks } from "../../../values/marks.ts";
 import { boolType } from "../../../values/type.ts";
@@ -14,7 +12,10 @@ function describe({ summary, detail, range }: Diagnostic): string {
   return `- ${summary}${location}\n  ${detail}`;
 }
 
-/** An unknown argument may fail once it is known; then another one counts, whose type may differ. */
+/**
+ * Returns the result of `try` for an argument that is not wholly known. The type is dynamic, because the argument may
+ * still fail and the fallback may have a different type.
+ */
 const undecided = (value: Value): Value => withMarks(anything, marksDeep(value));
 
 export const errorFunctions: readonly LazyFunction[] = [

@@ -35,12 +35,12 @@ function shown(text: string): string {
   return outcome.diagnostics[0]?.detail ?? showValue(outcome.value);
 }
 
-describe("files", () => {
+describe("file functions", () => {
   it.each([
     ['file("a.txt") == "hällo\\n"', "true"],
     ['file("./sub/../a.txt") == "hällo\\n"', "true"],
     ['filebase64("bin.dat")', '"//4A"'],
-    // By md5sum, sha1sum, sha256sum and sha512sum.
+    // The expected hashes were computed with md5sum, sha1sum, sha256sum and sha512sum.
     ['filemd5("sub/b.txt")', '"92eb5ffee6ae2fec3ad71c777531578f"'],
     ['filesha1("sub/b.txt")', '"e9d71f5ee7c92d6dc9e92ffdad17b8bd49418f98"'],
     ['filesha256("sub/b.txt")', '"3e23e8160039594a33894f6564e1b1348bbd7a0088d42c4acb73eeaed59c009d"'],
@@ -54,16 +54,16 @@ describe("files", () => {
     ['fileset(".", "?.[!x]xt")', "toset([])"],
     ['fileset(".", "[a-b].t?t")', 'toset([\n  "a.txt",\n])'],
     ['fileset("nowhere", "*")', "toset([])"],
-  ])("%s is %s", (text, result) => {
+  ])("evaluates %s to %s", (text, result) => {
     expect(shown(text)).toBe(result);
   });
 
-  it("are found from the base directory", () => {
+  it("resolves paths against the base directory and the home directory", () => {
     expect(shown('abspath("x/../y")')).toBe(JSON.stringify(join(directory, "y")));
     expect(shown('pathexpand("~/x")')).toBe(JSON.stringify(`${homedir()}/x`));
   });
 
-  it("say what is wrong with them", () => {
+  it("reports a missing file, invalid UTF-8, a directory or an invalid pattern", () => {
     expect(shown('file("nope")')).toContain('Invalid value for "path" parameter: no file exists at "nope"');
     expect(shown('file("bin.dat")')).toContain('contents of "bin.dat" are not valid UTF-8');
     expect(shown('file("sub")')).toContain('"sub" is a directory');
@@ -72,7 +72,7 @@ describe("files", () => {
   });
 });
 
-describe("templates", () => {
+describe("template functions", () => {
   it.each([
     ['templatefile("t.tftpl", { name = "x", ports = [80, 443] }) == "Hello x! 80 443\\n"', "true"],
     ['templatefile("list.tftpl", { xs = ["a"] })', '[\n  "A",\n]'],
@@ -80,7 +80,7 @@ describe("templates", () => {
     ['templatestring("$${a}-$${upper(b)}", { a = 1, b = "x" })', '"1-X"'],
     ['templatefile("t.tftpl", { name = sensitive("x"), ports = [] })', "(sensitive value)"],
     ['templatefile("inner.tftpl", tomap({ x = "y" }))', '"inner y"'],
-  ])("%s is %s", (text, result) => {
+  ])("evaluates %s to %s", (text, result) => {
     expect(shown(text)).toBe(result);
   });
 
@@ -93,11 +93,11 @@ describe("templates", () => {
     ['templatefile("t.tftpl", { "a b" = 1 })', 'invalid template variable name "a b"'],
     ['templatefile("t.tftpl", [])', "invalid vars value: must be a map"],
     ['templatefile("endless.tftpl", {})', "nested more than 50 levels deep"],
-  ])("%s fails", (text, part) => {
+  ])("reports an error for %s", (text, part) => {
     expect(shown(text)).toContain(part);
   });
 
-  it("says once that templates are nested too deeply", () => {
+  it("reports excessive template nesting only once", () => {
     expect(shown('templatefile("endless.tftpl", {})')).toBe(
       'Invalid value for "path" parameter: templates are nested more than 50 levels deep.',
     );

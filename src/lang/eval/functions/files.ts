@@ -1,5 +1,6 @@
 /**
- * @module Files of the configuration, by paths relative to a base directory.
+ * @module Implements the filesystem functions, such as `file` and `fileset`. Relative paths are resolved against a base
+ * directory.
  */
 import { statSync } from "node:fs";
 import { homedir } from "node:os";
@@ -19,7 +20,7 @@ import { utf8 } from "./encoding.ts";
 import { matchingFiles } from "./glob.ts";
 import { type HashAlgorithm, hash } from "./hashes.ts";
 
-/** `~` and `~/…` with the home directory. */
+/** Replaces a leading `~` in a path with the home directory. */
 function expandHome(path: string): string {
   return path === "~" || path.startsWith("~/") ? homedir() + path.slice(1) : path;
 }
@@ -31,7 +32,9 @@ function readablePath(baseDirectory: string, path: string): string {
   return absolute;
 }
 
-/** Runs a read, and converts a refusal by the boundary to an error about the first argument. */
+/**
+ * Runs a read operation. If the `-untrusted` boundary forbids it, returns an error for the function's first argument.
+ */
 function withinBoundary<T>(path: string, read: () => T): T | FunctionError {
   try {
     return read();
@@ -61,6 +64,7 @@ function readBytes(baseDirectory: string, path: string): Uint8Array | FunctionEr
   }
 }
 
+/** Reads a UTF-8 file. Returns an error for the function's first argument if the file cannot be read or decoded. */
 export function readText(baseDirectory: string, path: string): string | FunctionError {
   const bytes = readBytes(baseDirectory, path);
   if ("error" in bytes) return bytes;
@@ -79,7 +83,11 @@ function exists(baseDirectory: string, path: string): boolean | FunctionError {
   return status.isFile() || functionError(`${JSON.stringify(path)} is a directory, not a file`, 0);
 }
 
-/** Functions that read files below `baseDirectory`, an absolute path; paths that are absolute themselves work too. */
+/**
+ * Creates the filesystem functions.
+ *
+ * @param baseDirectory the absolute directory against which relative paths are resolved
+ */
 export function fileFunctions(baseDirectory: string): readonly EagerFunction[] {
   const reading = (name: string, use: (bytes: Uint8Array) => string): EagerFunction =>
     stringFunction(name, ["path"], (path) => {
@@ -124,12 +132,12 @@ export function fileFunctions(baseDirectory: string): readonly EagerFunction[] {
   ];
 }
 
-/** Go's `filepath.Base`: of nothing it is ".", of the root "/". */
+/** Returns the last element of a path, as Go's `filepath.Base` does: "." for an empty path and "/" for the root. */
 function baseName(path: string): string {
   return path === "" ? "." : posix.basename(path) || "/";
 }
 
-/** Go's `filepath.Dir`: what is before the last slash, tidied. */
+/** Returns the normalised part of a path before its last slash, as Go's `filepath.Dir` does. */
 function directoryName(path: string): string {
   const directory = posix.normalize(path.slice(0, path.lastIndexOf("/") + 1));
   return directory === "/" ? "/" : directory.replace(/\/$/, "");

@@ -1,6 +1,4 @@
-/**
- * @module `format` and `formatlist`: Go's verbs, as far as cty has them.
- */
+/** @module Implements `format` and `formatlist`, with the subset of Go's formatting verbs that cty supports. */
 import { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { toJson } from "../../../values/json/json.ts";
@@ -14,23 +12,26 @@ import { elements, isCollection, parameter, text } from "./arguments.ts";
 import { characterCount, firstCharacters } from "./characters.ts";
 import { decimalText, exponentText, shortestText } from "./number-format.ts";
 
-/** One verb of a format: `%[2]-08.3f`. */
+/** A parsed verb in a format string, such as `%-08.3f`. */
 interface Verb {
   readonly letter: string;
   readonly flags: string;
   readonly width: number | undefined;
   readonly precision: number | undefined;
-  /** As written, and where: for messages. */
+  /** The source text of the verb. Error messages quote it together with its byte offset. */
   readonly raw: string;
   readonly offset: number;
 }
 
 const verbPattern = /^%([ #+0-]*)([1-9]\d*)?(?:\.(\d*))?(?:\[(\d+)\])?(?:([A-Za-z%])|$)?/;
 
-/** More characters than anybody writes, and few enough to hold. */
+/**
+ * The maximum width or precision of a verb. It exceeds any realistic use but keeps the result small enough to fit in
+ * memory.
+ */
 const widest = 1_000_000;
 
-/** The text, or what is wrong with the format or an argument. */
+/** Formats arguments according to a format string. Returns an error if the format string or an argument is invalid. */
 function formatText(format: string, args: readonly Value[]): string | FunctionError {
   let result = "";
   let next = 0;
@@ -108,7 +109,10 @@ function unsuitable({ raw, offset }: Verb, problem: string): FunctionError {
   return functionError(`unsupported value for ${JSON.stringify(raw)} at ${offset}: ${problem}`);
 }
 
-/** `%v`: a string as it is, a number as short as possible, everything else and `%#v` as JSON. */
+/**
+ * Formats a value for `%v`. Strings and bools are printed plainly, and numbers in their shortest form. Other values,
+ * and all values for `%#v`, are printed as JSON.
+ */
 function formatNatural(verb: Verb, argument: Value): string | FunctionError {
   const { data } = argument;
   if (!verb.flags.includes("#")) {
@@ -149,7 +153,7 @@ function signed({ flags }: Verb, number: BigFloat, formatted: string): string {
   return flags.includes("+") ? `+${formatted}` : flags.includes(" ") ? ` ${formatted}` : formatted;
 }
 
-/** A precision is the number of characters that a string may have. */
+/** Truncates a string to the number of characters that the verb's precision specifies. */
 function cut({ precision }: Verb, value: string): string {
   return precision === undefined ? value : firstCharacters(value, precision);
 }
@@ -180,7 +184,7 @@ const formatlist: EagerFunction = {
   variadic: parameter("args", dynamicType, { allowNull: true, allowUnknown: true }),
   returnType: (): Type => listOf(stringType),
   call: ([pattern, ...args]) => {
-    // How many there will be is not known.
+    // If the length of any argument is unknown, the length of the result is also unknown.
     const isOpen = (value: Value): boolean =>
       isOpenSet(value) || (isUnknown(value) && (isCollection(value) || value.type.kind === "dynamic"));
     if (args.some(isOpen)) return unknownValue(listOf(stringType), { notNull: true });

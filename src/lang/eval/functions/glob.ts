@@ -1,5 +1,6 @@
 /**
- * @module File names by patterns: `*`, `?`, `[…]`, `{a,b}`, and `**` for any number of directories.
+ * @module Finds the files that match a `fileset` pattern. Patterns support `*`, `?`, `[…]`, `{a,b}`, and `**` for any
+ * number of directories.
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +9,10 @@ import { globRegExp } from "../../regexp/glob.ts";
 import { isGoRegExp } from "../../regexp/go-regexp.ts";
 import { type FunctionError, functionError } from "../function-definition.ts";
 
-/** The regular files below `directory` whose relative path, with `/`, matches. A directory that is not there has none. */
+/**
+ * Returns the slash-separated relative paths of the regular files below `directory` that match a pattern. The result is
+ * empty if the directory does not exist.
+ */
 export function matchingFiles(directory: string, pattern: string): readonly string[] | FunctionError {
   const matcher = globRegExp(pattern.replace(/^\.\//, ""));
   if (!isGoRegExp(matcher)) return syntaxError;
@@ -26,7 +30,10 @@ export function matchingFiles(directory: string, pattern: string): readonly stri
   return found;
 }
 
-/** With `-untrusted`, `.git` and links that leave the checkout match nothing. */
+/**
+ * Checks whether a path may be read. With `-untrusted`, this excludes `.git` and symbolic links that point outside the
+ * checkout.
+ */
 function isReadable(path: string): boolean {
   try {
     checkConfiguredPath(path, "read");

@@ -1,6 +1,4 @@
-/**
- * @module Hashes of text, and name-based UUIDs (RFC 4122, version 5).
- */
+/** @module Implements the hash functions and `uuidv5`, which generates name-based UUIDs (RFC 4122, version 5). */
 import { createHash } from "node:crypto";
 import { type EagerFunction, type FunctionError, functionError } from "../function-definition.ts";
 import { stringFunction } from "./arguments.ts";

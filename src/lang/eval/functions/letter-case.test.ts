@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { lower, title, upper } from "./letter-case.ts";
 
-// What `tofu console` 1.12.6 answers.
+// The expected values are the output of `tofu console` 1.12.6.
 describe("upper", () => {
   it.each([
     ["\u01c6 \u01c5", "\u01c4 \u01c4"],
@@ -9,9 +9,9 @@ describe("upper", () => {
     ["\u1fb4 \u1f88 ß ŉ ﬁ", "\u1fb4 \u1f88 ß ŉ ﬁ"],
     ["\u10d0", "\u1c90"],
     ["ı ς ÿ", "I Σ Ÿ"],
-    // They have capitals since Unicode 16 and 17.
+    // These letters gained upper-case forms only in Unicode 16 and 17.
     ["\u019b \u1c8a \u{10d70} \u{16ebb}", "\u019b \u1c8a \u{10d70} \u{16ebb}"],
-  ])("%s", (value, expected) => expect(upper(value)).toBe(expected));
+  ])("converts %s to upper case as OpenTofu does", (value, expected) => expect(upper(value)).toBe(expected));
 });
 
 describe("lower", () => {
@@ -19,7 +19,7 @@ describe("lower", () => {
     ["ΑΣ İ ẞ", "ασ i ß"],
     ["\u01c5 \u1fbc", "\u01c6 \u1fb3"],
     ["\ua7cb \ua7dc", "\ua7cb \ua7dc"],
-  ])("%s", (value, expected) => expect(lower(value)).toBe(expected));
+  ])("converts %s to lower case as OpenTofu does", (value, expected) => expect(lower(value)).toBe(expected));
 });
 
 describe("title", () => {
@@ -32,5 +32,5 @@ describe("title", () => {
     ["a\u2003b\u0085c\u00a0d\u00b7e", "A\u2003B\u0085C\u00a0D\u00b7e"],
     ["\u{10428}b", "\u{10400}b"],
     ["", ""],
-  ])("%j", (value, expected) => expect(title(value)).toBe(expected));
+  ])("converts %j to title case as OpenTofu does", (value, expected) => expect(title(value)).toBe(expected));
 });

@@ -1,14 +1,18 @@
 /**
- * @module Upper, lower and title case as Go has them: one code point at a time, by Unicode's simple mappings.
+ * @module Converts strings to upper, lower and title case as Go does: one code point at a time, using Unicode's simple
+ * case mappings.
  *
- * Source: UnicodeData.txt of the Unicode Character Database as of Unicode 15.0, which OpenTofu is built with, and Go's `strings.Title`.
+ * Sources: Go's `strings.Title`, and UnicodeData.txt from Unicode 15.0, the version that OpenTofu is built with.
  */
 
-/** Letters that have another case since Unicode 16 or 17 only, and those cases. */
+/** Matches the letters whose case mappings were added in Unicode 16 or 17. OpenTofu leaves them unchanged. */
 const younger =
   /^[\u019b\u0264\u1c89\u1c8a\ua7cb-\ua7cf\ua7d2-\ua7d5\ua7da-\ua7dc\u{10d50}-\u{10d65}\u{10d70}-\u{10d85}\u{16ea0}-\u{16ed3}]$/u;
 
-/** "ß" has no upper case of one letter, and stays. */
+/**
+ * Applies a case mapping to each code point. A character that would map to several code points, such as "ß", is left
+ * unchanged.
+ */
 function mapped(value: string, change: (character: string) => string): string {
   let changed = "";
   for (const character of value) {
@@ -23,7 +27,10 @@ export const upper = (value: string): string => mapped(value, upperOf);
 export const lower = (value: string): string =>
   mapped(value, (character) => (character === "İ" ? "i" : character.toLowerCase()));
 
-/** Letters with an iota below: in full they become two letters, by the simple mapping the one that has them as lower case. */
+/**
+ * Matches the Greek letters with an iota subscript. JavaScript converts each of them to two capitals, but the simple
+ * mapping yields a single letter.
+ */
 const withIota = /^[\u1f80-\u1f87\u1f90-\u1f97\u1fa0-\u1fa7\u1fb3\u1fc3\u1ff3]$/;
 
 function upperOf(character: string): string {
@@ -32,7 +39,7 @@ function upperOf(character: string): string {
   return String.fromCharCode(character.charCodeAt(0) + distance);
 }
 
-/** The pairs of letters that are one character, in each of their cases, and how they begin a word. */
+/** Maps every case of a digraph that is a single code point, such as "ǆ", to its title-case form. */
 const digraphs: ReadonlyMap<string, string> = new Map(
   ["\u01c4\u01c5\u01c6", "\u01c7\u01c8\u01c9", "\u01ca\u01cb\u01cc", "\u01f1\u01f2\u01f3"].flatMap(
     ([upperCase = "", titleCase = "", lowerCase = ""]) =>
@@ -40,12 +47,15 @@ const digraphs: ReadonlyMap<string, string> = new Map(
   ),
 );
 
-/** Georgian has capitals for whole texts only: no word begins with one. */
+/** Matches the Georgian letters. Georgian uses capitals only in all-caps text, so title case does not change them. */
 const georgian = /^[\u10d0-\u10fa\u10fd-\u10ff]$/;
 
 const titleOf = (character: string): string =>
   georgian.test(character) ? character : (digraphs.get(character) ?? upperOf(character));
 
-/** What follows ASCII that is no letter, digit or underscore, or white space, begins a word. */
+/**
+ * Capitalises the first letter of each word. Words are separated by whitespace and by any ASCII character other than a
+ * letter, digit or underscore.
+ */
 export const title = (value: string): string =>
   value.replace(/(?<=^|(?!\w)[\0-\x7f]|[\p{White_Space}])[\s\S]/gu, (first) => mapped(first, titleOf));

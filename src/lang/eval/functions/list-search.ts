@@ -1,6 +1,4 @@
-/**
- * @module Finding, testing and choosing among the elements of a list, tuple or set.
- */
+/** @module Implements the functions that search, test and filter the elements of a list, tuple or set. */
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { isOpenSet } from "../../../values/set.ts";
 import { compareText, distinctValues, membership } from "../../../values/set-order.ts";
@@ -81,7 +79,7 @@ const sort: EagerFunction = {
   params: [parameter("list", listOf(stringType), { allowUnknown: "inside" })],
   returnType: listOf(stringType),
   call: ([list]) => {
-    // Where each one will come is not known, only how many there are.
+    // A single unknown element makes the whole order unknown, so only the length of the result is known.
     if (elements(list).some(isUnknown)) {
       return listValue(
         stringType,
@@ -132,7 +130,7 @@ const alltrue: EagerFunction = {
   params: [parameter("list", listOf(boolType), { allowUnknown: "inside" })],
   returnType: boolType,
   call: ([list]) => {
-    // In order: an unknown element hides what comes after it. A null counts as false.
+    // The first element that is not true determines the result, even if it is unknown. A null element counts as false.
     const decisive = elements(list).find(({ data }) => data !== true);
     if (decisive === undefined) return boolValue(true);
     return isUnknown(decisive) ? unknownValue(boolType, { notNull: true }) : boolValue(false);
@@ -175,7 +173,7 @@ const matchkeys: EagerFunction = {
     if (elements(values).length !== elements(keys).length) {
       return functionError("length of keys and values should be equal");
     }
-    // They are compared as one type: 3 is in ["3"].
+    // Both lists are converted to a common type first, so the key 3 matches the search set ["3"].
     const type = unify([keys!.type, searchset!.type]);
     const [ownKeys, wanted] = [keys!, searchset!].map((list) => type && convert(list, type));
     if (

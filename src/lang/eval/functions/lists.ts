@@ -1,6 +1,4 @@
-/**
- * @module Lists and tuples: their size, their parts, and new ones made of them.
- */
+/** @module Implements the functions that measure, slice, combine and generate lists and tuples. */
 import { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { marksDeep, withMarks } from "../../../values/marks.ts";
@@ -72,7 +70,7 @@ const element: EagerFunction = {
 const sameKind = (value: Value | undefined): Type =>
   value === undefined || value.type.kind === "tuple" ? dynamicType : value.type;
 
-/** A list again, or a tuple of what is left of one. */
+/** Builds a tuple from `values` if `model` is a tuple, and otherwise a list of the same type as `model`. */
 const like = (model: Value, values: readonly Value[]): Value =>
   model.type.kind === "tuple" ? tupleValue(values) : { type: model.type, data: values };
 
@@ -117,12 +115,15 @@ const flatten: EagerFunction = {
     const flat: Value[] = [];
     const marks = new Set<Mark>();
     if (collect(list!, flat, marks)) return withMarks(tupleValue(flat), marks);
-    // What is in it stays as secret as it is there, wherever it will be.
+    // The positions of the marked elements are unknown, so the whole result inherits their marks.
     return withMarks(unknownValue(dynamicType), marksDeep(list!));
   },
 };
 
-/** False when the number of elements is not known. The marks of inner sequences go to the result. */
+/**
+ * Appends the flattened elements of a value to `flat`, and adds the marks of nested sequences to `marks`. Returns false
+ * if the number of elements is unknown.
+ */
 function collect(value: Value, flat: Value[], marks: Set<Mark>): boolean {
   if (isOpenSet(value)) return false;
   for (const inner of elements(value)) {
@@ -219,7 +220,10 @@ interface Bounds {
   readonly step: BigFloat;
 }
 
-/** Without a step the range counts towards its end, also downwards. */
+/**
+ * Derives the start, limit and step from the arguments of `range`. The default step is 1, or -1 if the limit is below
+ * the start.
+ */
 function rangeBounds(args: readonly BigFloat[]): Bounds | FunctionError {
   const [first, second, third] = args;
   if (first === undefined || args.length > 3) {

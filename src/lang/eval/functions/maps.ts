@@ -1,6 +1,4 @@
-/**
- * @module Maps and objects.
- */
+/** @module Implements the functions for maps and objects, and `coalesce`. */
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { sortedEntries } from "../../../values/set-order.ts";
 import {
@@ -90,7 +88,7 @@ const lookup: EagerFunction = {
       return functionError(`the given object has no attribute ${JSON.stringify(text(key))}`, 0);
     }
     if (map!.type.kind !== "map" || fallback === undefined) return found ?? fallback!;
-    // The default has to fit even where it is not needed.
+    // The default must be convertible to the element type even if the key exists.
     const converted = convert(fallback, map!.type.element);
     if (!isConversionError(converted)) return found ?? converted.value;
     return functionError("the default value must have the same type as the map elements", 2);

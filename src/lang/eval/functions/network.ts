@@ -1,6 +1,4 @@
-/**
- * @module Networks in CIDR notation.
- */
+/** @module Implements the IP network functions, such as `cidrhost` and `cidrsubnet`. */
 
 import { type Address, addressText, parseAddress } from "../../../values/ip-address.ts";
 import { boolType, listOf, numberType, stringType } from "../../../values/type.ts";
@@ -13,7 +11,7 @@ import {
 } from "../function-definition.ts";
 import { number, parameter, stringFunction, text, wholeNumber } from "./arguments.ts";
 
-/** A network: its address with all host bits zero, and how many bits are the network's. */
+/** An IP network, which consists of an address with all host bits cleared and a prefix length in bits. */
 interface Network extends Address {
   readonly prefix: number;
 }
@@ -28,7 +26,7 @@ function parseNetwork(cidr: string): Network | FunctionError {
   return unmapped({ ...masked(address, prefix), prefix });
 }
 
-/** An IPv4 network written in IPv6's form is an IPv4 network. */
+/** Converts an IPv4-mapped IPv6 network to the equivalent IPv4 network. Other networks are returned unchanged. */
 function unmapped(network: Network): Network {
   const isMapped = network.bits === 128 && network.prefix >= 96 && network.value >> 32n === 0xffffn;
   return isMapped ? { bits: 32, value: network.value & 0xffff_ffffn, prefix: network.prefix - 96 } : network;
@@ -45,7 +43,7 @@ function cidrhost(cidr: string, host: bigint): string | FunctionError {
   const network = parseNetwork(cidr);
   if (isFunctionError(network)) return network;
   const size = 1n << BigInt(network.bits - network.prefix);
-  // Negative numbers count from the end.
+  // A negative host number counts backwards from the end of the network.
   const offset = host < 0n ? size + host : host;
   if (offset < 0n || offset >= size) {
     return functionError(`prefix of ${network.prefix} does not accommodate a host numbered ${host}`);
@@ -93,7 +91,7 @@ function cidrsubnets(cidr: string, sizes: readonly Value[]): Value | FunctionErr
       );
     }
     const step = 1n << BigInt(network.bits - prefix);
-    // The next multiple of the subnet's size.
+    // A subnet must start at a multiple of its size, so the next free address is rounded up.
     const value = ((free + step - 1n) / step) * step;
     if (value + step > end) {
       const last = subnets.at(-1);

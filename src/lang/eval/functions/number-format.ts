@@ -1,10 +1,8 @@
-/**
- * @module Numbers as text with a given number of digits, as Go's `big.Float.Text` writes them.
- */
+/** @module Formats numbers with a given number of digits, as Go's `big.Float.Text` does. */
 import type { BigFloat } from "../../../values/big-float.ts";
 import { withoutZeros } from "../../../values/binary-decimal.ts";
 
-/** The decimal digits of a number, `0.DIGITS × 10^point`. */
+/** A number in decimal form, whose magnitude is `0.DIGITS × 10^point`. */
 interface Decimal {
   readonly negative: boolean;
   readonly digits: string;
@@ -20,7 +18,7 @@ function decimalOf(number: BigFloat, exact: boolean): Decimal {
   return { negative: number.sign < 0, digits, point: digits === "" ? 1 : whole.length - leading };
 }
 
-/** Rounded to `count` digits, half to even. */
+/** Rounds a decimal to `count` significant digits. Ties round to even. */
 function roundDigits(decimal: Decimal, count: number): Decimal {
   const { digits, point } = decimal;
   if (count >= digits.length) return decimal;
@@ -39,7 +37,7 @@ function trimmed(decimal: Decimal): Decimal {
   return { ...decimal, digits, point: digits === "" ? 1 : decimal.point };
 }
 
-/** `%f`: with exactly `places` decimals. */
+/** Formats a number as `%f` does, with exactly `places` decimal places. */
 export function decimalText(number: BigFloat, places: number): string {
   const exact = decimalOf(number, true);
   const { negative, digits, point } = roundDigits(exact, exact.point + places);
@@ -52,7 +50,7 @@ function fixed(digits: string, point: number, places: number): string {
   return whole + (places > 0 ? `.${fraction.padEnd(places, "0").slice(0, places)}` : "");
 }
 
-/** `%e`: one digit before the point, `places` after it. */
+/** Formats a number in scientific notation as `%e` does, with `places` digits after the decimal point. */
 export function exponentText(number: BigFloat, places: number): string {
   const { negative, digits, point } = roundDigits(decimalOf(number, true), places + 1);
   return (negative ? "-" : "") + scientific(digits, point, places);
@@ -65,7 +63,10 @@ function scientific(digits: string, point: number, places: number): string {
   return `${digits[0] ?? "0"}${fraction}e${exponent < 0 ? "-" : "+"}${size}`;
 }
 
-/** `%g`: with an exponent when it is below -4, or not below the precision, of the shortest form 6.*/
+/**
+ * Formats a number as `%g` does. Scientific notation is used if the exponent is less than -4 or at least the precision,
+ * for which the default threshold is 6.
+ */
 export function shortestText(number: BigFloat, precision?: number): string {
   if (!number.isFinite) return number.toString();
   const decimal =

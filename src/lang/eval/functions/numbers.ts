@@ -1,6 +1,4 @@
-/**
- * @module Arithmetic functions.
- */
+/** @module Implements the numeric functions, such as `ceil`, `max` and `parseint`. */
 import { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { dynamicType, numberType } from "../../../values/type.ts";
@@ -8,7 +6,7 @@ import { numberValue } from "../../../values/value.ts";
 import { type EagerFunction, functionError } from "../function-definition.ts";
 import { elements, isCollection, number, numberFunction, parameter, text, wholeNumber } from "./arguments.ts";
 
-/** Towards positive (1) or negative (-1) infinity. */
+/** Rounds a number to an integer, upwards if `direction` is 1 and downwards if it is -1. */
 function round(value: BigFloat, direction: 1 | -1): BigFloat {
   if (!value.isFinite || value.isInteger) return value;
   const whole = BigFloat.of(value.toBigInt());
@@ -17,7 +15,7 @@ function round(value: BigFloat, direction: 1 | -1): BigFloat {
 
 const machineInteger = "value must be a whole number, between -9223372036854775808 and 9223372036854775807";
 
-/** The range of whole numbers that OpenTofu's `signum` accepts. */
+/** Checks whether a number is a signed 64-bit integer, which OpenTofu's `signum` requires. */
 function isMachineInteger(value: BigFloat): boolean {
   return value.isInteger && BigInt.asIntN(64, value.toBigInt()) === value.toBigInt();
 }
@@ -38,7 +36,10 @@ function extreme(name: "min" | "max", order: 1 | -1): EagerFunction {
   };
 }
 
-/** Of doubles, as Go calculates these; a result that is no number is an error. */
+/**
+ * Declares a function that calculates in double precision, as OpenTofu's Go implementation does. A NaN result is an
+ * error.
+ */
 function floating(
   name: string,
   params: readonly string[],
@@ -90,7 +91,10 @@ const parseint: EagerFunction = {
 
 const digitLetters = "0123456789abcdefghijklmnopqrstuvwxyz";
 
-/** Up to base 36 the case of letters does not matter; above, capitals come after small letters. */
+/**
+ * Parses an integer in the given base, or returns undefined if it is invalid. Up to base 36, letters are
+ * case-insensitive. In higher bases, the upper-case letters follow the lower-case ones.
+ */
 function parseDigits(digits: string, base: number): bigint | undefined {
   const match = /^([+-]?)([0-9A-Za-z]+)$/.exec(digits);
   if (match === null) return undefined;

@@ -1,6 +1,4 @@
-/**
- * @module `regex` and `regexall`.
- */
+/** @module Implements `regex` and `regexall`. */
 
 import { dynamicType, listOf, objectOf, stringType, type Type, tupleOf } from "../../../values/type.ts";
 import {
@@ -15,7 +13,10 @@ import { type GoMatch, goRegExp, isGoRegExp } from "../../regexp/go-regexp.ts";
 import { type EagerFunction, type FunctionError, functionError } from "../function-definition.ts";
 import { badPattern, parameter, text } from "./arguments.ts";
 
-/** A string without groups, a tuple of the groups, or an object of the named ones. */
+/**
+ * Returns the type of one match of a pattern: a string if it has no capture groups, a tuple for unnamed groups, or an
+ * object for named groups.
+ */
 function matchType(pattern: Value | undefined): Type | FunctionError {
   if (pattern === undefined || isUnknown(pattern)) return dynamicType;
   const regExp = goRegExp(text(pattern));
@@ -34,7 +35,7 @@ function matchValue({ text, groups, positions }: GoMatch): Value {
     group === undefined ? nullValue(stringType) : stringValue(group);
   if (groups.length === 0) return stringValue(text);
   if (positions.size === 0) return tupleValue(groups.map(part));
-  // Of several groups of one name the last counts, also when it took no part, as in OpenTofu.
+  // As in OpenTofu, the last of several groups with the same name is used, even if it did not participate in the match.
   return objectValue(new Map([...positions].map(([name, all]) => [name, part(groups[all.at(-1)!])])));
 }
 

@@ -1,6 +1,4 @@
-/**
- * @module The marks that keep values from being shown or stored.
- */
+/** @module Implements the functions that add, remove and test the sensitive and ephemeral marks. */
 import { unmark, withMark } from "../../../values/marks.ts";
 import { boolType, dynamicType, type Type } from "../../../values/type.ts";
 import {
@@ -39,7 +37,7 @@ export const sensitivityFunctions: readonly EagerFunction[] = [
     name: "issensitive",
     params: asItIs,
     returnType: boolType,
-    // What is unknown may still turn out to be sensitive, or be no more.
+    // The sensitivity of an unknown value can still change when it becomes known.
     call: ([value]) =>
       isUnknown(value!) ? unknownValue(boolType) : boolValue(isMarked(value!, "sensitive")),
   },

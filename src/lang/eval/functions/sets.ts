@@ -1,6 +1,4 @@
-/**
- * @module Set algebra and products.
- */
+/** @module Implements `setunion`, `setintersection`, `setsubtract` and `setproduct`. */
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { marksDeep, withMarks } from "../../../values/marks.ts";
 import { isOpenSet, markedSet } from "../../../values/set.ts";
@@ -12,14 +10,18 @@ import { mostItems } from "../evaluator.ts";
 import { type EagerFunction, functionError } from "../function-definition.ts";
 import { elements, type Flags, isCollection, parameter } from "./arguments.ts";
 
-/** A function over sets of a common element type. */
+/**
+ * Declares a function that converts its arguments to sets of a common element type and combines them from left to
+ * right.
+ */
 function algebra(
   name: string,
   params: readonly string[],
   combine: (first: readonly Value[], second: readonly Value[]) => readonly Value[],
 ): EagerFunction {
   const returnType = (args: readonly Value[]): Type => setOf(unify(args.map(elementType)) ?? dynamicType);
-  // Whether an unknown element is in both sets is not known; in a union it does not matter.
+  // Only a union can accept unknown elements, because the other operations depend on whether an element is in both
+  // sets.
   const flags: Flags = name === "setunion" ? { allowUnknown: "inside" } : {};
   const sets = params.map((param) => parameter(param, setOf(dynamicType), flags));
   return {

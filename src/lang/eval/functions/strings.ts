@@ -1,6 +1,4 @@
-/**
- * @module Text: case, trimming, splitting, joining, replacing.
- */
+/** @module Implements the string functions for changing case, trimming, splitting, joining and replacing. */
 
 import { boolType, listOf, numberType, stringType } from "../../../values/type.ts";
 import { boolValue, listValue, stringValue, Unknown, unknownValue } from "../../../values/value.ts";
@@ -31,7 +29,10 @@ function indent(spaces: number, value: string): string {
   return value.replaceAll("\n", `\n${" ".repeat(spaces)}`);
 }
 
-/** An empty part is found before every character and at the end. */
+/**
+ * Replaces every occurrence of a substring. An empty substring matches before each character and at the end of the
+ * string.
+ */
 function replacePlain(value: string, part: string, replacement: string): string {
   if (part !== "") return value.split(part).join(replacement);
   return replacement + [...value].map((character) => character + replacement).join("");
@@ -58,7 +59,7 @@ const test = (
   call: ([value, part]) => boolValue(holds(text(value), text(part))),
 });
 
-/** May be decided by what is known of how an unknown string begins. */
+/** The `startswith` function. It can return a known result for an unknown string whose prefix is known. */
 const startswith: EagerFunction = {
   name: "startswith",
   params: [parameter("str", stringType, { allowUnknown: true }), parameter("prefix", stringType)],
@@ -100,7 +101,7 @@ export const stringFunctions: readonly EagerFunction[] = [
       if (typeof length === "object") return length;
       const all = characters(text(value));
       const start = offset < 0 ? Math.max(0, all.length + offset) : offset;
-      // OpenTofu gives the rest for no characters counted from the end.
+      // With a negative offset and a length of zero, OpenTofu returns the rest of the string.
       const toEnd = length < 0 || (length === 0 && offset < 0);
       return stringValue(all.slice(start, toEnd ? undefined : start + length).join(""));
     },

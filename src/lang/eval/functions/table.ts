@@ -1,6 +1,4 @@
-/**
- * @module All functions of the language.
- */
+/** @module Builds the table of all functions in the expression language. */
 import { randomUUID } from "node:crypto";
 import { dynamicType, stringType } from "../../../values/type.ts";
 import { stringValue, unknownValue } from "../../../values/value.ts";
@@ -26,15 +24,15 @@ import { type Clock, timeFunctions } from "./time.ts";
 import { yamlFunctions } from "./yaml.ts";
 
 export interface FunctionTableOptions extends Clock {
-  /** Absolute; what relative paths of `file` and its like start from. */
+  /** The absolute directory against which functions such as `file` resolve relative paths. */
   readonly baseDirectory: string;
-  /** Functions of providers, with their full names: `provider::conn3x::NAME`. */
+  /** Additional provider-defined functions, with fully qualified names such as `provider::conn3x::NAME`. */
   readonly provided?: readonly FunctionDefinition[];
 }
 
 /**
- * The functions of OpenTofu by name. With `now` undefined, as while planning, what is different each time (`uuid`,
- * `timestamp`) is unknown.
+ * Creates the table of OpenTofu's built-in functions, keyed by name. If `now` is undefined, as it is during planning,
+ * `uuid` and `timestamp` return unknown values.
  */
 export function functionTable(options: FunctionTableOptions): ReadonlyMap<string, FunctionDefinition> {
   const table = new Map<string, FunctionDefinition>();
@@ -74,7 +72,7 @@ function uuid({ now }: Clock): FunctionDefinition {
   };
 }
 
-/** What OpenTofu has and makes no sense here, with the reason. */
+/** The OpenTofu functions that Conn3x deliberately does not support, each with the reason that its error gives. */
 const reasons: Readonly<Record<string, string>> = {
   bcrypt:
     "it returns a different result on each call, so every plan would show a change; hash the password once and store the hash in a variable",

@@ -1,6 +1,4 @@
-/**
- * @module `templatefile` and `templatestring`.
- */
+/** @module Implements `templatefile` and `templatestring`. */
 
 import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
@@ -19,11 +17,16 @@ import {
 import { entries, inside, parameter, text } from "./arguments.ts";
 import { readText } from "./files.ts";
 
-/** A template may render others, itself included, so there has to be an end. */
+/**
+ * The maximum nesting depth of templates. A template can render other templates or itself, so recursion must be
+ * limited.
+ */
 const deepest = 50;
 
 /**
- * @param functions what templates can call: the table that these functions are part of
+ * Creates the `templatefile` and `templatestring` functions.
+ *
+ * @param functions returns the functions that a template can call, which include these two
  */
 export function templateFunctions(
   baseDirectory: string,
@@ -46,12 +49,13 @@ export function templateFunctions(
       const result = nested(() => rendered(file, variables, functions()));
       if (!tooDeep || !isFunctionError(result)) return result;
     }
-    // Once, not with the location of each of the calls.
+    // Every level returns the same error, so that the message does not accumulate the location of each nested call.
     return functionError(`templates are nested more than ${deepest} levels deep`, 0);
   };
   return [
     {
-      // As in OpenTofu the result is as secret as all of its variables, and that of the other one as those it uses.
+      // As in OpenTofu, `templatefile` inherits the marks of all variables, but `templatestring` inherits only those of
+      // the variables it uses.
       name: "templatefile",
       params: [parameter("path", stringType), parameter("vars", dynamicType, { allowUnknown: "inside" })],
       returnType: dynamicType,
@@ -95,7 +99,10 @@ function rendered(
   return hasErrors(outcome.diagnostics) ? firstError(file, outcome.diagnostics) : outcome.value;
 }
 
-/** With its location in the template: the diagnostic itself points to the call. */
+/**
+ * Converts the first error in a template to a function error. The message includes the position in the template,
+ * because the final diagnostic points to the function call.
+ */
 function firstError(file: SourceFile, diagnostics: readonly Diagnostic[]): FunctionError {
   const { summary, detail, range } = diagnostics.find(({ severity }) => severity === "error")!;
   const { line, column } = file.position(range?.start ?? 0);

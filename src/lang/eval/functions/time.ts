@@ -1,6 +1,4 @@
-/**
- * @module Points in time, as RFC 3339 text.
- */
+/** @module Implements the date and time functions, which operate on RFC 3339 timestamps. */
 import { numberType, stringType } from "../../../values/type.ts";
 import { numberValue, stringValue, unknownValue } from "../../../values/value.ts";
 import {
@@ -12,9 +10,9 @@ import {
 import { parameter, stringFunction, text } from "./arguments.ts";
 
 interface Time {
-  /** Nanoseconds since 1970 in UTC. */
+  /** The number of nanoseconds since the Unix epoch. */
   readonly nanoseconds: bigint;
-  /** East of UTC. */
+  /** The time zone offset, in minutes east of UTC. */
   readonly offsetMinutes: number;
 }
 
@@ -25,7 +23,7 @@ function parseTime(value: string): Time | FunctionError {
   if (match === null) return functionError(`not a valid RFC3339 timestamp: ${complaint(value)}`);
   const [, year, month, day, hour, minute, second, fraction = "", zone, sign, zoneHour, zoneMinute] = match;
   const date = new Date(0);
-  // `Date.UTC` takes the years up to 99 for those of the last century.
+  // `Date.UTC` cannot be used here, because it maps the years 0 to 99 to 1900 to 1999.
   date.setUTCFullYear(Number(year), Number(month) - 1, Number(day));
   date.setUTCHours(Number(hour), Number(minute), Number(second));
   const milliseconds = date.getTime();
@@ -45,11 +43,11 @@ function complaint(value: string): string {
   return "must have the form YYYY-MM-DDThh:mm:ssZ";
 }
 
-/** The local time's fields, as if it were UTC. */
+/** Returns a `Date` whose UTC fields hold the local date and time of a timestamp. */
 const local = ({ nanoseconds, offsetMinutes }: Time): Date =>
   new Date(Number(nanoseconds / 1_000_000n) + offsetMinutes * 60_000);
 
-/** At least four digits, as Go writes years. */
+/** Formats the year of a date with at least four digits, as Go does. */
 function yearText(date: Date): string {
   const year = date.getUTCFullYear();
   return (year < 0 ? "-" : "") + String(Math.abs(year)).padStart(4, "0");
@@ -69,7 +67,7 @@ function zone(offsetMinutes: number, separator: string, utc: string): string {
 
 const two = (value: number): string => String(value).padStart(2, "0");
 
-/** Nanoseconds of Go's units. */
+/** The length of each of Go's duration units, in nanoseconds. */
 const units: Readonly<Record<string, bigint>> = {
   ns: 1n,
   us: 1_000n,
@@ -81,7 +79,10 @@ const units: Readonly<Record<string, bigint>> = {
   h: 3_600_000_000_000n,
 };
 
-/** A duration as Go writes it, `-1h30m0.5s`, in nanoseconds: at most 64 bits of them, 292 years. */
+/**
+ * Parses a Go duration such as `-1h30m0.5s` into nanoseconds. The result must fit in a signed 64-bit integer, which
+ * allows about 292 years.
+ */
 function parseDuration(value: string): bigint | FunctionError {
   const shown = JSON.stringify(value);
   const [, sign, body = ""] = /^([+-]?)(.*)$/s.exec(value)!;
@@ -139,7 +140,7 @@ function formatdate(format: string, value: string): string | FunctionError {
   return result;
 }
 
-/** Whether the quotes inside a literal come in pairs. */
+/** Checks whether a quoted literal in a date format is terminated, which requires an even number of quotes. */
 function isClosed(token: string): boolean {
   return (token.split("'").length - 1) % 2 === 0;
 }
@@ -181,10 +182,11 @@ function verbText(verb: string, time: Time): string | FunctionError {
   );
 }
 
+/** The times that the time-dependent functions return. */
 export interface Clock {
-  /** When the plan was made; undefined makes what depends on it unknown. */
+  /** The time at which the plan was created. If it is undefined, `plantimestamp()` returns an unknown value. */
   readonly planTime?: Date;
-  /** What `timestamp()` gives; undefined while planning, when it is not known yet. */
+  /** The time that `timestamp()` returns. It is undefined during planning, which makes the result unknown. */
   readonly now?: Date;
 }
 

@@ -1,8 +1,9 @@
 /**
- * @module What a YAML document means.
+ * @module Decodes a YAML document to a value.
  *
- * The scalars are those of OpenTofu's YAML library: YAML 1.1's booleans (`on`, `yes`, `n`), decimal numbers even with a
- * leading zero, timestamps as RFC 3339 text. Keys are scalars too, so a key `on` is `true`.
+ * Scalars are interpreted as in OpenTofu's YAML library. The YAML 1.1 booleans (`on`, `yes`, `n`) are recognised,
+ * numbers with a leading zero are decimal, and timestamps become RFC 3339 strings. The same rules apply to keys, so the
+ * key `on` becomes `true`.
  */
 import type { Node, Scalar } from "yaml";
 import { BigFloat } from "../../../values/big-float.ts";
@@ -19,15 +20,18 @@ import {
 import { isElements, isEntries } from "../../../values/walk.ts";
 import { type FunctionError, functionError } from "../function-definition.ts";
 
-/** Not imported, so that a plan without YAML does not load the library. */
+/** Loads the YAML library on demand, so that a plan that uses no YAML does not pay for loading it. */
 const yaml = (): typeof import("yaml") => require("yaml");
 
-/** Something of a document that has no value here. */
+/** The error for YAML content that cannot be converted to a value. */
 class Unsupported extends Error {}
 
+/**
+ * Decodes a single YAML document. Returns an error if the source is invalid, is empty or contains several documents.
+ */
 export function decodeYaml(source: string): Value | FunctionError {
   const lines = new (yaml().LineCounter)();
-  // Scalars are left as text: which value they are is decided here.
+  // The failsafe schema leaves all scalars as strings, so that this module can apply OpenTofu's rules to them.
   const parsed = yaml().parseAllDocuments(source, {
     schema: "failsafe",
     lineCounter: lines,
@@ -65,22 +69,22 @@ const firstLine = (message: string): string =>
     .replace(/ at line \d+.*$/, "")
     .replace(/[:.]$/, "");
 
-/** What is known of a document while it is read. */
+/** The state that is tracked while one document is decoded. */
 interface Reading {
   readonly source: string;
-  /** Of the document, where it does not end with a line feed. */
+  /** The length of the source if it does not end with a line feed, and otherwise undefined. */
   readonly length: number | undefined;
-  /** By anchor; undefined while the anchored node is being read. */
+  /** The value of each anchor. An entry is undefined while the anchored node is still being decoded. */
   readonly values: Map<string, Value | undefined>;
-  /** How many nodes each stands for, aliases followed. */
+  /** The number of nodes that each anchor represents when aliases are expanded. */
   readonly sizes: Map<string, number>;
-  /** Nodes so far, aliases followed. */
+  /** The number of nodes decoded so far, counting the expansion of each alias. */
   nodes: number;
 }
 
 /**
- * Aliases of aliases fill no memory here, but whatever walks through the value later goes through every one of them:
- * ten lines can stand for billions of nodes.
+ * The maximum number of nodes that aliases may expand a document to. Nested aliases are cheap to decode, but ten lines
+ * can represent billions of nodes, and any later traversal of the value visits all of them.
  */
 const mostAliased = 1_000_000;
 
@@ -117,7 +121,7 @@ function collectionValue(node: Node, reading: Reading): Value {
   return objectValue(entries);
 }
 
-/** The anchored value itself, not a copy. */
+/** Resolves an alias to the anchored value, which is shared rather than copied. */
 function aliasValue(name: string, reading: Reading): Value {
   const value = reading.values.get(name);
   if (value !== undefined) {
@@ -131,7 +135,10 @@ function aliasValue(name: string, reading: Reading): Value {
   throw new Unsupported(`reference to undefined anchor ${shown}`);
 }
 
-/** `<<` brings in the entries of a map, or of several. Of equal keys the last one counts, here as everywhere. */
+/**
+ * Merges the value of a `<<` key, which is a map or a sequence of maps, into `entries`. If a key occurs more than once,
+ * the last value wins.
+ */
 function mergeInto(entries: Map<string, Value>, merged: Value): void {
   const maps = isElements(merged.data) ? merged.data : [merged];
   for (const { data } of maps) {
@@ -150,13 +157,18 @@ const truths = new Set(["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "
 const falsehoods = new Set(["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"]);
 const nulls = new Set(["", "~", "null", "Null", "NULL"]);
 
-/** A block scalar that is the document's end has a line feed at its own end only if the document has. */
+/**
+ * Returns the text of a scalar. A block scalar at the end of the document keeps its final line feed only if the source
+ * ends with one.
+ */
 function scalarText({ source = "", type, range }: Scalar, { length }: Reading): string {
   const isOpen = type?.startsWith("BLOCK") && range?.[1] === length;
   return isOpen ? source.replace(/\n$/, "") : source;
 }
 
-/** An escape for half of a character: with its other half after it, it is one in JSON, and none in YAML. */
+/**
+ * Matches the escape sequence for a UTF-16 surrogate. JSON accepts a pair of these as one character, but YAML does not.
+ */
 const halfEscape = /\\(?:\\|(u|U0000)[dD][89a-fA-F][\da-fA-F]{2})/g;
 
 function refuseHalves({ type, range }: Scalar, { source }: Reading): void {
@@ -188,7 +200,10 @@ function scalarValue(scalar: Scalar, reading: Reading): Value {
   }
 }
 
-/** A scalar that is declared to be a bool, a number or a time must be one of these, or null. Quoted, it stays a text. */
+/**
+ * Decodes a scalar that is tagged as a bool, number or timestamp. The content must parse as one of these types or as
+ * null, but a quoted scalar remains a string.
+ */
 function taggedValue({ tag = "", type }: Scalar, source: string): Value {
   const kind = tag.replace("tag:yaml.org,2002:", "!!");
   const isNumber = kind === "!!int" || kind === "!!float";
@@ -201,7 +216,7 @@ function taggedValue({ tag = "", type }: Scalar, source: string): Value {
   return type === "PLAIN" ? value : stringValue(source);
 }
 
-/** Numbers that only a tag makes numbers: `1_000`, `0b11`. */
+/** Parses the integer forms that are recognised only with an explicit tag, such as `1_000` and `0b11`. */
 function underscored(source: string): Value | undefined {
   if (!/^[-+]?(?:0b[01_]+|\d[\d_]*)$/.test(source)) return undefined;
   const digits = source.replaceAll("_", "");
@@ -227,7 +242,10 @@ function plainValue(source: string): Value {
 const timestamp =
   /^(\d{4})-(\d\d?)-(\d\d?)(?:(?:[Tt](\d\d?):(\d\d?):(\d\d?)(?:\.\d+)?(Z|[+-]\d\d:\d\d))|(?: (\d\d?):(\d\d?):(\d\d?)(?:\.\d+)?))?$/;
 
-/** A date or a point in time in RFC 3339's form, without fractions of a second. */
+/**
+ * Converts a YAML date or timestamp to RFC 3339 without fractional seconds. Returns undefined if the scalar is not a
+ * valid timestamp.
+ */
 function timestampText(source: string): string | undefined {
   const match = timestamp.exec(source);
   if (match === null) return undefined;

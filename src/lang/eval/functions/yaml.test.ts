@@ -13,26 +13,26 @@ function decoded(yaml: string, use = "yamldecode(text)"): string {
   return outcome.diagnostics[0]?.detail ?? showValue(outcome.value).replace(/\s+/g, " ");
 }
 
-// Scalars and styles are compared with a real engine in test/differential.
+// The tests in test/differential compare scalars and styles with a real engine.
 describe("yamldecode", () => {
-  it("follows anchors, the nearest one before", () => {
+  it("resolves an alias to the closest preceding anchor with that name", () => {
     expect(decoded("- &a 1\n- *a\n- &a 2\n- *a")).toBe("[ 1, 1, 2, 2, ]");
     expect(decoded("base: &b {k: 1}\nitem:\n  <<: *b\n  l: 2")).toContain('"item" = { "k" = 1 "l" = 2 }');
   });
 
-  it("refuses escapes for halves of characters, in pairs too", () => {
+  it("rejects escaped surrogates, even when they form a pair", () => {
     for (const text of ['"\\ud800"', 'a: "x\\\\\\uDFFF"', '["\\ud83d\\ude00"]', '"\\U0000d800": 1'])
       expect(decoded(text)).toContain("found invalid Unicode character escape code");
     expect(decoded('"\\\\ud800 \\u00e9"')).toBe('"\\\\ud800 é"');
     expect(decoded("'\\ud800'")).toBe('"\\\\ud800"');
   });
 
-  it("refuses anchors that do not work", () => {
+  it("rejects an alias that is recursive or precedes its anchor", () => {
     expect(decoded("&a [*a]")).toContain('cannot refer to anchor "a" from inside its own value');
     expect(decoded("[*b, &b 1]")).toMatch(/anchor/);
   });
 
-  it("does not follow aliases of aliases to billions of nodes", () => {
+  it("rejects nested aliases that would expand to billions of nodes", () => {
     const level = (i: number) =>
       `a${i}: &a${i} [${Array(9)
         .fill(`*a${i - 1}`)
@@ -43,7 +43,7 @@ describe("yamldecode", () => {
     expect(decoded(levels.join("\n"), "length(yamldecode(text).a29)")).toContain("excessive aliasing");
   });
 
-  it("says where a mistake is", () => {
+  it("reports the line of a syntax error, and rejects a second document", () => {
     expect(decoded("a: 1\nb: [")).toContain("on line 2, column");
     expect(decoded("a: 1\n---\nb: 2")).toContain("unexpected extra content");
   });

@@ -1,6 +1,4 @@
-/**
- * @module `yamlencode` and `yamldecode`.
- */
+/** @module Implements `yamlencode` and `yamldecode`. */
 import { BigFloat } from "../../../values/big-float.ts";
 import { sortedEntries } from "../../../values/set-order.ts";
 import { dynamicType, stringType } from "../../../values/type.ts";
@@ -10,7 +8,10 @@ import type { EagerFunction } from "../function-definition.ts";
 import { parameter, text } from "./arguments.ts";
 import { decodeYaml } from "./yaml-decode.ts";
 
-/** Block style, sorted keys, every string in double quotes or, with several lines, as a literal block. */
+/**
+ * Encodes a value as block-style YAML with sorted keys. Strings are double-quoted, except that multi-line strings
+ * become literal blocks where possible.
+ */
 function encode(value: Value): string {
   const { data } = value;
   if (isElements(data) ? data.length > 0 : isEntries(data) && data.size > 0)
@@ -19,7 +20,7 @@ function encode(value: Value): string {
   return `${scalar}\n${data === null || typeof data === "boolean" || data instanceof BigFloat ? "...\n" : ""}`;
 }
 
-/** A non-empty collection, each entry on lines of its own that start with a line feed and `indent`. */
+/** Encodes a non-empty collection in block style. Each entry starts with a line feed followed by `indent`. */
 function block({ data }: Value, indent: string): string {
   if (isElements(data)) {
     return data.map((item) => `\n${indent}- ${nested(item, `${indent}  `, true)}`).join("");
@@ -28,14 +29,14 @@ function block({ data }: Value, indent: string): string {
   return entries.map(([key, item]) => `\n${indent}${quoted(key)}:${mapped(item, indent)}`).join("");
 }
 
-/** After `- `: the first line of a collection follows directly. */
+/** Encodes the item that follows `- ` in a sequence. A nested collection starts on the same line as the dash. */
 function nested(item: Value, indent: string, trim: boolean): string {
   if (!isFilled(item)) return scalarText(item, indent);
   const inner = block(item, indent);
   return trim ? inner.trimStart() : inner;
 }
 
-/** After `key:`. A sequence is not indented any further. */
+/** Encodes the value that follows `key:` in a mapping. A nested sequence has the same indentation as its key. */
 function mapped(item: Value, indent: string): string {
   if (!isFilled(item)) return ` ${scalarText(item, `${indent}  `)}`;
   return block(item, isElements(item.data) ? indent : `${indent}  `);
@@ -52,7 +53,10 @@ function scalarText({ data }: Value, indent: string): string {
   return String(data);
 }
 
-/** A literal block keeps no space before a line end, and only printable characters. */
+/**
+ * Checks whether a string can be encoded as a literal block. It must contain a line feed, only printable characters,
+ * and no line that ends with a space.
+ */
 function canBeLiteral(value: string): boolean {
   return (
     value.includes("\n") &&

@@ -1,7 +1,8 @@
 /**
- * @module Canonical white space: indentation, blanks between tokens, alignment of `=` and of comments.
+ * @module Sets canonical whitespace: indentation, spaces between tokens, and the alignment of `=` signs and comments.
  *
- * Works on lines of tokens, not on the tree, as `tofu fmt` does: the same input must give the same output.
+ * Like `tofu fmt`, this module works on lines of tokens rather than on the syntax tree, so that both produce identical
+ * output.
  */
 import { countCharacters } from "../../../diagnostics/characters.ts";
 import { Kind } from "../scan/tokens.ts";
@@ -9,18 +10,18 @@ import { isSpaced } from "./format-spacing.ts";
 import { bracketChange, endsLine, type FormatToken } from "./format-tokens.ts";
 
 /**
- * A line as up to three cells whose beginnings are aligned with those of the lines around it. A heredoc or a
- * comment over several lines is part of one.
+ * A line of tokens, split into up to three cells that are aligned with the cells of adjacent lines. A heredoc or
+ * multi-line comment counts as part of a single line.
  */
 interface Line {
-  /** Everything before the other two. */
+  /** The tokens before the assignment and the trailing comment. */
   readonly lead: readonly FormatToken[];
-  /** `=` and what is assigned; empty when that goes on over the following lines. */
+  /** The `=` token and the assigned value. This is empty if the value continues on the following lines. */
   readonly assign: readonly FormatToken[];
   readonly comment: FormatToken | undefined;
 }
 
-/** Sets the blanks before each token. */
+/** Sets the canonical number of spaces before each token. The tokens are modified in place. */
 export function layOut(tokens: readonly FormatToken[]): void {
   const lines = splitLines(tokens);
   indent(lines);
@@ -63,8 +64,8 @@ const openBrackets = (tokens: readonly FormatToken[]): number =>
   tokens.reduce((sum, token) => sum + bracketChange(token), 0);
 
 /**
- * A line that opens more brackets than it closes indents the following ones by one step, however many it opens;
- * closing all of these ends the step.
+ * Indents the lines. A line that leaves any number of brackets open indents the following lines by one level, until all
+ * of those brackets are closed.
  */
 function indent(lines: readonly Line[]): void {
   const steps: number[] = [];
@@ -96,7 +97,10 @@ function space({ lead, assign }: Line): void {
   if (assign[0] !== undefined) assign[0].spaces = 1;
 }
 
-/** Moves the cells of neighbouring lines that have one to the column after the widest of what precedes them. */
+/**
+ * Aligns one cell across each run of consecutive lines that have it. The cell starts one space after the widest
+ * preceding text in the run.
+ */
 function align(
   lines: readonly Line[],
   cell: (line: Line) => FormatToken | undefined,

@@ -1,8 +1,8 @@
 /**
- * @module The few things that formatting changes besides white space.
+ * @module Applies the formatting changes that affect more than whitespace.
  *
- * As `tofu fmt` does: labels are quoted; an attribute's `"${x}"` becomes `x`; the type of a `variable` block is
- * written in today's form.
+ * Like `tofu fmt`, it quotes block labels, unwraps an attribute value `"${x}"` to `x`, and updates legacy types in
+ * `variable` blocks.
  */
 
 import { quote } from "../print/quote.ts";
@@ -10,13 +10,17 @@ import { Kind } from "../scan/tokens.ts";
 import type { Attribute, Block, Body } from "../tree.ts";
 import { bracketChange, endsLine, type FormatToken } from "./format-tokens.ts";
 
-/** Tokens `start` to `end` (exclusive) are replaced. */
+/** A replacement for the tokens from index `start` up to, but not including, `end`. */
 interface Edit {
   readonly start: number;
   readonly end: number;
   readonly tokens: readonly FormatToken[];
 }
 
+/**
+ * Returns the tokens of a file with labels quoted, redundant interpolations unwrapped and legacy variable types
+ * updated.
+ */
 export function rewrite(tokens: readonly FormatToken[], body: Body): readonly FormatToken[] {
   const edits: Edit[] = [];
   rewriteBody(tokens, body, [], edits);
@@ -74,7 +78,7 @@ function rewriteLabels(tokens: readonly FormatToken[], block: Block, edits: Edit
   edits.push({ start, end: indexAt(tokens, last.end), tokens: quoted });
 }
 
-/** Index of the first token that begins at an offset or after it. */
+/** Returns the index of the first token that starts at or after a source offset. */
 function indexAt(tokens: readonly FormatToken[], offset: number): number {
   let low = 0;
   let high = tokens.length;
@@ -94,11 +98,11 @@ const newToken = ({ start }: FormatToken, kind: Kind, text: string): FormatToken
 });
 
 /**
- * `"${x}"` → `x`, as long as the quotes hold nothing else. An expression over several lines gets parentheses.
+ * Unwraps `"${x}"` to `x` if the string contains nothing else. A multi-line expression is enclosed in parentheses.
  *
- * Two things are done better than by `tofu fmt`: nested ones are unwrapped at once, where it needs a run for each;
- * and a line end outside all brackets always leads to parentheses, where it sees neither the ones that end comments nor
- * those between two pairs of parentheses, and writes something that cannot be parsed.
+ * This improves on `tofu fmt` in two ways. First, nested interpolations are unwrapped in one run instead of one level
+ * per run. Second, any newline outside brackets causes parentheses to be added. `tofu fmt` misses newlines that end a
+ * comment or lie between two pairs of parentheses, and then produces invalid syntax.
  */
 function unwrap(tokens: readonly FormatToken[]): readonly FormatToken[] {
   if (!isWrapped(tokens)) return tokens;
@@ -109,7 +113,7 @@ function unwrap(tokens: readonly FormatToken[]): readonly FormatToken[] {
   const several = inside.some((token) => token.kind === Kind.Newline);
   const hasParentheses = first.kind === Kind.OpenParenthesis && last.kind === Kind.CloseParenthesis;
   if ((several && !hasParentheses) || hasBareLineEnd(inside)) {
-    // Nothing may stand on the line of a heredoc's end marker.
+    // A heredoc's end marker must be alone on its line.
     const lineEnd = last.kind === Kind.CloseHeredoc ? [newToken(last, Kind.Newline, "\n")] : [];
     const closing = [...lineEnd, newToken(last, Kind.CloseParenthesis, ")")];
     return [newToken(first, Kind.OpenParenthesis, "("), ...inside, ...closing];
@@ -135,7 +139,10 @@ function isWrapped(tokens: readonly FormatToken[]): boolean {
   return true;
 }
 
-/** Whether a line but the last ends outside all brackets: without the quotes, the following ones would be cut off. */
+/**
+ * Checks whether any line except the last ends outside all brackets. Once the quotes are removed, such a newline would
+ * end the expression early.
+ */
 function hasBareLineEnd(tokens: readonly FormatToken[]): boolean {
   let depth = 0;
   return tokens.slice(0, -1).some((token) => {
@@ -146,13 +153,16 @@ function hasBareLineEnd(tokens: readonly FormatToken[]): boolean {
 
 const isComment = ({ kind }: FormatToken): boolean => kind === Kind.Comment || kind === Kind.LineComment;
 
-/** Tokens without those at both ends that are to go. */
+/** Removes the leading and trailing tokens that satisfy a predicate. */
 function trim(tokens: readonly FormatToken[], goes: (token: FormatToken) => boolean): readonly FormatToken[] {
   const start = tokens.findIndex((token) => !goes(token));
   return start === -1 ? [] : tokens.slice(start, tokens.findLastIndex((token) => !goes(token)) + 1);
 }
 
-/** `list` → `list(any)`, and the quoted types of old: `"list"` → `list(string)`. */
+/**
+ * Updates a legacy type expression. For example, `list` becomes `list(any)`, and the quoted `"list"` becomes
+ * `list(string)`.
+ */
 function modernType(tokens: readonly FormatToken[]): readonly FormatToken[] {
   const [first, second] = tokens;
   if (tokens.length === 1 && first?.kind === Kind.Identifier && /^(?:list|map|set)$/.test(first.text)) {

@@ -1,15 +1,17 @@
 /**
- * @module Whether there is a blank between two tokens of a line.
+ * @module Decides whether a space separates two adjacent tokens on a line.
  *
- * The rules, in their order, are those of `tofu fmt`: the first that applies decides.
+ * The rules and their order match `tofu fmt`. The first rule that applies determines the result.
  */
 
 import { Kind } from "../scan/tokens.ts";
 import { bracketChange, type FormatToken } from "./format-tokens.ts";
 
 /**
- * @param before token before the subject, undefined at the beginning of a line or after an aligned `=`'s left side
- * @param after token after it, on the same line
+ * Checks whether a space belongs between `subject` and `after`.
+ *
+ * @param before the token before `subject`, or undefined if `subject` starts a line or is an aligned `=`
+ * @param after the token that follows `subject` on the same line
  */
 export function isSpaced(before: FormatToken | undefined, subject: FormatToken, after: FormatToken): boolean {
   const [left, right] = [subject.kind, after.kind];
@@ -34,7 +36,7 @@ export function isSpaced(before: FormatToken | undefined, subject: FormatToken, 
   return bracketChange(subject) <= 0 && bracketChange(after) >= 0;
 }
 
-/** Inside templates every blank is text. */
+/** Checks whether the gap between two tokens is inside template text, where a space would change the value. */
 const touchesText = (left: Kind, right: Kind): boolean =>
   left === Kind.QuotedText ||
   left === Kind.PlainText ||
@@ -51,7 +53,7 @@ const isSequenceOpening = (kind: Kind): boolean =>
 const isIndexable = (token: FormatToken): boolean =>
   token.kind === Kind.Identifier || token.kind === Kind.Number || bracketChange(token) < 0;
 
-/** A minus after one of these cannot be a subtraction. */
+/** Checks whether a minus sign after this kind of token must be a negation rather than a subtraction. */
 function precedesNegation(kind: Kind): boolean {
   switch (kind) {
     case Kind.OpenParenthesis:

@@ -1,21 +1,22 @@
-/**
- * @module The form of tokens that the formatter works on: each with the blanks before it.
- */
+/** @module Defines the formatter's representation of tokens, which records the number of spaces before each token. */
 import { scan } from "../scan/scan.ts";
 import { Kind } from "../scan/tokens.ts";
 
 export interface FormatToken {
   readonly kind: Kind;
   readonly text: string;
-  /** Where the token stood; that of a neighbour for one that is new. */
+  /** The source offset of the token. An inserted token uses the offset of an adjacent one. */
   readonly start: number;
-  /** Blanks before it: the only thing that laying out changes. */
+  /** The number of spaces before the token. This is the only property that the layout changes. */
   spaces: number;
 }
 
 const byteOrderMark = 0xfeff;
 
-/** Tokens of a configuration with the blanks they have; a tab counts as one. The end of the file is the last. */
+/**
+ * Scans a configuration into tokens with their existing spacing, counting a tab as one space. The last token is
+ * `EndOfFile`.
+ */
 export function formatTokens(text: string): FormatToken[] {
   const { kinds, starts, ends, count } = scan(text, "configuration");
   const tokens: FormatToken[] = [];
@@ -28,11 +29,14 @@ export function formatTokens(text: string): FormatToken[] {
   return tokens;
 }
 
-/** Whether a token ends its line. A heredoc's text does not: to the layout it is part of one line. */
+/**
+ * Checks whether a token ends a line. Heredoc content never does, because the layout treats a heredoc as part of a
+ * single line.
+ */
 export const endsLine = ({ kind }: FormatToken): boolean =>
   kind === Kind.Newline || kind === Kind.LineComment;
 
-/** 1 for what opens a bracket or template sequence, -1 for what closes one, 0 for everything else. */
+/** Returns 1 if a token opens a bracket or template sequence, -1 if it closes one, and 0 otherwise. */
 export function bracketChange({ kind }: FormatToken): -1 | 0 | 1 {
   switch (kind) {
     case Kind.OpenBrace:
@@ -51,7 +55,7 @@ export function bracketChange({ kind }: FormatToken): -1 | 0 | 1 {
   }
 }
 
-/** The text that tokens with their blanks make. */
+/** Joins tokens and their leading spaces into source text. */
 export function joinTokens(tokens: readonly FormatToken[]): string {
   const parts: string[] = [];
   for (const { spaces, text } of tokens) {

@@ -1,7 +1,7 @@
 /**
- * @module Source text → the same in canonical form: `conn3x fmt`.
+ * @module Formats HCL source in the canonical style, for `conn3x fmt`.
  *
- * Gives what `tofu fmt` gives. Comments and the text of heredocs stay as they are.
+ * The output matches that of `tofu fmt`. Comments and the content of heredocs are not changed.
  */
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
@@ -10,13 +10,15 @@ import { layOut } from "./format-layout.ts";
 import { rewrite } from "./format-rewrite.ts";
 import { type FormatToken, formatTokens, joinTokens } from "./format-tokens.ts";
 
-/** The canonical form of a configuration file's text. A text with syntax errors is returned as it is. */
+/**
+ * Formats the source of a configuration file in the canonical style. Source with syntax errors is returned unchanged.
+ */
 export function formatText(text: string): string {
   const tokens = canonicalTokens(text);
   return tokens === undefined ? text : joinTokens(tokens);
 }
 
-/** The tokens of the canonical form; undefined for a text with syntax errors. */
+/** Returns the tokens of a configuration file in the canonical style, or undefined if the source has syntax errors. */
 export function canonicalTokens(text: string): readonly FormatToken[] | undefined {
   const { body, diagnostics } = parseFile(new SourceFile("", text));
   if (hasErrors(diagnostics)) return undefined;

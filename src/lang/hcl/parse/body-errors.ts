@@ -1,6 +1,4 @@
-/**
- * @module Errors in bodies: between attributes and blocks, and in the headers and braces of blocks.
- */
+/** @module Reports syntax errors in bodies: between attributes and blocks, and in the headers and braces of blocks. */
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { quote } from "../print/quote.ts";
 import { Kind } from "../scan/tokens.ts";
@@ -15,14 +13,14 @@ export function complainAboutDuplicate(p: Parser, earlier: Attribute, attribute:
   complain(p, "duplicate-attribute", "Duplicate attribute", detail, nameRange.start, nameRange.end);
 }
 
-/** Tokens that an expression may go on with, but no item can begin with. */
+/** Checks whether a token can continue an expression but cannot start an attribute or block. */
 const continuesExpression = (kind: Kind): boolean =>
   kind === Kind.Question ||
   kind === Kind.Colon ||
   kind === Kind.Dot ||
   (kind >= Kind.Or && kind <= Kind.Percent);
 
-/** Fails at a token that begins neither an attribute nor a block. */
+/** Fails the parser at a token that starts neither an attribute nor a block. */
 export function failAtItem(p: Parser, kind: Kind): void {
   if (continuesExpression(kind)) {
     failHere(
@@ -48,7 +46,10 @@ export function failAtItem(p: Parser, kind: Kind): void {
   }
 }
 
-/** Fails at a closing bracket that closes nothing. */
+/**
+ * Fails the parser if the current token is a closing bracket without a matching opening bracket. Returns whether it
+ * did.
+ */
 function failStrayCloser(p: Parser, kind: Kind): boolean {
   const isCloser = kind === Kind.CloseBrace || kind === Kind.CloseBracket || kind === Kind.CloseParenthesis;
   if (!isCloser || p.partners[p.at] !== -1) return false;
@@ -61,7 +62,7 @@ function failStrayCloser(p: Parser, kind: Kind): boolean {
   return true;
 }
 
-/** Fails at what follows an item on its line. */
+/** Fails the parser at unexpected text that follows an attribute or block on the same line. */
 export function failItemEnd(p: Parser, item: Attribute | Block): void {
   const kind = peek(p);
   if (failStrayCloser(p, kind)) return;
@@ -97,7 +98,7 @@ export function failItemEnd(p: Parser, item: Attribute | Block): void {
   }
 }
 
-/** Fails at what follows a name that is neither set nor a block's type. */
+/** Fails the parser when a name is followed by neither `=` nor the rest of a block header. */
 export function failAtName(p: Parser, name: string, range: SourceRange): void {
   const kind = peek(p);
   if (kind === Kind.Newline || kind === Kind.EndOfFile) {
@@ -116,7 +117,10 @@ export function failAtName(p: Parser, name: string, range: SourceRange): void {
   }
 }
 
-/** Reports what stands instead of a block's brace. True when the brace follows on a later line. */
+/**
+ * Reports that a block header is not followed by `{`. Returns true if the brace is on a later line, in which case
+ * parsing can continue.
+ */
 export function failHeader(p: Parser, type: string, labels: readonly Label[], range: SourceRange): boolean {
   const kind = peek(p);
   const written = labels.map((label) => (label.quoted ? quote(label.value) : label.value));
@@ -151,9 +155,9 @@ export function failSingleLine(p: Parser, type: string): void {
 }
 
 /**
- * Fails at a block without its closing brace, with a guess where that is missing.
+ * Fails the parser at a block that has no closing brace, and suggests where the brace is missing.
  *
- * @param items what was found in the block
+ * @param items the attributes and blocks that were parsed inside the block
  */
 export function failUnclosedBlock(
   p: Parser,
@@ -181,12 +185,12 @@ export function failUnclosedBlock(
 }
 
 interface Guess {
-  /** Where in the file it points. */
+  /** The source offset that the suggestion refers to. */
   readonly at: number;
   readonly text: string;
 }
 
-/** The first item that is indented no more than the block itself hardly belongs to it. */
+/** Suggests that the brace is missing before the first item that is indented no further than the block itself. */
 function guessFromItems(p: Parser, opener: number, items: readonly (Attribute | Block)[]): Guess | undefined {
   const limit = indentation(p, p.tokens.starts[opener]!);
   const item = items.find(({ start }) => indentation(p, start) <= limit);
@@ -195,10 +199,13 @@ function guessFromItems(p: Parser, opener: number, items: readonly (Attribute | 
   return { at: item.start, text };
 }
 
-/** Looking for a brace goes over the rest of the file, which a file with many errors must not make slow. */
+/**
+ * The number of errors after which the parser stops searching for mismatched braces. Each search scans the rest of the
+ * file, which would be slow for a file with many errors.
+ */
 const maximumGuesses = 20;
 
-/** The first brace after an unclosed one whose partner stands at another indentation. */
+/** Suggests that the brace is missing from the first later pair of braces whose lines are indented differently. */
 function guessFromBraces(p: Parser, opener: number): Guess | undefined {
   const { kinds, starts, count } = p.tokens;
   if (p.diagnostics.length >= maximumGuesses) return undefined;

@@ -1,5 +1,5 @@
 /**
- * @module Bodies: attributes and blocks.
+ * @module Parses bodies, which consist of attributes and blocks.
  *
  * Source: HCL Native Syntax Specification, "Structural Elements".
  */
@@ -23,13 +23,17 @@ import { recoverInBody } from "./recovery.ts";
 
 type Item = Attribute | Block;
 
-/** All items up to the end of the file. */
+/** Parses the top-level body of a file. */
 export function parseRootBody(p: Parser): Body {
   const items = parseItems(p, Kind.EndOfFile, p.tokens.count - 1);
   return bodyOf(p, items, 0, 0, p.text.length);
 }
 
-/** @param before how many gaps there were in the file before the body, which takes those that came since */
+/**
+ * Creates a body node, and moves the gaps that were recorded inside it from the parser to the node.
+ *
+ * @param before the number of gaps that the parser had recorded before the body started
+ */
 function bodyOf(p: Parser, items: Item[], before: number, start: number, end: number): Body {
   const { file } = p;
   const gaps = p.gaps.splice(before);
@@ -37,9 +41,9 @@ function bodyOf(p: Parser, items: Item[], before: number, start: number, end: nu
 }
 
 /**
- * Items up to a closing token, which stays.
+ * Parses attributes and blocks up to a closing token, which is not consumed.
  *
- * @param end index of that token, or of the last one when it is missing
+ * @param end the index of the closing token, or of the file's last token if it is missing
  */
 function parseItems(p: Parser, closer: Kind, end: number): Item[] {
   const items: Item[] = [];
@@ -64,23 +68,26 @@ function parseItems(p: Parser, closer: Kind, end: number): Item[] {
   return items;
 }
 
-/** Goes over the line end after an item. The value of an attribute that something else follows is not all of it. */
+/**
+ * Consumes the newline after an item. If other text follows an attribute instead, reports an error and marks the value
+ * as invalid, because it may be incomplete.
+ */
 function endItem(p: Parser, item: Item): Item {
   if (p.failed || peek(p) === Kind.EndOfFile || accept(p, Kind.Newline)) return item;
   failItemEnd(p, item);
   return item.kind === "attribute" ? { ...item, expression: brokenAt(item.expression) } : item;
 }
 
-/** What begins with a token, and what was gone over after it, is not understood. */
+/** Records the source from the token `first` up to the current position as a gap that could not be parsed. */
 function noteGap(p: Parser, first: number): void {
   const { file, tokens } = p;
   p.gaps.push({ file, start: tokens.starts[first]!, end: Math.max(p.lastEnd, tokens.starts[p.at]!) });
 }
 
 /**
- * Goes to the next line that may be an item: lines that cannot be one belong to the item that failed.
+ * Skips to the next line that could start an attribute or block. Other lines are assumed to belong to the invalid item.
  *
- * @returns whether there can have been no other item in what it went over
+ * @returns whether the skipped text definitely contained no other item
  */
 function recover(p: Parser, first: number, closer: Kind, end: number): boolean {
   let isConfined = recoverInBody(p, first, end);
@@ -93,13 +100,13 @@ function recover(p: Parser, first: number, closer: Kind, end: number): boolean {
   }
 }
 
-/** Whether the next token begins `"name" =` or `"name":`, a mistake of its own. */
+/** Checks whether the next tokens are `"name" =` or `"name":`, which should be reported as a separate error. */
 function isQuotedName(p: Parser): boolean {
   const next = p.tokens.kinds[p.partners[p.at]! + 1];
   return peek(p) === Kind.OpenQuote && (next === Kind.Assign || next === Kind.Colon);
 }
 
-/** Notes an attribute, or reports that it is set before: then it does not count. */
+/** Records an attribute by name. If the body already sets that name, reports a duplicate and returns false. */
 function isFirst(p: Parser, attributes: Map<string, Attribute>, attribute: Attribute): boolean {
   const earlier = attributes.get(attribute.name);
   if (earlier === undefined) attributes.set(attribute.name, attribute);
@@ -128,7 +135,7 @@ function finishAttribute(p: Parser, name: string, nameRange: Attribute["nameRang
   advance(p);
   const errors = p.diagnostics.length;
   const parsed = parseExpression(p);
-  // Parts of it may have been passed over, or mean something else than what is written.
+  // After an error, the expression may be incomplete or misinterpreted, so it must not be evaluated.
   const expression = p.diagnostics.length > errors ? brokenAt(parsed) : parsed;
   const { file, lastEnd: end } = p;
   return { kind: "attribute", name, nameRange, expression, file, start: nameRange.start, end };
@@ -151,7 +158,7 @@ function parseBlock(p: Parser, type: string, typeRange: Block["typeRange"]): Blo
   return { kind: "block", type, typeRange, labels, header, body, file, start, end: p.lastEnd };
 }
 
-/** From the opening brace to the closing one, which stays. */
+/** Parses the items of a block, starting at its opening brace. The closing brace is not consumed. */
 function parseBlockItems(p: Parser, opener: number, type: string): Item[] {
   const partner = p.partners[opener]!;
   advance(p);
@@ -161,7 +168,7 @@ function parseBlockItems(p: Parser, opener: number, type: string): Item[] {
     : parseSingleLine(p, opener, type);
 }
 
-/** `type { name = value }`: one attribute at most, all on a line. */
+/** Parses the body of a single-line block, `type { name = value }`, which can contain at most one attribute. */
 function parseSingleLine(p: Parser, opener: number, type: string): Item[] {
   const first = p.at;
   const isAttribute = peek(p) === Kind.Identifier && p.tokens.kinds[p.at + 1] === Kind.Assign;

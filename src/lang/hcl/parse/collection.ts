@@ -1,5 +1,5 @@
 /**
- * @module Tuples, objects and `for` expressions.
+ * @module Parses tuples, objects and `for` expressions.
  *
  * Source: HCL Native Syntax Specification, "Collection Values" and "For Expressions".
  */
@@ -21,7 +21,7 @@ import {
 import { failInBrackets, parseInside, recoverInList } from "./recovery.ts";
 import { parseForNames } from "./template-sequence.ts";
 
-/** `[…]`: a tuple or a `for` expression that makes one. */
+/** Parses an expression in square brackets, which is either a tuple or a `for` expression. */
 export function parseBrackets(p: Parser, parseExpression: ParseExpression): Tuple | For {
   const opener = p.at;
   const start = tokenStart(p);
@@ -61,7 +61,7 @@ function parseTuple(p: Parser, opener: number, start: number, parseExpression: P
   return { kind: "tuple", items, file: p.file, start, end: p.lastEnd };
 }
 
-/** `{…}`: an object or a `for` expression that makes one. */
+/** Parses an expression in braces, which is either an object or a `for` expression. */
 export function parseBraces(p: Parser, parseExpression: ParseExpression): ObjectExpression | For {
   const opener = p.at;
   const start = tokenStart(p);

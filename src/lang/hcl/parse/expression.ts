@@ -1,7 +1,7 @@
 /**
- * @module Expressions: operators, operands and what follows them.
+ * @module Parses expressions, including their operators, operands and function calls.
  *
- * Source: HCL Native Syntax Specification, "Expressions". Binary operators are parsed by climbing precedences.
+ * Binary operators are parsed by precedence climbing. Source: HCL Native Syntax Specification, "Expressions".
  */
 
 import { Kind } from "../scan/tokens.ts";
@@ -25,7 +25,7 @@ import { failInBrackets, parseInside, recoverInList } from "./recovery.ts";
 import { parseTemplate } from "./template.ts";
 import { parseTraversals } from "./traversal.ts";
 
-/** An expression of any form. On an error it fails the parser and gives what it has. */
+/** Parses any expression. On a syntax error, it fails the parser and returns a partial node. */
 export function parseExpression(p: Parser): Expression {
   if (!enter(p)) {
     p.depth--;
@@ -57,7 +57,10 @@ function finishConditional(p: Parser, condition: Expression): Conditional {
   return { kind: "conditional", condition, then, otherwise, file: p.file, start, end: p.lastEnd };
 }
 
-/** Precedence by token kind, 0 for what is no binary operator; higher ones bind tighter. */
+/**
+ * The precedence of each binary operator, indexed by token kind. Higher values bind more tightly, and other tokens have
+ * the value 0.
+ */
 const precedences = new Uint8Array(64);
 const operators: BinaryOperator[] = [];
 for (const [kind, operator, precedence] of [
@@ -104,7 +107,10 @@ const binary = (p: Parser, operator: BinaryOperator, left: Expression, right: Ex
   end: p.lastEnd,
 });
 
-/** An operand with the unary operators before it and the accesses after it. `-a.b` is `-(a.b)`. */
+/**
+ * Parses an operand with its unary operators and its attribute and index accesses. Accesses bind more tightly, so
+ * `-a.b` is `-(a.b)`.
+ */
 function parseOperand(p: Parser): Expression {
   let kind = peek(p);
   if (kind !== Kind.Minus && kind !== Kind.Not)
@@ -117,7 +123,7 @@ function parseOperand(p: Parser): Expression {
   let operand = parseTraversals(p, parseTerm(p, kind), parseExpression);
   for (const { operator, start } of signs.reverse()) {
     raise(p, p.height, start);
-    // A tree that is too deep is not built: whoever walks it would run out of stack.
+    // Stop at the depth limit, because traversing a deeper tree would overflow the stack.
     if (p.failed) break;
     operand = { kind: "unary", operator, operand, file: p.file, start, end: p.lastEnd };
   }
@@ -184,7 +190,7 @@ function parseNumber(p: Parser): Expression {
   return { kind: "number", text, file: p.file, start, end: p.lastEnd };
 }
 
-/** What begins with an identifier: a keyword, a variable or a function call. */
+/** Parses a term that starts with an identifier: a keyword, a variable or a function call. */
 function parseName(p: Parser): Expression {
   const start = tokenStart(p);
   const name = tokenText(p);

@@ -1,6 +1,4 @@
-/**
- * @module Labels of blocks: quoted text without template sequences, or identifiers.
- */
+/** @module Parses block labels, which are identifiers or quoted strings without template sequences. */
 
 import { Kind } from "../scan/tokens.ts";
 import type { Label } from "../tree.ts";
@@ -17,7 +15,7 @@ import {
   tokenText,
 } from "./parser.ts";
 
-/** All labels that follow. */
+/** Parses all consecutive labels at the current position. */
 export function parseLabels(p: Parser): Label[] {
   const labels: Label[] = [];
   for (let kind = peek(p); kind === Kind.Identifier || kind === Kind.OpenQuote; kind = peek(p)) {

@@ -1,5 +1,5 @@
 /**
- * @module Text as written → the text it means.
+ * @module Decodes the escape sequences in the literal text of templates.
  *
  * Source: HCL Native Syntax Specification, "Template Literals".
  */
@@ -7,14 +7,14 @@
 import { Kind } from "../scan/tokens.ts";
 import { complain, type Parser, tokenStart, tokenText } from "./parser.ts";
 
-/** Whether a text may mean something else than it says. */
+/** Checks whether source text may contain escape sequences. */
 export const hasEscapes = (text: string): boolean => /\\|\$\$\{|%%\{/.test(text);
 
 const escapeSequence = /\\(?:u([0-9a-fA-F]{0,4})|U([0-9a-fA-F]{0,8})|([\s\S]?))|([$%])\4\{/gu;
 
 const simpleEscapes: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\" };
 
-/** The meaning of the `QuotedText` or `PlainText` token at the parser's position. Reports wrong escapes. */
+/** Decodes the `QuotedText` or `PlainText` token at the current position, and reports any invalid escape sequences. */
 export function decodeToken(p: Parser, kind: Kind): string {
   const text = tokenText(p);
   if (!hasEscapes(text)) return text;
@@ -63,9 +63,12 @@ function decodeUnicode(
   return String.fromCodePoint(code);
 }
 
-/** Anything beyond ASCII and Latin-1 punctuation may be part of a sequence that has a composed form. */
+/**
+ * Matches the characters that NFC normalisation could affect. Strings with only code points below U+0300 are already
+ * normalised.
+ */
 const mayBeDecomposed = /[\u0300-\u{10ffff}]/u;
 
-/** The form in which HCL keeps every string value: Unicode's NFC. */
+/** Normalises a string to Unicode NFC, the form in which HCL stores all string values. */
 export const normalizeText = (text: string): string =>
   mayBeDecomposed.test(text) ? text.normalize("NFC") : text;

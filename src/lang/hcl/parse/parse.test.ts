@@ -39,7 +39,7 @@ describe("expressions", () => {
     ["!!a", "(! (! a))"],
     ["- -1", "(- (- 1))"],
     ["-46+5", "(+ (- 46) 5)"],
-  ])("term %s", (text, wanted) => {
+  ])("parses the term %s", (text, wanted) => {
     expect(outline(expression(text))).toBe(wanted);
   });
 
@@ -52,7 +52,7 @@ describe("expressions", () => {
     ["a < b == c > d", "(== (< a b) (> c d))"],
     ["(1 + 2) * 3", "(* (paren (+ 1 2)) 3)"],
     ["a\n+\nb", "(+ a b)"],
-  ])("operators %s", (text, wanted) => {
+  ])("applies operator precedence to %s", (text, wanted) => {
     expect(outline(expression(text))).toBe(wanted);
   });
 
@@ -61,7 +61,7 @@ describe("expressions", () => {
     ["a ? b : c ? d : e", "(? a b (? c d e))"],
     ["a ? b ? c : d : e", "(? a (? b c d) e)"],
     ["b || c ? d : e", "(? (|| b c) d e)"],
-  ])("conditionals %s", (text, wanted) => {
+  ])("parses the conditional %s", (text, wanted) => {
     expect(outline(expression(text))).toBe(wanted);
   });
 
@@ -79,7 +79,7 @@ describe("expressions", () => {
     ["a[*].b.*.c", "([*] a .b (.* .c))"],
     ["f(a)[0].b", "(. ([] f(a) 0) b)"],
     ["[1][0]", "([] [1] 0)"],
-  ])("accesses %s", (text, wanted) => {
+  ])("parses the traversal %s", (text, wanted) => {
     expect(outline(expression(text))).toBe(wanted);
   });
 
@@ -91,7 +91,7 @@ describe("expressions", () => {
     ["provider::aws::f(1)", "provider::aws::f(1)"],
     ["f(\n  1,\n  # two\n  2\n)", "f(1 2)"],
     ["true(1)", "true(1)"],
-  ])("calls %s", (text, wanted) => {
+  ])("parses the function call %s", (text, wanted) => {
     expect(outline(expression(text))).toBe(wanted);
   });
 
@@ -105,7 +105,7 @@ describe("expressions", () => {
     ['{ "a b" = 1, (c) = 2, d.e = 3, 4 = 5 }', '{`"a b"`=1 (paren c)=2 (. d e)=3 4=5}'],
     ["{ true = 1 }", "{true=1}"],
     ['{ "${a}" = 1 }', "{`${a}`=1}"],
-  ])("collections %s", (text, wanted) => {
+  ])("parses the collection %s", (text, wanted) => {
     expect(outline(expression(text))).toBe(wanted);
   });
 
@@ -116,7 +116,7 @@ describe("expressions", () => {
     ["{\nfor a, b in c :\nd => e... if f\n}", "(for a,b in c: d=>e... if f)"],
     ["[for a in [b] : { c = a }]", "(for a in [b]: {c=a})"],
     ["[for if in in : if]", "(for if in in: if)"],
-  ])("for expressions %s", (text, wanted) => {
+  ])("parses the for expression %s", (text, wanted) => {
     expect(outline(expression(text))).toBe(wanted);
   });
 });
@@ -137,16 +137,16 @@ describe("bodies", () => {
     ["a = 1 # c\nb = 2 // d\nc = 3 /* e\n */\nd = 4 # end", "a=1; b=2; c=3; d=4"],
     ["\ufeffa = 1\n", "a=1"],
     ["a = 1\r\nb {\r\n}\r\n", "a=1; b{}"],
-  ])("%j", (text, wanted) => {
+  ])("parses the body %j", (text, wanted) => {
     expect(body(text)).toBe(wanted);
   });
 });
 
-describe("ranges", () => {
+describe("source ranges", () => {
   const text = 'a = f(x.y, "t${z}") + 1 # c\nblk "l" m {\n  k = [1]\n}\n';
   const [attribute, block] = parseFile(file(text)).body.items as [Attribute, Block];
 
-  test("cover exactly what was written", () => {
+  test("gives attributes and blocks ranges that cover exactly their source text", () => {
     expect(written(attribute)).toBe('a = f(x.y, "t${z}") + 1');
     expect(written(attribute.nameRange)).toBe("a");
     expect(written(attribute.expression)).toBe('f(x.y, "t${z}") + 1');
@@ -156,7 +156,7 @@ describe("ranges", () => {
     expect(written(block.body)).toBe("{\n  k = [1]\n}");
   });
 
-  test("of nested nodes", () => {
+  test("gives nested nodes ranges that cover exactly their source text", () => {
     const sum = attribute.expression;
     if (sum.kind !== "binary" || sum.left.kind !== "call") throw new Error("not a sum with a call");
     expect(written(sum.left.nameRange)).toBe("f");
@@ -167,17 +167,22 @@ describe("ranges", () => {
   });
 });
 
-test("comments are given with their text and place", () => {
+test("returns each comment with its text and source range", () => {
   const text = '# a\nx = [ // b\r\n  1, /* c\n d */ 2\n]\ny = "# no"\nz = <<E\n# no\nE\n# end';
   const { comments } = parseFile(file(text));
   expect(comments.map((comment) => comment.text)).toEqual(["# a", "// b", "/* c\n d */", "# end"]);
   expect(comments.map(written)).toEqual(comments.map((comment) => comment.text));
 });
 
-test.each(["!", "-"])("a chain of 50,000 %j is too deep, and no crash", (operator) => {
-  const { diagnostics, expression } = parseExpression(new SourceFile("x", `${operator.repeat(50_000)}true`));
-  expect(diagnostics).toMatchObject([{ summary: "Nesting too deep" }]);
-  expect(() =>
-    JSON.stringify(expression, (key, value) => (key === "file" ? undefined : value)),
-  ).not.toThrow();
-});
+test.each(["reports a chain of 50,000 %j operators as too deeply nested instead of crashing", "-"])(
+  "a chain of 50,000 %j is too deep, and no crash",
+  (operator) => {
+    const { diagnostics, expression } = parseExpression(
+      new SourceFile("x", `${operator.repeat(50_000)}true`),
+    );
+    expect(diagnostics).toMatchObject([{ summary: "Nesting too deep" }]);
+    expect(() =>
+      JSON.stringify(expression, (key, value) => (key === "file" ? undefined : value)),
+    ).not.toThrow();
+  },
+);

@@ -1,6 +1,4 @@
-/**
- * @module Text in HCL's native syntax → syntax tree.
- */
+/** @module Parses source text in HCL's native syntax into a syntax tree. */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../../../diagnostics/source.ts";
 import { Kind } from "../scan/tokens.ts";
@@ -10,19 +8,20 @@ import { parseExpression as expression } from "./expression.ts";
 import { createParser, failHere, type Parser, peek } from "./parser.ts";
 import { parseParts } from "./template.ts";
 
-/** A comment as written: with its `#`, `//` or `/*`, without the line end. */
+/** A comment in the source. Its text includes the leading `#`, `//` or `/*`, but not the trailing newline. */
 export interface Comment extends SourceRange {
   readonly text: string;
 }
 
 /**
- * Parses a configuration file. With errors the body holds what could be understood: nothing should act on it.
+ * Parses a configuration file. If the file has errors, the body contains only the parts that could be parsed and must
+ * not be used to make changes.
  *
- * @returns diagnostics in the order of the file; all comments outside templates' text, in the order of the file
+ * @returns the body, the diagnostics and the comments, each in source order
  */
 export function parseFile(file: SourceFile): {
   readonly body: Body;
-  /** Whether after errors nobody knows what belongs to which block. */
+  /** Whether errors left the block structure ambiguous, so that items may have been assigned to the wrong block. */
   readonly unclear: boolean;
   readonly diagnostics: readonly Diagnostic[];
   readonly comments: readonly Comment[];
@@ -32,7 +31,7 @@ export function parseFile(file: SourceFile): {
   return { body, unclear: p.stopped || hasUnmatched(p), diagnostics: sorted(p), comments: commentsOf(p) };
 }
 
-/** Parses a lone expression, in which line ends count as little as in parentheses. */
+/** Parses a standalone expression. Newlines are ignored, as they are inside parentheses. */
 export function parseExpression(file: SourceFile): {
   readonly expression: Expression;
   readonly diagnostics: readonly Diagnostic[];
@@ -51,7 +50,7 @@ export function parseExpression(file: SourceFile): {
   return { expression: parsed, diagnostics: sorted(p) };
 }
 
-/** Parses a template file: text that is a template from its first character on. */
+/** Parses a template file, whose entire content is template text without surrounding quotes. */
 export function parseTemplate(file: SourceFile): {
   readonly parts: readonly TemplatePart[];
   readonly diagnostics: readonly Diagnostic[];
@@ -61,7 +60,10 @@ export function parseTemplate(file: SourceFile): {
   return { parts, diagnostics: sorted(p) };
 }
 
-/** Whether there is a brace, a heredoc or a comment without its other end: what is open in a line ends with its item. */
+/**
+ * Checks whether the file has an unmatched brace, heredoc or block comment. Other unclosed brackets affect only the
+ * item that contains them.
+ */
 function hasUnmatched({ partners, tokens: { kinds, count } }: Parser): boolean {
   for (let at = 0; at < count; at++) {
     const kind = kinds[at]!;

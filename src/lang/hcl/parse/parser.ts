@@ -1,8 +1,9 @@
 /**
- * @module What the functions of the parser share: the position in the tokens, reading them, and reporting errors.
+ * @module Defines the parser state and the helpers for consuming tokens and reporting errors.
  *
- * Functions that meet an error call {@link fail} once and return some node; {@link Parser.failed} makes every
- * function above return without complaining again, up to one that knows where to go on and clears it.
+ * A parsing function that finds an error calls {@link fail} once and returns a partial node. While
+ * {@link Parser.failed} is set, its callers return without reporting further errors, until one of them recovers and
+ * clears the flag.
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../../../diagnostics/source.ts";
@@ -14,37 +15,46 @@ import { Kind, type Tokens } from "../scan/tokens.ts";
 import type { Expression, KeywordLiteral } from "../tree.ts";
 
 /**
- * How deep expressions and blocks may be nested, and how deep a tree may become through chained operators: half of what
- * the default stack has room for.
+ * The maximum nesting depth of blocks and expressions, including chains of operators. It is half of the depth that fits
+ * on the default stack.
  */
 const maximumDepth = 500;
 
+/** The mutable state that all parsing functions share. */
 export interface Parser {
   readonly file: SourceFile;
   readonly text: string;
   readonly tokens: Tokens;
-  /** Partner of each bracket, by token; see `brackets.ts`. */
+  /** The index of the matching bracket for each token, or -1. See `brackets.ts`. */
   readonly partners: Int32Array;
   readonly diagnostics: Diagnostic[];
-  /** Next token, comments and (inside brackets) line ends included. */
+  /** The index of the next token, which may be a comment or a newline that {@link peek} will skip. */
   at: number;
-  /** Where the token before that ends. */
+  /** The source offset at which the last consumed token ends. */
   lastEnd: number;
-  /** Whether line ends count: at the top level of bodies and objects, not inside brackets. */
+  /**
+   * Whether newlines are significant. They are significant directly inside bodies and objects, but not inside other
+   * brackets.
+   */
   newlines: boolean;
-  /** Set by {@link fail} until somebody recovers. */
+  /** Whether the parser has hit an error from which it has not yet recovered. See {@link fail}. */
   failed: boolean;
-  /** Set when nothing more is parsed or reported. */
+  /** Whether the parser has given up on the rest of the file and reports no further errors. */
   stopped: boolean;
-  /** Nesting of the code being parsed. */
+  /** The nesting depth at the current position. */
   depth: number;
-  /** Ranges of bodies' text that was not understood, in the order of the file. */
+  /** The ranges of body text that could not be parsed, in source order. */
   readonly gaps: SourceRange[];
-  /** Height of the expression parsed last: what keeps trees from becoming too deep for those who walk them. */
+  /**
+   * The tree height of the most recently parsed expression. It is limited so that recursive traversals cannot overflow
+   * the stack.
+   */
   height: number;
 }
 
-/** How expressions are parsed: handed to those of its parts that hold expressions in turn. */
+/**
+ * The function that parses an expression. It is passed to the parsers of constructs that contain nested expressions.
+ */
 export type ParseExpression = (p: Parser) => Expression;
 
 export function createParser(file: SourceFile, mode: ScanMode): Parser {
@@ -66,7 +76,7 @@ export function createParser(file: SourceFile, mode: ScanMode): Parser {
   };
 }
 
-/** Kind of the next token. Moves over comments, and over line ends where they do not count. */
+/** Returns the kind of the next token, after skipping comments and insignificant newlines. */
 export function peek(p: Parser): Kind {
   const { kinds } = p.tokens;
   for (;;) {
@@ -82,20 +92,20 @@ export function peek(p: Parser): Kind {
   }
 }
 
-/** Goes over the token that {@link peek} returned. The end of the file stays. */
+/** Consumes the token that {@link peek} returned. The position never moves past the end of the file. */
 export function advance(p: Parser): void {
   p.lastEnd = p.tokens.ends[p.at]!;
   if (p.at < p.tokens.count - 1) p.at++;
 }
 
-/** Goes over the next token if it is of a kind. */
+/** Consumes the next token if it has the given kind, and returns whether it did. */
 export function accept(p: Parser, kind: Kind): boolean {
   if (peek(p) !== kind) return false;
   advance(p);
   return true;
 }
 
-/** Where the token that {@link peek} returned begins. */
+/** Returns the source offset of the token that {@link peek} returned. */
 export const tokenStart = (p: Parser): number => p.tokens.starts[p.at]!;
 
 export const tokenText = (p: Parser): string => p.text.slice(p.tokens.starts[p.at], p.tokens.ends[p.at]);
@@ -103,7 +113,10 @@ export const tokenText = (p: Parser): string => p.text.slice(p.tokens.starts[p.a
 export const isKeyword = (p: Parser, keyword: string): boolean =>
   peek(p) === Kind.Identifier && tokenText(p) === keyword;
 
-/** Reports an error in a range and stops everybody up to the next token where parsing can go on. */
+/**
+ * Reports an error and marks the parser as failed until a caller recovers. Does nothing if the parser has already
+ * failed.
+ */
 export function fail(
   p: Parser,
   code: string,
@@ -117,7 +130,7 @@ export function fail(
   complain(p, code, summary, detail, start, end);
 }
 
-/** Reports an error that nobody has to recover from. */
+/** Reports an error without marking the parser as failed, so parsing continues normally. */
 export function complain(
   p: Parser,
   code: string,
@@ -130,7 +143,10 @@ export function complain(
   p.diagnostics.push(errorDiagnostic(code, summary, detail, { range: { file: p.file, start, end } }));
 }
 
-/** Fails at the next token, or before it at the end of a line. Where the token can stand nowhere, says so instead of what was expected. */
+/**
+ * Fails the parser at the next token, or at the last character before a newline. If the token is invalid in any
+ * context, a more specific error replaces the given one.
+ */
 export function failHere(p: Parser, code: string, summary: string, detail: string): void {
   if (p.failed) return;
   const kind = peek(p);
@@ -142,27 +158,38 @@ export function failHere(p: Parser, code: string, summary: string, detail: strin
   else fail(p, known.code, known.summary, known.detail, known.start ?? start, known.end ?? end);
 }
 
-/** Goes one level deeper; false (and failed) at the limit. To be undone by `p.depth--` in both cases. */
+/**
+ * Increments the nesting depth. Fails the parser and returns false if the limit is exceeded. The caller must decrement
+ * `p.depth` in either case.
+ */
 export function enter(p: Parser): boolean {
   if (++p.depth <= maximumDepth) return true;
   failTooDeep(p, tokenStart(p), tokenStart(p) + 1);
   return false;
 }
 
-/** Fails when directives are nested too deep in a template. */
+/**
+ * Checks whether `levels` nested template directives stay within the depth limit, and fails the parser if they do not.
+ */
 export function checkDepth(p: Parser, levels: number, start: number, end: number): boolean {
   if (p.depth + levels <= maximumDepth) return true;
   failTooDeep(p, start, end);
   return false;
 }
 
-/** Notes the height of a node over its highest child; fails at the limit. */
+/**
+ * Records the height of a new node, which is one more than that of its tallest child. Fails the parser if the limit is
+ * exceeded.
+ */
 export function raise(p: Parser, childHeight: number, start: number): void {
   p.height = childHeight + 1;
   if (p.height > maximumDepth) failTooDeep(p, start, p.lastEnd);
 }
 
-/** Reports the limit and goes to the end of the file: what follows would be parsed at a wrong level. */
+/**
+ * Reports that the depth limit was exceeded and skips to the end of the file, because the rest would be parsed at the
+ * wrong level.
+ */
 function failTooDeep(p: Parser, start: number, end: number): void {
   if (p.failed) return;
   fail(
@@ -177,11 +204,14 @@ function failTooDeep(p: Parser, start: number, end: number): void {
   p.at = p.tokens.count - 1;
 }
 
-/** Stands where an expression is missing or wrong. Nobody sees it unless they look at a tree that has errors. */
+/**
+ * Creates a null literal that stands in for a missing or invalid expression. It occurs only in trees with syntax
+ * errors.
+ */
 export function placeholder(p: Parser): KeywordLiteral {
   const start = Math.min(tokenStart(p), p.text.length);
   return { kind: "keyword", value: null, file: p.file, start, end: start };
 }
 
-/** Line of an offset, as messages name it. */
+/** Formats the line number of a source offset for an error message, as in "line 3". */
 export const lineOf = (p: Parser, offset: number): string => `line ${p.file.lineOf(offset)}`;

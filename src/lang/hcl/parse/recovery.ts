@@ -1,5 +1,5 @@
 /**
- * @module Where parsing goes on after an error, so that the rest of a file's errors are found too.
+ * @module Finds the position at which parsing can resume after an error, so that one run reports all errors in a file.
  */
 import { closerOf } from "../scan/brackets.ts";
 import { Kind } from "../scan/tokens.ts";
@@ -7,12 +7,13 @@ import type { Expression } from "../tree.ts";
 import { fail, failHere, lineOf, type ParseExpression, type Parser, peek, placeholder } from "./parser.ts";
 
 /**
- * After a failure in an item of a bracketed list: goes to the separator after the item, or to the list's end.
- * Does nothing, leaving the parser failed, when a bracket in between has no partner, because then nobody knows
- * what belongs to the item.
+ * Recovers from an error in an item of a bracketed list by skipping to the next separator or the end of the list.
  *
- * @param first token the item begins with
- * @param end token that closes the list, -1 when there is none
+ * If the item contains an unmatched bracket, its end cannot be determined, and the parser remains failed.
+ *
+ * @param first the index of the item's first token
+ * @param end the index of the token that closes the list, or -1 if the list is unclosed
+ * @param newlines whether a newline also separates items
  */
 export function recoverInList(p: Parser, first: number, end: number, newlines: boolean): void {
   if (end === -1 || p.at > end || p.stopped) return;
@@ -33,12 +34,14 @@ export function recoverInList(p: Parser, first: number, end: number, newlines: b
 }
 
 /**
- * After a failure in an item of a body: goes to the end of the item's line, or to where the body ends.
- * With an unclosed bracket in the item, to the next line that looks like an item as little indented as this one.
+ * Recovers from an error in an attribute or block by skipping to the end of its line or of the body.
  *
- * @param first token the item begins with
- * @param end token that closes the body; the last token when there is none
- * @returns whether it is known where the item ends
+ * If the item contains an unclosed bracket, parsing resumes at the next line that resembles an item and is indented no
+ * further.
+ *
+ * @param first the index of the item's first token
+ * @param end the index of the token that closes the body, or of the file's last token if the body is unclosed
+ * @returns whether the end of the item could be determined reliably
  */
 export function recoverInBody(p: Parser, first: number, end: number): boolean {
   p.failed = false;
@@ -61,7 +64,10 @@ export function recoverInBody(p: Parser, first: number, end: number): boolean {
   return true;
 }
 
-/** Looks from the line of the failure on: what came before it was understood as part of the item. */
+/**
+ * Uses indentation to find the item after one with an unclosed bracket. The search starts at the line of the error,
+ * because earlier lines were parsed as part of the item.
+ */
 function recoverByIndentation(p: Parser, first: number, end: number): void {
   const { kinds } = p.tokens;
   const indentationAt = (token: number): number => indentation(p, p.tokens.starts[token]!);
@@ -81,7 +87,7 @@ function recoverByIndentation(p: Parser, first: number, end: number): void {
 
 const isLineEnd = (kind: number): boolean => kind === Kind.Newline || kind === Kind.LineComment;
 
-/** Whether tokens from here are `name =` or a block's header. */
+/** Checks whether the tokens at `start` have the form `name =` or form a block header. */
 function looksLikeItem(p: Parser, start: number): boolean {
   const { kinds } = p.tokens;
   if (kinds[start] !== Kind.Identifier) return false;
@@ -93,7 +99,7 @@ function looksLikeItem(p: Parser, start: number): boolean {
   }
 }
 
-/** Blanks and tabs at the beginning of the line that an offset lies in. */
+/** Returns the number of leading spaces and tabs on the line that contains a source offset. */
 export function indentation(p: Parser, offset: number): number {
   const lineStart = p.text.lastIndexOf("\n", offset - 1) + 1;
   let at = lineStart;
@@ -108,8 +114,8 @@ const names: Readonly<Record<number, readonly [name: string, closer: string]>> =
 };
 
 /**
- * Fails at the next token because a bracketed expression neither goes on nor ends there: says that the bracket is
- * unclosed when it has no partner, what was expected otherwise.
+ * Fails the parser at an unexpected token inside brackets. If the opening bracket is unmatched, it is reported as
+ * unclosed instead of the given error.
  */
 export function failInBrackets(
   p: Parser,
@@ -123,14 +129,17 @@ export function failInBrackets(
   else failHere(p, code, summary, detail);
 }
 
-/** An expression inside brackets. Where the file ends instead, it is the bracket that misses something. */
+/**
+ * Parses an expression inside brackets. At the end of the file, reports the bracket as unclosed rather than the
+ * expression as missing.
+ */
 export function parseInside(p: Parser, opener: number, parseExpression: ParseExpression): Expression {
   if (peek(p) !== Kind.EndOfFile) return parseExpression(p);
   failUnclosed(p, opener);
   return placeholder(p);
 }
 
-/** Reports a bracket without a partner, at the bracket. */
+/** Fails the parser with an error that points to an unclosed opening bracket. */
 export function failUnclosed(p: Parser, opener: number): void {
   const [name, closer] = names[p.tokens.kinds[opener]!]!;
   const start = p.tokens.starts[opener]!;

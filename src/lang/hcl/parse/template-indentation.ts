@@ -1,16 +1,15 @@
-/**
- * @module The indentation that a `<<-` heredoc takes away from its lines.
- */
+/** @module Removes the common indentation from the lines of a `<<-` heredoc. */
 import { charactersOf, countCharacters } from "../../../diagnostics/characters.ts";
 import { leadingWhiteSpace } from "../scan/characters.ts";
 import type { Piece } from "./template-tree.ts";
 
 /**
- * Takes from each line's beginning as much white space as the least indented line has. Only literal text counts,
- * not what interpolations yield; lines of nothing but white space neither count nor change, and a line after a line
- * end that a `~` marker took is not seen as a line. All of that as HCL does it.
+ * Removes the indentation of the least indented line from every line of a heredoc.
  *
- * @param pieces changed in place
+ * As in HCL, only literal text is considered, not the results of interpolations. Lines that contain only whitespace are
+ * ignored and left unchanged. If a `~` marker has stripped a newline, the text after it does not start a new line.
+ *
+ * @param pieces the pieces of the heredoc, which are modified in place
  */
 export function flushIndentation(pieces: Piece[]): void {
   const lineStarts: number[] = [];
@@ -38,7 +37,7 @@ export function flushIndentation(pieces: Piece[]): void {
 
 const isAscii = /^[\0-\x7f]*$/;
 
-// Carriage return and line feed are one character.
+// A carriage return followed by a line feed counts as one character, so it cannot use the ASCII shortcut.
 const widthOf = (text: string): number =>
   isAscii.test(text) && !text.includes("\r") ? text.length : countCharacters(text);
 

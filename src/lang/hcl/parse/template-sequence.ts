@@ -1,6 +1,4 @@
-/**
- * @module Template sequences: `${ expression }` and the directives `%{ … }`.
- */
+/** @module Parses template sequences, which are interpolations (`${ … }`) and directives (`%{ … }`). */
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { Kind } from "../scan/tokens.ts";
 import type { TemplateInterpolation } from "../tree.ts";
@@ -21,9 +19,10 @@ import {
 import type { Directive } from "./template-tree.ts";
 
 /**
- * The sequence that the next token opens, over its end. Undefined for a directive that does not exist.
+ * Parses the template sequence that starts at the next token, including its closing brace. Returns undefined for an
+ * unknown directive.
  *
- * @param closer kind of the token that ends the template around it
+ * @param closer the kind of token that ends the enclosing template
  */
 export function parseSequence(
   p: Parser,
@@ -49,7 +48,10 @@ export function parseSequence(
   return directive && { ...directive, strip, file, start, end };
 }
 
-/** Goes over the closing brace, and over what stands before it when something is wrong. Returns whether it has a `~`. */
+/**
+ * Consumes the closing brace of a sequence, after reporting and skipping any unexpected text. Returns whether the brace
+ * has a `~` marker.
+ */
 function closeSequence(p: Parser, opener: number, templateCloser: Kind): boolean {
   const kind = p.failed ? undefined : peek(p);
   if (kind !== Kind.CloseSequence) {
@@ -86,7 +88,7 @@ function closeSequence(p: Parser, opener: number, templateCloser: Kind): boolean
   return strip;
 }
 
-/** A directive before its range and its strip markers are known. */
+/** A directive without its source range and strip markers. */
 type Content = Directive extends infer D
   ? D extends Directive
     ? Omit<D, "strip" | keyof SourceRange>
@@ -123,7 +125,7 @@ function parseFor(p: Parser, parseExpression: ParseExpression): Content {
   return { kind: "for", ...names, collection };
 }
 
-/** `k, v in`, common to directives and `for` expressions. */
+/** Parses the variable names and the `in` keyword of a `for` directive or expression, as in `k, v in`. */
 export function parseForNames(
   p: Parser,
   what: string,

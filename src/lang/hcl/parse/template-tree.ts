@@ -1,6 +1,4 @@
-/**
- * @module The tree of a template's directives, from the flat list of its pieces.
- */
+/** @module Builds the tree of a template's nested directives from a flat list of pieces. */
 
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type {
@@ -14,10 +12,10 @@ import type {
 } from "../tree.ts";
 import { checkDepth, fail, lineOf, type Parser } from "./parser.ts";
 
-/** What a template consists of before its directives are nested. */
+/** An element of a template before its directives are nested. */
 export type Piece = TemplateLiteral | TemplateInterpolation | Directive;
 
-/** The beginning, middle or end of a directive. */
+/** A single `%{ … }` sequence: `if`, `else`, `endif`, `for` or `endfor`. */
 export type Directive = SourceRange & { readonly strip: Strip } & (
     | { readonly kind: "if"; readonly condition: Expression }
     | {
@@ -31,16 +29,19 @@ export type Directive = SourceRange & { readonly strip: Strip } & (
 
 type Opening = Directive & { kind: "if" | "for" };
 
-/** A directive that waits for its end. */
+/** An `if` or `for` directive whose end has not been reached yet. */
 interface Open {
   readonly opening: Opening;
-  /** Parts of the branch being read. */
+  /** The parts collected so far for the current branch. */
   parts: TemplatePart[];
   then: TemplatePart[] | undefined;
   elseStrip: Strip | undefined;
 }
 
-/** Nests the pieces. Reports directives that do not belong together, and then gives what it has. */
+/**
+ * Nests a flat list of pieces into template parts. If directives are mismatched, reports an error and returns the parts
+ * built so far.
+ */
 export function buildTemplate(p: Parser, pieces: readonly Piece[], opener: number): TemplatePart[] {
   const root: TemplatePart[] = [];
   const open: Open[] = [];

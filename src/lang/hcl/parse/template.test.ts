@@ -1,4 +1,4 @@
-// The expected parts are those that hashicorp/hcl gives for the same text.
+// The expected parts match the output of hashicorp/hcl for the same source.
 import { describe, expect, test } from "vitest";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { outline, outlineParts } from "../outline.test-helper.ts";
@@ -18,7 +18,7 @@ const template = (text: string): string => {
   return outlineParts(parts);
 };
 
-describe("quoted", () => {
+describe("quoted templates", () => {
   test.each([
     ['""', "``"],
     ['"a"', '`"a"`'],
@@ -34,16 +34,16 @@ describe("quoted", () => {
     ['"e\u0301"', '`"\u00e9"`'],
     ['"# no // comment"', '`"# no // comment"`'],
     ['"${\na\n}"', "`${a}`"],
-  ])("%s", (text, wanted) => {
+  ])("parses %s", (text, wanted) => {
     expect(attribute(`x = ${text}\n`)).toBe(wanted);
   });
 
-  test("a stripped text beside a lone interpolation stays, as it makes a string of it", () => {
+  test("keeps a stripped literal next to a single interpolation, so that the result is a string", () => {
     expect(attribute('x = " ${~ a}"\n')).toBe('`"" ${~a}`');
     expect(attribute('x = "b ${~ a ~} c"\n')).toBe('`"b" ${~^a} "c"`');
   });
 
-  test("directives", () => {
+  test("parses if and for directives", () => {
     expect(attribute('x = "%{ if a }b%{ else }c%{ endif }"')).toBe('`(if a "b" else "c" end)`');
     expect(attribute('x = "%{ if a ~} b %{~ endif ~} c"')).toBe('`(if^ a "b" end~^) "c"`');
     expect(attribute('x = "%{ for k, v in m }${k}=${v}%{ endfor }"')).toBe(
@@ -65,7 +65,7 @@ describe("heredocs", () => {
     ['<<EOT\n\\n "$${x} $x\nEOT\n', '<<EOT "\\\\n \\"${x} $x\\n">>'],
     ["<<EOT\n${<<IN\nb\nIN\n}c\nEOT\n", '<<EOT ${<<IN "b\\n">>} "c\\n">>'],
     ["<<a-b\nx\na-b\n", '<<a-b "x\\n">>'],
-  ])("%j", (text, wanted) => {
+  ])("parses %j", (text, wanted) => {
     expect(attribute(`x = ${text}`)).toBe(wanted);
   });
 
@@ -76,7 +76,7 @@ describe("heredocs", () => {
     ["<<-EOT\n    a\n${b}\nEOT\n", '<<-EOT "    a\\n" ${b} "\\n">>'],
     ["<<-EOT\n\ta\n\t\tb\nEOT\n", '<<-EOT "a\\n\\tb\\n">>'],
     ["<<-EOT\n  \u00a0a\n   b\nEOT\n", '<<-EOT "a\\nb\\n">>'],
-  ])("indentation %j", (text, wanted) => {
+  ])("removes the common indentation from %j", (text, wanted) => {
     expect(attribute(`x = ${text}`)).toBe(wanted);
   });
 
@@ -85,7 +85,7 @@ describe("heredocs", () => {
     ["<<EOT\na\n  ${~ b}\nEOT\n", '<<EOT "a\\n" ${~b} "\\n">>'],
     ["<<EOT\n%{ for x in y ~}\n${x}\n%{ endfor ~}\nEOT\n", '<<EOT (for^ x in y ${x} "\\n" end^)>>'],
     ["<<-EOT\n  ${a ~}\n    b\n  c\nEOT\n", '<<-EOT ${^a} "    b\\nc\\n">>'],
-  ])("a marker strips one line at most %j", (text, wanted) => {
+  ])("strips at most one line for each strip marker in %j", (text, wanted) => {
     expect(attribute(`x = ${text}`)).toBe(wanted);
   });
 
@@ -94,7 +94,7 @@ describe("heredocs", () => {
     ["x = <<EOT\na\r\nb\nEOT\n", '<<EOT "a\\r\\nb\\n">>'],
     ["x = <<EOT\na\nEOT\r\n", '<<EOT "a\\n">>'],
     ["x = <<-EOT\r\n  a\r\n\r\n  b\r\n  EOT\r\n", '<<-EOT "a\\r\\n\\r\\nb\\r\\n">>'],
-  ])("line ends with carriage returns %j", (text, wanted) => {
+  ])("handles the CRLF line endings in %j", (text, wanted) => {
     expect(attribute(text)).toBe(wanted);
   });
 });
@@ -109,7 +109,7 @@ describe("template files", () => {
     ["cost 5$", '"cost 5$"'],
     ["a\r\n${b}\r\n", '"a\\r\\n" ${b} "\\r\\n"'],
     ["a\r${b}", '"a\\r${b}"'],
-  ])("%j", (text, wanted) => {
+  ])("parses %j", (text, wanted) => {
     expect(template(text)).toBe(wanted);
   });
 });

@@ -1,9 +1,8 @@
 /**
- * @module Quoted templates, heredocs and template files: text with `${…}` and `%{…}`.
+ * @module Parses quoted templates, heredocs and template files, which are text with `${…}` and `%{…}` sequences.
  *
- * Read in two steps, as HCL does: a flat list of pieces, on which `~` markers and a heredoc's indentation act, and
- * then the tree of the directives among them.
- * Source: HCL Native Syntax Specification, "Templates".
+ * As in HCL, parsing has two passes. The first produces a flat list of pieces and applies `~` markers and heredoc
+ * indentation. The second nests the directives into a tree. Source: HCL Native Syntax Specification, "Templates".
  */
 import { identifierPattern } from "../../../values/strings.ts";
 import { leadingWhiteSpace, trimEnd } from "../scan/characters.ts";
@@ -26,7 +25,7 @@ import { flushIndentation } from "./template-indentation.ts";
 import { parseSequence } from "./template-sequence.ts";
 import { buildTemplate, type Piece } from "./template-tree.ts";
 
-/** The quoted template or heredoc at the parser's position. */
+/** Parses the quoted template or heredoc at the current position. */
 export function parseTemplate(p: Parser, parseExpression: ParseExpression): Template {
   const opener = p.at;
   const start = tokenStart(p);
@@ -46,7 +45,10 @@ export function parseTemplate(p: Parser, parseExpression: ParseExpression): Temp
 
 const introducerForm = new RegExp(String.raw`^<<-?(["']?)(${identifierPattern})\1(.*)`, "su");
 
-/** The marker of a heredoc. Complains about what the scanner lets through around it. */
+/**
+ * Extracts the marker from the opening line of a heredoc. Reports quotes around the marker and text after it, which the
+ * scanner tolerates.
+ */
 function readMarker(p: Parser, introducer: string, start: number): string {
   const [, quotes = "", marker = "", rest = ""] = introducerForm.exec(introducer) ?? [];
   const end = start + introducer.trimEnd().length;
@@ -68,9 +70,10 @@ function readMarker(p: Parser, introducer: string, start: number): string {
 }
 
 /**
- * Parts up to a closing token, which stays. Sets the parser's height to that of the highest expression.
+ * Parses template parts up to a closing token, which is not consumed. Sets the parser's height to that of the tallest
+ * expression.
  *
- * @param opener token that began the template; -1 for a template file
+ * @param opener the index of the token that opened the template, or -1 for a template file
  */
 export function parseParts(
   p: Parser,
@@ -109,10 +112,10 @@ export function parseParts(
 }
 
 /**
- * Adds the text up to the next sequence: token by token where escapes, markers or indentation act on single ones, at
- * once where nothing does.
+ * Appends the literal text up to the next sequence to `pieces`. Each token becomes a separate piece if escapes, strip
+ * markers or indentation apply. Otherwise, the whole text becomes one piece.
  *
- * @param strip whether the sequence before ended with a marker
+ * @param strip whether the preceding sequence ended with a `~` marker
  */
 function parseText(p: Parser, kind: Kind, pieces: Piece[], strip: boolean, indented: boolean): void {
   const { kinds, starts, ends } = p.tokens;
@@ -137,13 +140,19 @@ function parseText(p: Parser, kind: Kind, pieces: Piece[], strip: boolean, inden
   }
 }
 
-/** A `${~` strips the text directly before it, which is at most one line: HCL's scanner splits text at line ends. */
+/**
+ * Strips trailing whitespace from the literal before a `${~` or `%{~`. This affects at most one line, because HCL's
+ * scanner splits text at newlines.
+ */
 function stripLast(pieces: Piece[]): void {
   const last = pieces[pieces.length - 1];
   if (last?.kind === "literal") pieces[pieces.length - 1] = { ...last, value: trimEnd(last.value) };
 }
 
-/** Joins neighbouring literals, after everything that acts on single ones. */
+/**
+ * Merges adjacent literals. This must run after strip markers and indentation have been applied to the individual
+ * literals.
+ */
 function meld(pieces: readonly Piece[]): Piece[] {
   const melded: Piece[] = [];
   for (let at = 0; at < pieces.length; at++) {
@@ -164,8 +173,8 @@ function meld(pieces: readonly Piece[]): Piece[] {
 }
 
 /**
- * Drops texts of which nothing is left. One stays beside a lone interpolation: it is what makes the template a text
- * and not the interpolation's value itself.
+ * Removes empty literals. One is kept next to a single interpolation, because it makes the template evaluate to a
+ * string rather than to the interpolated value.
  */
 function withoutEmpty(pieces: readonly Piece[]): readonly Piece[] {
   const isEmpty = (piece: Piece): boolean => piece.kind === "literal" && piece.value === "";
@@ -188,7 +197,7 @@ function complainAboutLines(p: Parser, opener: number): void {
   );
 }
 
-/** Fails at a token that no template can hold; true when the template ends with it. */
+/** Reports a token that is not valid in a template. Returns true if the template ends at that token. */
 function failAtEnd(p: Parser, kind: Kind, opener: number): boolean {
   if (kind === Kind.Invalid) {
     failHere(p, "invalid-character", "Invalid character", "This character is not allowed here. Remove it.");

@@ -1,5 +1,5 @@
 /**
- * @module What follows an operand: `.name`, `.0`, `[key]`, `.*` and `[*]`.
+ * @module Parses the accesses that can follow an operand: `.name`, `.0`, `[key]`, `.*` and `[*]`.
  *
  * Source: HCL Native Syntax Specification, "Index Operator", "Attribute Access Operator" and "Splat Operators".
  */
@@ -21,7 +21,7 @@ import {
 } from "./parser.ts";
 import { failInBrackets, parseInside, recoverInList } from "./recovery.ts";
 
-/** Parses accesses as long as there are some, around what was parsed before. */
+/** Parses all attribute, index and splat accesses that follow an operand, and returns the combined expression. */
 export function parseTraversals(
   p: Parser,
   operand: Expression,
@@ -55,8 +55,8 @@ function apply(p: Parser, source: Expression, step: SplatStep): Expression {
 }
 
 /**
- * One access. A full splat takes all accesses after it as its own steps, splats among them; an attribute splat
- * takes names and legacy indexes.
+ * Parses one access. A full splat absorbs all following accesses, including other splats. An attribute splat absorbs
+ * only attribute names and legacy indexes.
  */
 function parseStep(
   p: Parser,

@@ -1,6 +1,4 @@
-/**
- * @module Expression tree → text that means the same. White space is made canonical afterwards, by the formatter.
- */
+/** @module Prints an expression tree as equivalent source text. The formatter normalises the whitespace afterwards. */
 import { isIdentifier } from "../../../values/strings.ts";
 import type {
   BinaryOperator,
@@ -16,10 +14,13 @@ import { concatenate, enclose, type Fragment, fragment, isMultiline, separate } 
 import { printTemplate } from "./print-template.ts";
 import { quote } from "./quote.ts";
 
-/** Lists and objects that would be wider are printed over several lines. */
+/** The width in characters above which lists, objects and argument lists are printed on several lines. */
 const maximumWidth = 100;
 
-/** How tight an expression's outermost operator binds: what has less than its context needs is put into parentheses. */
+/**
+ * The precedence of the non-binary operators. An expression is parenthesised if its precedence is lower than its
+ * context requires.
+ */
 const tightness = { conditional: 0, unary: 7, postfix: 8 } as const;
 
 const binaryTightness: Readonly<Record<BinaryOperator, number>> = {
@@ -51,6 +52,7 @@ function tightnessOf(expression: Expression): number {
   }
 }
 
+/** Prints an expression as a fragment of unformatted source text. */
 export function print(expression: Expression): Fragment {
   switch (expression.kind) {
     case "number":
@@ -93,7 +95,10 @@ export function print(expression: Expression): Fragment {
   }
 }
 
-/** An expression where line ends count: as an attribute's value, or an object's. An object there has a line per item. */
+/**
+ * Prints the value of an attribute or object item, where newlines are significant. An object is printed with one item
+ * per line.
+ */
 export function printValue(expression: Expression): Fragment {
   const printed = expression.kind === "object" ? printObject(expression, true) : print(expression);
   return printed.broken ? parenthesize(printed) : printed;
@@ -105,10 +110,10 @@ const printTight = (expression: Expression, least: number): Fragment =>
   tightnessOf(expression) < least ? parenthesize(print(expression)) : print(expression);
 
 /**
- * What an access is applied to.
+ * Prints the operand of an attribute, index or splat access, with parentheses if they are needed.
  *
- * @param byDot whether a dot follows. One would become part of a number, and, as any access does to a full splat,
- *   part of an attribute splat.
+ * @param byDot whether the access starts with a dot, which a preceding number or attribute splat would absorb. A full
+ *   splat absorbs any access.
  */
 function printSource(source: Expression, byDot: boolean): Fragment {
   const absorbs = source.kind === "splat" && (source.form === "full" || byDot);
@@ -119,14 +124,17 @@ function printSource(source: Expression, byDot: boolean): Fragment {
     : printTight(source, tightness.postfix);
 }
 
-/** A name that is no identifier, which only trees made by us have, is an index. */
+/**
+ * Prints an attribute access. A name that is not an identifier, which occurs only in generated trees, is printed as an
+ * index.
+ */
 const printAttribute = (object: Expression, name: string): Fragment =>
   isIdentifier(name)
     ? concatenate(printSource(object, true), ".", name)
     : concatenate(printSource(object, false), `[${quote(name)}]`);
 
 function printIndex(collection: Expression, key: Expression, legacy: boolean): Fragment {
-  // Two legacy indexes in a row would look like a number with a decimal point.
+  // Two consecutive legacy indexes would be scanned as a decimal number.
   const byDot = legacy && key.kind === "number" && !(collection.kind === "index" && collection.legacy);
   const source = printSource(collection, byDot);
   return byDot ? concatenate(source, ".", print(key)) : concatenate(source, enclose("[", [print(key)], "]"));
@@ -177,7 +185,11 @@ function printList(open: string, items: readonly Fragment[], close: string): Fra
   return enclose(`${open}\n`, [...separate(items, ",\n"), ","], `\n${close}`);
 }
 
-/** @param several whether each item has a line of its own in any case */
+/**
+ * Prints an object constructor.
+ *
+ * @param multiline whether to put each item on its own line even if the object would fit on one
+ */
 function printObject({ items }: ObjectExpression, several: boolean): Fragment {
   if (items.length === 0) return fragment("{}");
   const printed = items.map((item, index) =>
@@ -190,7 +202,7 @@ function printObject({ items }: ObjectExpression, several: boolean): Fragment {
   return enclose("{ ", separate(printed, ", "), " }");
 }
 
-/** A bare key is an identifier, not `null`, and at an object's beginning not `for`; any other name is quoted. */
+/** Prints an object key. A name is quoted if it is not an identifier, is `null`, or is `for` in the first position. */
 function printKey({ key }: ObjectItem, index: number): Fragment {
   if (key.kind === "variable") {
     const isBare = isIdentifier(key.name) && key.name !== "null" && !(key.name === "for" && index === 0);

@@ -1,24 +1,31 @@
 /**
- * @module Pieces of printed text that know whether a heredoc is at their end.
+ * @module Combines fragments of printed source and tracks whether they end with a heredoc.
  *
- * The line of a heredoc's end marker must hold nothing else, so what follows it begins on a new line; inside
- * brackets that means nothing, outside it would end the attribute.
+ * A heredoc's end marker must be alone on its line, so any following text starts on a new line. That newline is
+ * harmless inside brackets, but outside them it would end the attribute.
  */
 
+/** A piece of printed source text. */
 export interface Fragment {
   readonly text: string;
   /** Whether the text ends with a heredoc's end marker. */
   readonly endsInHeredoc: boolean;
-  /** Whether a heredoc is followed by something, outside all brackets of the text. */
+  /**
+   * Whether text follows a heredoc outside all brackets, so that the fragment needs parentheses to be an attribute
+   * value.
+   */
   readonly broken: boolean;
 }
 
 export const fragment = (text: string): Fragment => ({ text, endsInHeredoc: false, broken: false });
 
-/** A few pieces in a row. */
+/** Concatenates the fragments and strings that are passed as arguments. */
 export const concatenate = (...pieces: readonly (Fragment | string)[]): Fragment => joined(pieces);
 
-/** Any number of pieces in a row: a template may have more parts than a call may have arguments. */
+/**
+ * Concatenates an array of fragments and strings. It accepts an array because a template can have more parts than
+ * JavaScript allows as call arguments.
+ */
 export function joined(pieces: readonly (Fragment | string)[]): Fragment {
   let text = "";
   let endsInHeredoc = false;
@@ -34,13 +41,13 @@ export function joined(pieces: readonly (Fragment | string)[]): Fragment {
   return { text, endsInHeredoc, broken };
 }
 
-/** Pieces inside brackets, whose line ends do not count outside. */
+/** Encloses content in brackets or quotes, inside which a newline cannot end the attribute. */
 export const enclose = (open: string, content: readonly (Fragment | string)[], close: string): Fragment => ({
   ...joined([open, ...content, close]),
   broken: false,
 });
 
-/** Pieces with a separator between them. */
+/** Inserts a separator between adjacent fragments. */
 export const separate = (pieces: readonly Fragment[], separator: string): (Fragment | string)[] =>
   pieces.flatMap((piece, index) => (index === 0 ? [piece] : [separator, piece]));
 

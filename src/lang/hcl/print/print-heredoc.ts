@@ -1,12 +1,12 @@
-/**
- * @module Moves the text of printed `<<-` heredocs to where the code around it stands.
- */
+/** @module Indents the content of printed `<<-` heredocs to match the surrounding code. */
 import { endsLine, type FormatToken } from "../format/format-tokens.ts";
 import { Kind } from "../scan/tokens.ts";
 
 /**
- * Indents each line of a `<<-` heredoc by one step more than the line it begins on, and its end marker as much as
- * that line. Heredocs with `~` markers stay as they are: what counts as a line's beginning depends on what these strip.
+ * Indents the content of each `<<-` heredoc one level deeper than its opening line, and aligns the end marker with that
+ * line.
+ *
+ * Heredocs with `~` markers are left unchanged, because stripping affects where their lines start.
  */
 export function indentHeredocs(tokens: readonly FormatToken[]): void {
   let lineIndentation = 0;
@@ -22,7 +22,7 @@ export function indentHeredocs(tokens: readonly FormatToken[]): void {
   }
 }
 
-/** Index of a heredoc's end marker; that of the last token when there is none. */
+/** Returns the index of a heredoc's end marker, or of the last token if the heredoc is unclosed. */
 function heredocEnd(tokens: readonly FormatToken[], opener: number): number {
   let open = 0;
   for (let at = opener; at < tokens.length; at++) {

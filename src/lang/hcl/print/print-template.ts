@@ -1,5 +1,6 @@
 /**
- * @module Templates → text. A heredoc stays one where that gives the same value, and becomes quoted text elsewhere.
+ * @module Prints templates. A heredoc is printed as a heredoc if that preserves its value, and as a quoted string
+ * otherwise.
  */
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseExpression } from "../parse/parse.ts";
@@ -10,7 +11,7 @@ import { escapeQuoted } from "./quote.ts";
 
 type PrintExpression = (expression: Expression) => Fragment;
 
-/** A template without its nesting. */
+/** An element of a template whose directives have been flattened. */
 type Piece =
   | { readonly kind: "text"; readonly value: string }
   | {
@@ -64,8 +65,10 @@ const directive = (strip: Strip, ...content: (Fragment | string)[]): Piece => ({
 const noStrip: Strip = { left: false, right: false };
 
 /**
- * The values of literals are what markers left of them. So a marker is only written next to text that it cannot
- * strip again, and text that it stripped whole is written as one blank.
+ * Prints a template as a quoted string.
+ *
+ * Literals have already been stripped, so a `~` marker is omitted if it would strip more text. A literal that was
+ * stripped completely is printed as one space.
  */
 function printQuoted(pieces: readonly Piece[]): Fragment {
   const printed = pieces.map((piece, at) => {
@@ -78,7 +81,10 @@ function printQuoted(pieces: readonly Piece[]): Fragment {
   return enclose('"', printed, '"');
 }
 
-/** A `$` directly before `${` would escape it. */
+/**
+ * Escapes a literal for a quoted string. A trailing `$` or `%` is printed as a Unicode escape if it would otherwise
+ * escape the following sequence.
+ */
 function escapeBefore(value: string, after: Piece | undefined): string {
   const text = escapeQuoted(value);
   if (after?.kind !== "sequence" || !value.endsWith(after.sign)) return text;
@@ -91,7 +97,7 @@ const endsBlank = (text: string): boolean => text !== "" && isWhiteSpace(text.ch
 const printSequence = (sign: string, content: Fragment, { left, right }: Strip): Fragment =>
   enclose(`${sign}{${left ? "~ " : ""}`, [content], `${right ? " ~" : ""}}`);
 
-/** The heredoc, or undefined when its text would mean something else than the parts do. */
+/** Prints a template as a heredoc. Returns undefined if parsing the result would not reproduce the template's parts. */
 function printHeredoc(
   template: Template,
   { marker, indented }: NonNullable<Template["heredoc"]>,
@@ -111,8 +117,10 @@ function printHeredoc(
 }
 
 /**
- * A marker strips what stands on its line only, so text that must stay is put on the next one, and a blank for it to
- * strip keeps a `$` from escaping it.
+ * Escapes a literal for a heredoc and protects it from adjacent strip markers.
+ *
+ * A marker strips whitespace only on its own line, so leading whitespace is moved to the next line. A space before a
+ * marker prevents a trailing `$` or `%` from escaping the sequence.
  */
 function heredocText(value: string, before: Piece | undefined, after: Piece | undefined): string {
   const text = value.replace(/[$%](?=\{)/g, "$&$&");

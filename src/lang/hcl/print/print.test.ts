@@ -40,11 +40,11 @@ describe("expressions", () => {
     ['{ "for" = 1 }', '{ "for" = 1 }'],
     ['"\\u0024${a}"', '"\\u0024${a}"'],
     ['" ${~ a}"', '" ${~a}"'],
-  ])("%s", (text, wanted) => {
+  ])("prints %s in the canonical style", (text, wanted) => {
     expect(reprint(text)).toBe(wanted);
   });
 
-  test("operators that bind less than their place get parentheses", () => {
+  test("parenthesises an operand whose precedence is lower than its context requires", () => {
     const sum: Expression = { kind: "binary", operator: "+", left: name("a"), right: name("b"), ...place };
     const choice: Expression = {
       kind: "conditional",
@@ -66,7 +66,7 @@ describe("expressions", () => {
     expect(printExpression({ ...choice, condition: choice })).toBe("(c ? a + b : a + b) ? a + b : a + b");
   });
 
-  test("accesses do not become part of a splat or a number", () => {
+  test("parenthesises a splat or number that would absorb the following access", () => {
     const splat: Expression = { kind: "splat", form: "full", source: name("a"), steps: [], ...place };
     const access = (object: Expression): string =>
       printExpression({ kind: "attributeAccess", object, name: "b", nameRange: place, ...place });
@@ -76,7 +76,7 @@ describe("expressions", () => {
   });
 });
 
-test("names that are no identifiers are quoted", () => {
+test("quotes keys and attribute names that are not valid identifiers", () => {
   const key = (text: string): string =>
     printExpression({ kind: "object", items: [{ key: name(text), value: name("v") }], ...place });
   expect(key("a-b")).toBe("{ a-b = v }");
@@ -95,7 +95,7 @@ test("names that are no identifiers are quoted", () => {
 });
 
 describe("bodies", () => {
-  test("blank lines around blocks, aligned attributes, an object's items on lines of their own", () => {
+  test("separates blocks with blank lines, aligns attributes and prints one object item per line", () => {
     const text = 'a=1\nbcd={x=1,yy={z=2}}\nb "l" {\nc=[{d=1},2]\n}\ne {\n}\nf=2';
     expect(reparse(text)).toBe(
       [
@@ -120,14 +120,14 @@ describe("bodies", () => {
     );
   });
 
-  test("heredocs stay, and <<- ones move with the code", () => {
+  test("preserves heredocs and indents <<- heredocs with the surrounding code", () => {
     const text = "a {\nb = <<EOT\n  x\nEOT\nc = f(<<-EOT\n y\n   ${z}\n\n EOT\n, 1)\n}\n";
     expect(reparse(text)).toBe(
       "a {\n  b = <<EOT\n  x\nEOT\n  c = f(<<-EOT\n    y\n      ${z}\n\n  EOT\n  , 1)\n}\n",
     );
   });
 
-  test("a heredoc that its text cannot be becomes quoted text", () => {
+  test("prints a quoted string if a heredoc cannot represent the value", () => {
     const heredoc = (value: string): Expression => ({
       kind: "template",
       form: "heredoc",
@@ -142,18 +142,18 @@ describe("bodies", () => {
     expect(printExpression(heredoc("a\rb\n"))).toBe('"a\\rb\\n"');
   });
 
-  test("labels are quoted and lone interpolations unwrapped, as tofu fmt does", () => {
+  test("quotes labels and unwraps single interpolations, as tofu fmt does", () => {
     expect(reparse('a b {\nc = "${d}"\n}\n')).toBe('a "b" {\n  c = d\n}\n');
   });
 
-  test("what is nested as deep as the parser allows", () => {
+  test("prints an expression that is nested almost as deeply as the parser allows", () => {
     const text = (depth: number): string => `${"[".repeat(depth)}${"]".repeat(depth)}`;
     const { expression } = parseExpression(new SourceFile("test.hcl", text(450)));
     expect(printExpression(expression).replace(/[\s,]/g, "")).toBe(text(450));
   });
 });
 
-/** Without what has no meaning: parentheses, and whether a text is a heredoc. */
+/** Removes the details of a tree that do not affect its value: parentheses, and whether a template is a heredoc. */
 function meaning(node: unknown): unknown {
   if (typeof node !== "object" || node === null || node instanceof SourceFile) return node;
   if (Array.isArray(node)) return node.map(meaning);
@@ -166,7 +166,7 @@ const meaningOfExpression = (expression: Expression): string => outline(meaning(
 const meaningOfBody = (body: Body): string => outlineBody(meaning(body) as Body);
 
 describe("properties", () => {
-  test("an expression that is printed and parsed is the same", () => {
+  test("parses a printed expression back to an equivalent tree", () => {
     fc.assert(
       fc.property(expressions, (expression) => {
         const { expression: parsed, diagnostics } = parseExpression(
@@ -179,7 +179,7 @@ describe("properties", () => {
     );
   });
 
-  test("a body that is printed and parsed is the same, and printed in canonical form", () => {
+  test("prints a body in the canonical style and parses it back to an equivalent tree", () => {
     fc.assert(
       fc.property(bodies, (body) => {
         const text = printBody(body);
@@ -192,7 +192,7 @@ describe("properties", () => {
     );
   });
 
-  test("any text at all is parsed without a crash, and formatting twice is formatting once", () => {
+  test("formats arbitrary input idempotently and without crashing", () => {
     const fragments = fc.constantFrom(
       ..."a 1 = { } [ ] ( ) \" ${ %{ ~} , . : ? + - ! < <<EOT\n EOT\n # \n if for in else endif \\ $ % \r\n /* */ ' ... =>".split(
         " ",
@@ -209,7 +209,7 @@ describe("properties", () => {
   });
 });
 
-test("a template may have more parts than a call may have arguments", () => {
+test("prints a template with more parts than JavaScript allows as call arguments", () => {
   const text = `"${"${a} ".repeat(200_000)}"`;
   const { expression, diagnostics } = parseExpression(new SourceFile("x", text));
   expect(diagnostics).toEqual([]);

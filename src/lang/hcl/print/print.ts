@@ -1,6 +1,4 @@
-/**
- * @module Syntax tree → canonical text, as `tofu fmt` would leave it.
- */
+/** @module Prints a syntax tree as source text in the canonical style of `tofu fmt`. */
 import { canonicalTokens } from "../format/format.ts";
 import { layOut } from "../format/format-layout.ts";
 import { type FormatToken, formatTokens, joinTokens } from "../format/format-tokens.ts";
@@ -10,20 +8,22 @@ import { indentHeredocs } from "./print-heredoc.ts";
 import { quote } from "./quote.ts";
 
 /**
- * Prints a file's items, a blank line around each block and none between attributes.
+ * Prints the body of a file, with blank lines around blocks but not between attributes.
  *
- * Parsing the text gives an equal tree, except for what `tofu fmt` changes too (labels are quoted, an attribute's
- * `"${x}"` is `x`) and for what has no text of its own (parentheses that only the tree's shape implied).
+ * Parsing the output yields an equal tree, with two exceptions. As with `tofu fmt`, labels are quoted and an attribute
+ * value `"${x}"` becomes `x`. In addition, parentheses are inserted where the structure of the tree requires them.
  */
 export function printBody(body: Body): string {
   const text = printItems(body);
   return finish(canonicalTokens(text) ?? laidOut(text));
 }
 
-/** Prints an expression by itself, without a line end; after a heredoc at its end there must come one. */
+/**
+ * Prints an expression without a trailing newline. If the result ends with a heredoc, the caller must append a newline.
+ */
 export function printExpression(expression: Expression): string {
   const { text, endsInHeredoc } = print(expression);
-  // An end marker without its line end would be one more line of the heredoc.
+  // The scanner recognises a heredoc's end marker only if a newline follows it.
   return endsInHeredoc ? finish(laidOut(`${text}\n`)).slice(0, -1) : finish(laidOut(text));
 }
 

@@ -1,6 +1,4 @@
-/**
- * @module The text a value means → the text as written between quotes.
- */
+/** @module Escapes and quotes strings as HCL string literals. */
 
 const simpleEscapes: Readonly<Record<string, string>> = {
   "\n": "\\n",
@@ -10,13 +8,18 @@ const simpleEscapes: Readonly<Record<string, string>> = {
   "\\": "\\\\",
 };
 
-/** What is not written as it is: escapes, sequence openings, and characters that do not print. */
+/**
+ * Matches the characters that must be escaped: quotes, backslashes, the start of a template sequence, and non-printable
+ * characters.
+ */
 const special = /[\n\r\t"\\]|[$%](?=\{)|(?! )[^\p{L}\p{M}\p{N}\p{P}\p{S}]/gu;
 
-/** A quoted string literal with a value. Lone surrogates, which no text file can hold, become U+FFFD. */
+/**
+ * Returns the quoted HCL literal for a string. Unpaired surrogates cannot be encoded in a file, so they become U+FFFD.
+ */
 export const quote = (value: string): string => `"${escapeQuoted(value)}"`;
 
-/** A value as it is written inside a quoted template. */
+/** Escapes a string for use inside a quoted template, without adding the quotes. */
 export const escapeQuoted = (value: string): string => value.replace(special, escapeCharacter);
 
 function escapeCharacter(character: string): string {

@@ -1,12 +1,12 @@
 /**
- * @module Which closing bracket belongs to which opening one, in a text whose brackets may not all match.
+ * @module Matches opening and closing brackets, even if some brackets in the source are unbalanced.
  *
- * Known before parsing, so that the parser can distinguish an unclosed bracket from a wrong token inside a good pair, and
- * can skip the inside of a pair when it recovers.
+ * Matching runs before parsing. This lets the parser distinguish an unclosed bracket from an unexpected token inside a
+ * balanced pair, and skip a whole pair during error recovery.
  */
 import { Kind, type Tokens } from "./tokens.ts";
 
-/** Closing kind by opening kind; 0 for what opens nothing. */
+/** The kind of closing token for each kind of opening token. The value is 0 for all other kinds. */
 export const closerOf = new Uint8Array(64);
 closerOf[Kind.OpenBrace] = Kind.CloseBrace;
 closerOf[Kind.OpenBracket] = Kind.CloseBracket;
@@ -20,14 +20,14 @@ const isCloser = new Uint8Array(64);
 for (const closer of closerOf) if (closer !== 0) isCloser[closer] = 1;
 
 /**
- * Index of the partner of each token that opens or closes something; -1 for others and for brackets without one.
- * A closing bracket that does not fit the innermost open one closes the next that it fits, and those in between
- * stay open; one that fits none is alone.
+ * Returns the index of the matching bracket for each token, or -1 if the token is unmatched or is not a bracket.
+ *
+ * A closing bracket matches the innermost open bracket of its kind, and any open brackets in between remain unmatched.
  */
 export function matchBrackets({ kinds, count }: Tokens): Int32Array {
   const partners = new Int32Array(count).fill(-1);
   const open: number[] = [];
-  /** How many of `open` wait for each closing kind: keeps a stray closing bracket from searching in vain. */
+  /** The number of open brackets for each closing kind. It avoids searching the stack for a stray closing bracket. */
   const waiting = new Int32Array(64);
   for (let at = 0; at < count; at++) {
     const kind = kinds[at]!;

@@ -1,8 +1,8 @@
 /**
- * @module Which characters HCL counts as parts of an identifier, and which as white space.
+ * @module Classifies characters as identifier characters, digits or whitespace according to HCL.
  *
- * Source: HCL Native Syntax Specification, "Identifiers"; white space is Unicode's `White_Space`, which is not
- * what `String.prototype.trim` removes.
+ * Source: HCL Native Syntax Specification, "Identifiers". Whitespace is Unicode's `White_Space` property, which differs
+ * from the set that `String.prototype.trim` removes.
  */
 import { identifierPart, identifierStart } from "../../../values/strings.ts";
 
@@ -23,7 +23,7 @@ export const isIdentifierPart = (code: number): boolean =>
 
 export const isDigit = (code: number): boolean => code >= 48 && code <= 57;
 
-/** Characters that a `~` marker strips and that count as a heredoc's indentation. */
+/** Checks whether a character code is whitespace for the purposes of `~` markers and heredoc indentation. */
 export function isWhiteSpace(code: number): boolean {
   if (code <= 0x20) return code === 0x20 || (code >= 9 && code <= 13);
   if (code < 0x1680) return code === 0x85 || code === 0xa0;
@@ -38,14 +38,14 @@ export function isWhiteSpace(code: number): boolean {
   );
 }
 
-/** Length of the white space a text begins with. */
+/** Returns the length of the leading whitespace in a string. */
 export function leadingWhiteSpace(text: string): number {
   let at = 0;
   while (at < text.length && isWhiteSpace(text.charCodeAt(at))) at++;
   return at;
 }
 
-/** The text without the white space it ends with. */
+/** Removes trailing whitespace, as defined by HCL, from a string. */
 export function trimEnd(text: string): string {
   let end = text.length;
   while (end > 0 && isWhiteSpace(text.charCodeAt(end - 1))) end--;

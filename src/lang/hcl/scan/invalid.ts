@@ -1,14 +1,16 @@
 /**
- * @module Errors about tokens that are wrong everywhere, mostly habits from other languages.
+ * @module Provides specific errors for tokens that are never valid in HCL. Most of them are syntax from other
+ * languages.
  */
 import { identifierPattern } from "../../../values/strings.ts";
 import { Kind, type Tokens } from "./tokens.ts";
 
+/** The diagnostic for an invalid token. */
 export interface Explanation {
   readonly code: string;
   readonly summary: string;
   readonly detail: string;
-  /** Where it is not the token itself. */
+  /** The source offset at which the error starts, if it differs from the start of the token. */
   readonly start?: number;
   readonly end?: number;
 }
@@ -91,7 +93,7 @@ const characters: Readonly<Record<string, Explanation>> = {
 };
 const heredocIntroducer = new RegExp(`<<-?${identifierPattern}`, "uy");
 
-/** The error for a token that is wrong everywhere; undefined for tokens that are valid somewhere. */
+/** Returns the specific error for the token at index `at` if it is invalid in any context, and undefined otherwise. */
 export function explainInvalid(
   { kinds, starts, ends }: Tokens,
   at: number,

@@ -1,26 +1,29 @@
 /**
- * @module Guesses, after a line end inside quotes, what the writer meant.
+ * @module Guesses whether a newline inside a quoted string indicates a missing quote or an intended multi-line string.
  *
- * HCL allows no line end there. Reading on to the next quote turns the rest of the file inside out when it is the
- * closing quote that is missing, and ending the text turns it inside out when the text really has several lines.
+ * Both are errors in HCL, but they need different recovery. After a wrong guess, the scanner would treat code as
+ * strings and strings as code for the rest of the file.
  */
 import { identifierPattern } from "../../../values/strings.ts";
 
-/** An attribute, a block's header, a closing bracket, a comment. */
+/** Matches a line that starts with an attribute, a block header, a closing bracket or a comment. */
 const looksLikeCode = new RegExp(
   String.raw`^\s*(?:${identifierPattern}\s*=|${identifierPattern}(?:\s+(?:"[^"]*"|${identifierPattern}))*\s*\{|[}\])]|#|//|/\*)`,
   "u",
 );
 
-/** How many lines a text in quotes is believed to have at most. */
+/** The maximum number of lines that are searched for the closing quote. */
 const maximumLines = 200;
-/** How much of a line is looked at, so that a long one is not read again for every quote before it. */
+/**
+ * The maximum number of characters that are inspected per line, so that a very long line is not rescanned for each
+ * preceding quote.
+ */
 const maximumLength = 4096;
 
 /**
- * Whether quoted text goes on.
+ * Guesses whether a quoted string continues after a newline and is closed on a later line.
  *
- * @param start where the line after the line end begins
+ * @param start the source offset of the line after the newline
  */
 export function continuesQuote(text: string, start: number): boolean {
   let at = start;

@@ -1,5 +1,5 @@
 /**
- * @module Tokens of configuration, and of what stands inside template sequences.
+ * @module Scans the tokens of configuration code, including the expressions inside template sequences.
  *
  * Source: HCL Native Syntax Specification, "Lexical Elements".
  */
@@ -8,9 +8,12 @@ import { isDigit, isIdentifierPart, isIdentifierStart } from "./characters.ts";
 import { type CodeLevel, code, emit, pop, push, type Scanner } from "./scanner.ts";
 import { Kind } from "./tokens.ts";
 
-/** Operators and brackets of one character, by its code; 0 is none of them. */
+/**
+ * The token kind of each single-character operator or bracket, indexed by character code. Other characters have the
+ * value 0.
+ */
 const single = new Uint8Array(128);
-/** Operators of two characters, by the code of the first: the second's code and the kind. */
+/** The second character code and the token kind of each two-character operator, indexed by its first character code. */
 const double: (readonly [second: number, kind: Kind] | undefined)[] = Array.from({ length: 128 });
 for (const [operator, kind] of [
   ["[", Kind.OpenBracket],
@@ -44,7 +47,7 @@ for (const [operator, kind] of [
   double[operator.charCodeAt(0)] = [operator.charCodeAt(1), kind];
 }
 
-/** Adds the token that follows the blanks here. */
+/** Skips spaces and tabs, and emits the next code token. */
 export function scanCode(s: Scanner, level: CodeLevel): void {
   const { text } = s;
   let char = text.charCodeAt(s.at);
@@ -59,7 +62,7 @@ export function scanCode(s: Scanner, level: CodeLevel): void {
   }
 }
 
-/** Line ends, comments, braces, and what begins a template; false for everything else. */
+/** Scans a newline, comment, brace or the start of a template. Returns false if the next token is of any other kind. */
 function scanSpecial(s: Scanner, level: CodeLevel, char: number, next: number): boolean {
   switch (char) {
     case code.lineFeed:
@@ -144,7 +147,10 @@ function identifierLength(text: string, start: number): number {
   return at - start;
 }
 
-/** Digits, dots and exponents in any order, so that `1.2.3` is one (wrong) number; a dot at the end is not part of it. */
+/**
+ * Returns the length of the number token at `start`, excluding any trailing dot. Digits, dots and exponents may occur
+ * in any order, so `1.2.3` becomes one token that the parser rejects.
+ */
 function numberLength(text: string, start: number): number {
   let at = start;
   let end = start;
@@ -176,15 +182,15 @@ function scanBlockComment(s: Scanner): void {
 }
 
 /**
- * Marker and line end must follow each other directly. Blanks, a comment or quotes are let through here, because no
- * other reading makes sense, and reported by the parser.
+ * Matches the opening line of a heredoc. It also accepts quotes around the marker, and trailing spaces or a comment.
+ * These are invalid, but the intent is clear, so the parser reports a specific error.
  */
 const heredocIntroducer = new RegExp(
   String.raw`<<-?(["']?)(${identifierPattern})\1[ \t]*(?:(?:#|//)[^\n]*)?\r?\n`,
   "uy",
 );
 
-/** Whether a heredoc begins here. */
+/** Emits the opening token of a heredoc if one starts at the current position, and returns whether it did. */
 function openHeredoc(s: Scanner): boolean {
   heredocIntroducer.lastIndex = s.at;
   const match = heredocIntroducer.exec(s.text);

@@ -1,7 +1,7 @@
 /**
- * @module Tokens of templates: quoted text, heredocs and template files.
+ * @module Scans the tokens of quoted templates, heredocs and template files.
  *
- * Where HCL's own scanner splits text into tokens matters, because a `~` strips one token: this one splits alike.
+ * A `~` marker strips whitespace from only one token, so this module must split text exactly where HCL's scanner does.
  * Source: HCL Native Syntax Specification, "Templates".
  */
 import { isWhiteSpace } from "./characters.ts";
@@ -9,7 +9,10 @@ import { continuesQuote } from "./scan-broken-quote.ts";
 import { code, emit, type HeredocLevel, pop, push, type Scanner } from "./scanner.ts";
 import { Kind } from "./tokens.ts";
 
-/** Adds what begins with the `$` or `%` here: a sequence's opening, an escaped one, or the character itself. */
+/**
+ * Scans the token that starts with `$` or `%`. It is the start of a sequence, an escaped sequence or a literal
+ * character.
+ */
 function scanMarkerCharacter(s: Scanner, char: number, textKind: Kind): void {
   const { text, at } = s;
   const next = text.charCodeAt(at + 1);
@@ -27,8 +30,8 @@ function scanMarkerCharacter(s: Scanner, char: number, textKind: Kind): void {
 }
 
 /**
- * HCL's scanner takes the last byte of a line together with a lone `$` or `%` before it. It matters to a `~` that
- * follows, because that strips one token.
+ * Checks whether the character after a literal `$` or `%` is the last byte of its line. HCL's scanner then puts both in
+ * one token, which affects how much a following `~` strips.
  */
 const takesNext = (text: string, at: number): boolean => /^[\0-\x7f]\r?\n/.test(text.slice(at, at + 3));
 
@@ -49,7 +52,7 @@ export function scanQuoted(s: Scanner): void {
   else scanBrokenLine(s);
 }
 
-/** Where text with its escapes, but without quotes, line ends and marker characters, ends. */
+/** Returns the offset of the next line break, unescaped quote, `$` or `%` in a quoted string. */
 function quotedTextEnd(text: string, start: number): number {
   let end = start;
   for (; end < text.length; end++) {
@@ -65,8 +68,8 @@ function quotedTextEnd(text: string, start: number): number {
 }
 
 /**
- * A line end inside quotes, always an error: either the text really goes on and is closed on a later line, or the
- * closing quote is missing, and then the quotes end here so that the following lines are read as what they are.
+ * Scans a line break inside a quoted string, which is always an error. If the string appears to continue on a later
+ * line, scanning stays inside it. Otherwise, the string ends here, so that the following lines are scanned as code.
  */
 function scanBrokenLine(s: Scanner): void {
   let end = s.at;
@@ -113,7 +116,7 @@ export function scanHeredoc(s: Scanner, level: HeredocLevel): void {
   emit(s, Kind.PlainText, end + lineEnd - s.at);
 }
 
-/** Where text without line ends and marker characters ends. */
+/** Returns the offset of the next line break, `$` or `%`, or the length of the text if it contains no more of them. */
 function plainTextEnd(text: string, start: number): number {
   let end = start;
   for (; end < text.length; end++) {
@@ -135,8 +138,9 @@ function isMarker(text: string, start: number, end: number, marker: string): boo
 }
 
 /**
- * Text of a template file. After a carriage return without line feed HCL takes the whole rest of the file as text,
- * sequences and all: what a template yields must not depend on the engine.
+ * Scans the next token of a template file. After a carriage return without a line feed, HCL treats the rest of the file
+ * as literal text, including any sequences. This function does the same, so that all engines render a template
+ * identically.
  */
 export function scanTemplate(s: Scanner): void {
   const { text } = s;

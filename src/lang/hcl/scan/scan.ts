@@ -1,7 +1,7 @@
 /**
- * @module Text → tokens.
+ * @module Splits HCL source text into tokens.
  *
- * Accepts every text: what cannot be a token becomes an `Invalid` one, about which the parser complains.
+ * Scanning never fails. An unrecognised character becomes an `Invalid` token, which the parser reports.
  */
 import { scanCode } from "./scan-code.ts";
 import { scanHeredoc, scanQuoted, scanTemplate } from "./scan-text.ts";

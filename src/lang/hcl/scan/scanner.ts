@@ -1,34 +1,38 @@
 /**
- * @module What the parts of the scanner share: the position in the text, and the nesting of templates and code there.
+ * @module Defines the scanner state, which consists of the position in the source and a stack of nested template and
+ * code levels.
  */
 import { type Kind, TokenBuffer } from "./tokens.ts";
 
-/** `configuration` also for a lone expression; `template` for a template file, which is text until a sequence begins. */
+/**
+ * The kind of input to scan: `configuration` for a configuration file or standalone expression, or `template` for a
+ * template file.
+ */
 export type ScanMode = "configuration" | "template";
 
-/** Configuration, or the inside of a template sequence. */
+/** A nesting level that contains code: either the top level of a configuration or the inside of a template sequence. */
 export interface CodeLevel {
   readonly kind: "code";
   readonly sequence: boolean;
-  /** Braces that are open. */
+  /** The number of open braces at this level. */
   braces: number;
 }
 
 export interface HeredocLevel {
   readonly kind: "heredoc";
   readonly marker: string;
-  /** Whether a line of text begins here, which may be the end marker. */
+  /** Whether the scanner is at the start of a line, where the end marker can occur. */
   lineStart: boolean;
 }
 
-/** One level of what templates and code nest in each other. */
+/** One level in the nesting of templates and code. */
 export type Level = CodeLevel | HeredocLevel | { readonly kind: "quoted" } | { readonly kind: "template" };
 
 export interface Scanner {
   readonly text: string;
   readonly buffer: TokenBuffer;
   readonly levels: Level[];
-  /** The innermost one. */
+  /** The innermost level, which is the last element of `levels`. */
   level: Level;
   at: number;
 }
@@ -49,13 +53,13 @@ export function pop(s: Scanner): void {
   s.level = s.levels[s.levels.length - 1]!;
 }
 
-/** Adds the token that begins here and goes on after it. */
+/** Adds a token that starts at the current position, and advances past it. */
 export function emit(s: Scanner, kind: Kind, length: number): void {
   s.buffer.add(kind, s.at, s.at + length);
   s.at += length;
 }
 
-/** Codes of the characters that the scanner asks for by name. */
+/** The character codes that the scanner tests for, by name. */
 export const code = {
   tab: 9,
   lineFeed: 10,

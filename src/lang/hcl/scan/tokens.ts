@@ -1,33 +1,31 @@
-/**
- * @module The tokens a text falls into, in the compact form that parser and formatter walk over.
- */
+/** @module Defines the token kinds and the compact token list that the parser and formatter use. */
 
-/** What a token is. The order is of no importance, except that `EndOfFile` is 0. */
+/** The kinds of tokens. `EndOfFile` must be 0, and the binary operators from `Or` to `Percent` must be consecutive. */
 export const Kind = {
   EndOfFile: 0,
-  /** `\n` or `\r\n`. */
+  /** A line ending, either `\n` or `\r\n`. */
   Newline: 1,
-  /** `#…` or `//…` with the line end that closes it. */
+  /** A `#` or `//` comment, including its line ending. */
   LineComment: 2,
-  /** A comment in slashes and stars, or a line comment that the file's end closes. */
+  /** A block comment, or a line comment that ends at the end of the file. */
   Comment: 3,
   Identifier: 4,
   Number: 5,
   OpenQuote: 6,
   CloseQuote: 7,
-  /** Marker and line end: `<<-EOT\n`. */
+  /** The opening line of a heredoc, including its line ending, such as `<<-EOT\n`. */
   OpenHeredoc: 8,
-  /** The end marker with the white space around it, without the line end. */
+  /** The end marker of a heredoc, including surrounding whitespace but not the line ending. */
   CloseHeredoc: 9,
-  /** Text between quotes, escapes as written. A lone `$` or `%` is a token of its own, and so is `$${`. */
+  /** Text in a quoted string, with escapes not yet decoded. A literal `$` or `%` is a separate token, as is `$${`. */
   QuotedText: 10,
-  /** Text of a heredoc or of a template file: at most one line with its line end; no backslash escapes. */
+  /** At most one line of text in a heredoc or template file, including its line ending. Backslashes are literal. */
   PlainText: 11,
-  /** `${` or `${~` */
+  /** The start of an interpolation: `${` or `${~`. */
   OpenInterpolation: 12,
-  /** `%{` or `%{~` */
+  /** The start of a directive: `%{` or `%{~`. */
   OpenDirective: 13,
-  /** `}` or `~}` */
+  /** The end of an interpolation or directive: `}` or `~}`. */
   CloseSequence: 14,
   OpenBrace: 15,
   CloseBrace: 16,
@@ -57,19 +55,23 @@ export const Kind = {
   Slash: 40,
   Percent: 41,
   Not: 42,
-  /** A character that the language does not allow where it stands. */
+  /** A character that is not allowed at its position. */
   Invalid: 43,
-  /** What stands for a missing quote: empty, or line ends inside a quoted template. */
+  /**
+   * A line break inside a quoted string. The token is empty if the scanner assumes that the closing quote is missing.
+   */
   BrokenLine: 44,
-  /** A comment whose end is missing: the rest of the file. */
+  /** An unterminated block comment, which extends to the end of the file. */
   UnclosedComment: 45,
 } as const;
 
 export type Kind = (typeof Kind)[keyof typeof Kind];
 
 /**
- * All tokens of a text in its order, as columns: token `i` is of `kinds[i]` and covers `starts[i]` to `ends[i]`
- * (UTF-16 code units). Between tokens there are only blanks and tabs. The last one is `EndOfFile`.
+ * The tokens of a source text, stored in parallel arrays.
+ *
+ * Token `i` has the kind `kinds[i]` and spans `starts[i]` to `ends[i]`, in UTF-16 code units. Only spaces and tabs
+ * occur between tokens. The last token is `EndOfFile`.
  */
 export interface Tokens {
   readonly kinds: Uint8Array;
@@ -78,7 +80,7 @@ export interface Tokens {
   readonly count: number;
 }
 
-/** Collects tokens in columns that grow. */
+/** Collects tokens in parallel arrays that grow as needed. */
 export class TokenBuffer {
   #kinds: Uint8Array;
   #starts: Uint32Array;
@@ -100,7 +102,7 @@ export class TokenBuffer {
     this.#ends[at] = end;
   }
 
-  /** The columns, which are shared: nothing is added afterwards. */
+  /** Returns the collected tokens. The arrays are not copied, so no tokens may be added afterwards. */
   tokens(): Tokens {
     return { kinds: this.#kinds, starts: this.#starts, ends: this.#ends, count: this.#count };
   }
