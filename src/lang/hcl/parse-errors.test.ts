@@ -204,8 +204,8 @@ describe("nesting limit", () => {
     expect(errors(`x = ${open.repeat(100_000)}`)).toHaveLength(1);
   });
 
-  test.each(["reports one error for a very long chain of %s", ".a", "[0]", ".*", "[*]", " ? 1 : 1"])(
-    "of chains of %s",
+  test.each([" + 1", ".a", "[0]", ".*", "[*]", " ? 1 : 1"])(
+    "reports one error for a very long chain of %s",
     (link) => {
       expect(errors(`x = a${link.repeat(100_000)}\n`)).toHaveLength(1);
     },

@@ -69,8 +69,8 @@ describe("goRegExp", () => {
     expect(goRegExp(pattern)).toEqual({ problem: expect.stringContaining(problem) });
   });
 
-  it.each(["explains that %s is not supported in RE2 syntax", "(?!a)", "(?<=a)b", "(?<!a)b", "(a)\\1"])(
-    "tells what %s is not",
+  it.each(["(?=a)", "(?!a)", "(?<=a)b", "(?<!a)b", "(a)\\1"])(
+    "explains that %s is not supported in RE2 syntax",
     (pattern) => {
       expect(goRegExp(pattern)).toEqual({ problem: expect.stringContaining("does not support lookaround") });
     },

@@ -174,8 +174,8 @@ test("returns each comment with its text and source range", () => {
   expect(comments.map(written)).toEqual(comments.map((comment) => comment.text));
 });
 
-test.each(["reports a chain of 50,000 %j operators as too deeply nested instead of crashing", "-"])(
-  "a chain of 50,000 %j is too deep, and no crash",
+test.each(["!", "-"])(
+  "reports a chain of 50,000 %j operators as too deeply nested instead of crashing",
   (operator) => {
     const { diagnostics, expression } = parseExpression(
       new SourceFile("x", `${operator.repeat(50_000)}true`),
