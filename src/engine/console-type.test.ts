@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { parsed } from "../lang/eval/testing.ts";
+import { parseTestExpression } from "../lang/eval/testing.ts";
 import { typeQuestion } from "./console-type.ts";
 
 const asked = (text: string) => {
-  const { asked: expression, depth, problems } = typeQuestion(parsed(text));
+  const { asked: expression, depth, problems } = typeQuestion(parseTestExpression(text));
   const { file, start, end } = expression;
   return { text: file.text.slice(start, end), depth, problems: problems.map(({ summary }) => summary) };
 };

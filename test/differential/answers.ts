@@ -5,8 +5,8 @@ import { readFileSync } from "node:fs";
 import { hasErrors } from "../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { evaluate } from "../../src/lang/eval/evaluate.ts";
-import { functionTable } from "../../src/lang/eval/functions/table.ts";
-import { scopeOf } from "../../src/lang/eval/scope.ts";
+import { createFunctionTable } from "../../src/lang/eval/functions/table.ts";
+import { createScope } from "../../src/lang/eval/scope.ts";
 import { parseExpression } from "../../src/lang/hcl/parse/parse.ts";
 import { showValue } from "../../src/values/show.ts";
 import { boolType, dynamicType, listOf, numberType, setOf, stringType } from "../../src/values/type.ts";
@@ -36,7 +36,7 @@ const unknowns = objectValue({
   any: unknownValue(dynamicType),
 });
 
-const scope = scopeOf({ local: unknowns }, functionTable({ baseDirectory: "/nonexistent" }));
+const scope = createScope({ local: unknowns }, createFunctionTable({ baseDirectory: "/nonexistent" }));
 
 export function ourAnswer(text: string): string {
   const { expression, diagnostics } = parseExpression(new SourceFile("expression", text));

@@ -8,7 +8,7 @@ import {
   readyMadeNames,
   type Variable,
 } from "../../compiler/index.ts";
-import { typeConstraint } from "../../lang/eval/type-constraint.ts";
+import { parseTypeConstraint } from "../../lang/eval/type-constraint.ts";
 import { kinds } from "../../resources/index.ts";
 import { comment, type Form, inForm, objectType, typeText } from "./type-text.ts";
 
@@ -33,6 +33,6 @@ async function circuitProperty(name: string): Promise<string> {
 }
 
 function variableProperty({ name, description, type, nullable, default: fallback }: Variable): string {
-  const text = type === undefined ? "unknown" : typeText(typeConstraint(type).type);
+  const text = type === undefined ? "unknown" : typeText(parseTypeConstraint(type).type);
   return `${comment(description)}${name}${fallback === undefined ? "" : "?"}: ${text}${nullable ? " | null" : ""}`;
 }

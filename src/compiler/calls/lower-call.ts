@@ -1,7 +1,7 @@
 /**
  * @module Lowers a module in a circuit to a plain module call that is handed the circuit's hosts.
  */
-import { references } from "../../lang/eval/references.ts";
+import { findReferences } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CallDeclaration } from "../declare/declaration.ts";
 import { hostLogin, loginObject, outsideLogin } from "../hosts/login.ts";
@@ -118,4 +118,6 @@ function conditions(call: CallDeclaration, scope: Scope, { circuit, report }: Lo
 
 const mayNeedResources = (condition: Expression, isCalled: boolean): boolean =>
   isCalled ||
-  references(condition).some(({ root }) => ![foreignHost, hostNameVariable, "each", "var"].includes(root));
+  findReferences(condition).some(
+    ({ root }) => ![foreignHost, hostNameVariable, "each", "var"].includes(root),
+  );

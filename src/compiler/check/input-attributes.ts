@@ -7,7 +7,7 @@ import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import { typeConstraint } from "../../lang/eval/type-constraint.ts";
+import { parseTypeConstraint } from "../../lang/eval/type-constraint.ts";
 import type { Expression, ObjectItem } from "../../lang/hcl/tree.ts";
 import type { Type } from "../../values/type.ts";
 import { literalKey } from "../hosts/literal.ts";
@@ -36,7 +36,7 @@ export function checkInputAttributes(input: Expression, variable: Variable, repo
       );
   }
 
-  if (variable.type !== undefined) check(input, typeConstraint(variable.type).type);
+  if (variable.type !== undefined) check(input, parseTypeConstraint(variable.type).type);
 }
 
 function elementsOf(collection: Expression): readonly Expression[] {

@@ -7,7 +7,7 @@ import { nearest, suggestion, suggestName, suggestText } from "../../diagnostics
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { AttributeAccess, Expression, Variable } from "../../lang/hcl/tree.ts";
-import { brokenRoot } from "../../lang/hcl/tree.ts";
+import { invalidExpressionRoot } from "../../lang/hcl/tree.ts";
 import { typeAddress } from "../../values/address.ts";
 import { isGenerated } from "../calls/interface.ts";
 import { expressionsOf, iteratorsIn } from "../lower/expressions.ts";
@@ -68,7 +68,7 @@ export function findUndeclared(
 const roots: readonly string[] = ["var", "local", "module", "data", "path", "terraform", "tofu"];
 
 /** Root names that are valid in some positions only; their use elsewhere is reported when they are evaluated. */
-const contextualRoots: readonly string[] = ["each", "count", "self", "ephemeral", brokenRoot];
+const contextualRoots: readonly string[] = ["each", "count", "self", "ephemeral", invalidExpressionRoot];
 
 /** Root names of circuits. The compiler has replaced them wherever they are valid. */
 const ofCircuits: readonly string[] = ["host", "step", "handler", "circuit"];

@@ -6,7 +6,7 @@ import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute } from "../../lang/hcl/tree.ts";
-import { isBroken } from "../../lang/hcl/tree.ts";
+import { isInvalidExpression } from "../../lang/hcl/tree.ts";
 import { literalKey, literalString } from "../hosts/literal.ts";
 import type { Allowance } from "../model.ts";
 
@@ -18,7 +18,7 @@ export function declareAllowances(
   attribute: Attribute | undefined,
   report: Report,
 ): readonly Allowance[] | undefined {
-  if (attribute === undefined || isBroken(attribute.expression)) return undefined;
+  if (attribute === undefined || isInvalidExpression(attribute.expression)) return undefined;
   const fail = (code: string, summary: string, range: SourceRange): readonly Allowance[] => {
     report(errorDiagnostic(code, summary, advice, { range }));
     return [];

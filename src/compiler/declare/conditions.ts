@@ -5,7 +5,7 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { references } from "../../lang/eval/references.ts";
+import { findReferences } from "../../lang/eval/references.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import type { Condition } from "../model.ts";
 import { type BodyContent, readBody } from "./body-reader.ts";
@@ -22,7 +22,7 @@ export function declareCondition(block: Block, where: string, report: Report): C
   const condition = required(content, "condition", block, report);
   const message = required(content, "error_message", block, report);
   // A validation must be about its own variable, which is reported elsewhere.
-  const isAboutNothing = condition !== undefined && references(condition).length === 0;
+  const isAboutNothing = condition !== undefined && findReferences(condition).length === 0;
   if (isAboutNothing && block.type !== "validation") report(aboutNothing(condition));
   return condition === undefined || message === undefined
     ? undefined

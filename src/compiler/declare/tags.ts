@@ -6,12 +6,12 @@ import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
-import { isBroken } from "../../lang/hcl/tree.ts";
+import { isInvalidExpression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 
 /** The tags of a step or module, each once; none without the argument. Wrong ones are reported and left out. */
 export function declareTags(attribute: Attribute | undefined, report: Report): readonly string[] {
-  if (attribute === undefined || isBroken(attribute.expression)) return [];
+  if (attribute === undefined || isInvalidExpression(attribute.expression)) return [];
   const fail = (code: string, summary: string, detail: string, range: Expression): readonly string[] => {
     report(errorDiagnostic(code, summary, detail, { range }));
     return [];

@@ -9,7 +9,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceFile, SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Body, Label } from "../../lang/hcl/tree.ts";
-import { brokenAt } from "../../lang/hcl/tree.ts";
+import { invalidExpressionAt } from "../../lang/hcl/tree.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import { buildAt } from "../lower/build.ts";
 import { jsonExpression } from "./expression.ts";
@@ -115,7 +115,7 @@ function attribute(
     kind: "attribute",
     name: key.value,
     nameRange: key,
-    expression: isUnderstood ? parsed : brokenAt(value),
+    expression: isUnderstood ? parsed : invalidExpressionAt(value),
     file: key.file,
     start: key.start,
     end: value.end,

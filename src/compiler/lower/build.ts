@@ -13,7 +13,7 @@ import type {
   Template,
   TemplatePart,
 } from "../../lang/hcl/tree.ts";
-import { brokenAt } from "../../lang/hcl/tree.ts";
+import { invalidExpressionAt } from "../../lang/hcl/tree.ts";
 
 const noStrip = { left: false, right: false };
 
@@ -74,7 +74,7 @@ export function buildAt(origin: SourceRange): Builder {
     number: (value) => ({ kind: "number", text: String(value), ...at }),
     not: (operand) => ({ kind: "unary", operator: "!", operand, ...at }),
     equal: (left, right) => ({ kind: "binary", operator: "==", left, right, ...at }),
-    broken: () => brokenAt(at),
+    broken: () => invalidExpressionAt(at),
     keyword: (value) => ({ kind: "keyword", value, ...at }),
     nothing: () => ({ kind: "keyword", value: null, ...at }),
     conditional: (condition, then, otherwise) => ({

@@ -7,7 +7,7 @@ import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { isBroken } from "../../lang/hcl/tree.ts";
+import { isInvalidExpression } from "../../lang/hcl/tree.ts";
 import { calledHosts } from "../calls/called-side.ts";
 import { lowerCall } from "../calls/lower-call.ts";
 import { checkNoLists } from "../check/lists.ts";
@@ -197,7 +197,7 @@ function memberOf(resource: Resource): CircuitMember {
 const mayNotify = ({ block }: StepOrCall): boolean =>
   block.body.gaps !== undefined ||
   block.body.items.some(
-    (item) => item.kind === "attribute" && item.name === "notify" && isBroken(item.expression),
+    (item) => item.kind === "attribute" && item.name === "notify" && isInvalidExpression(item.expression),
   );
 
 const ofCaller = " To notify a handler of the calling circuit, set notify in the module block.";

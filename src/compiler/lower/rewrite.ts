@@ -1,7 +1,7 @@
 /**
  * @module Replaces or visits the nodes of an expression, with the names that enclosing `for` expressions bind.
  */
-import { type BoundNames, eachPart, noNames, withNames } from "../../lang/hcl/parts.ts";
+import { addBoundNames, type BoundNames, forEachSubexpression, noBoundNames } from "../../lang/hcl/parts.ts";
 import type {
   Block,
   Body,
@@ -24,7 +24,7 @@ export type Replace = (expression: Expression, hidden: BoundNames) => Expression
 export function rewriteExpression(
   expression: Expression,
   replace: Replace,
-  hidden: BoundNames = noNames,
+  hidden: BoundNames = noBoundNames,
 ): Expression {
   const replaced = replace(expression, hidden);
   if (replaced !== undefined) return replaced;
@@ -84,7 +84,7 @@ const rewriteSteps = (
   });
 
 function rewriteFor(expression: For, replace: Replace, hidden: BoundNames): For {
-  const inner = withNames(hidden, expression);
+  const inner = addBoundNames(hidden, expression);
   const go = (part: Expression): Expression => rewriteExpression(part, replace, inner);
   return {
     ...expression,
@@ -120,7 +120,7 @@ function rewritePart(part: TemplatePart, replace: Replace, hidden: BoundNames): 
       return {
         ...part,
         collection: rewriteExpression(part.collection, replace, hidden),
-        body: rewriteParts(part.body, replace, withNames(hidden, part)),
+        body: rewriteParts(part.body, replace, addBoundNames(hidden, part)),
       };
   }
 }
@@ -141,8 +141,8 @@ export function rewriteBody(body: Body, rewrite: (expression: Expression) => Exp
 export function visitExpression(
   expression: Expression,
   visit: (expression: Expression, bound: BoundNames) => void,
-  bound: BoundNames = noNames,
+  bound: BoundNames = noBoundNames,
 ): void {
   visit(expression, bound);
-  eachPart(expression, bound, (part, inner) => visitExpression(part, visit, inner));
+  forEachSubexpression(expression, bound, (part, inner) => visitExpression(part, visit, inner));
 }

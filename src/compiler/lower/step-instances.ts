@@ -12,7 +12,7 @@ import type { Scope } from "./scope.ts";
 
 /**
  * The root of `instances on host["conn3x_package.web__tools"]["web1"]`: a map of the instances on a host by their own keys.
- * HCL has no such name. It occurs only in the meaning of a `Meant` expression, and the embedded engine resolves it.
+ * HCL has no such name. It occurs only in the meaning of a `DualFormExpression` expression, and the embedded engine resolves it.
  */
 export const onHostRoot = "instances on host";
 

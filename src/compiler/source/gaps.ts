@@ -4,7 +4,7 @@
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block, Body } from "../../lang/hcl/tree.ts";
-import { isBroken } from "../../lang/hcl/tree.ts";
+import { isInvalidExpression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 
 /** Blocks whose items are independent of each other: a gap among them does not affect the others. */
@@ -16,7 +16,7 @@ export function gapsIn(body: Body): readonly SourceRange[] {
   const visit = (inner: Body, headers: readonly SourceRange[]): void => {
     for (const item of inner.items) {
       if (item.kind === "block") visitBlock(item, headers);
-      else if (isBroken(item.expression)) found.push(item, item.expression);
+      else if (isInvalidExpression(item.expression)) found.push(item, item.expression);
     }
   };
   /** @param headers of the surrounding blocks, which may lack something because of a gap in this one */

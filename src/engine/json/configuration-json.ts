@@ -12,7 +12,7 @@ import {
 } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
-import { scopeOf } from "../../lang/eval/scope.ts";
+import { createScope } from "../../lang/eval/scope.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { typeToJson } from "../../values/json/json.ts";
@@ -55,7 +55,7 @@ function providerJson(alias: string | undefined, block: Block | undefined): read
 function aliasOf({ body }: Block): string | undefined {
   const alias = body.items.find((item) => item.kind === "attribute" && item.name === "alias");
   if (alias?.kind !== "attribute") return undefined;
-  const { value } = evaluate(alias.expression, scopeOf({}));
+  const { value } = evaluate(alias.expression, createScope({}));
   return typeof value.data === "string" ? value.data : undefined;
 }
 
@@ -133,7 +133,7 @@ function variableJson(variable: Variable): string {
 /** In the declared type, as far as it can be had. */
 function defaultValue({ default: written, type }: Variable): Value | undefined {
   if (written === undefined) return undefined;
-  const { value } = evaluate(written, scopeOf({}));
+  const { value } = evaluate(written, createScope({}));
   if (type === undefined) return value;
   const constraint = readConstraint(type, new Problems());
   const converted = convert(constraint.withDefaults(value), constraint.type);

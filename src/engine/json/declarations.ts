@@ -4,7 +4,7 @@
 import { type Allowance, type Configuration, literalString, type Resource } from "../../compiler/index.ts";
 import { isSecretName } from "../../diagnostics/concealed.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { references } from "../../lang/eval/references.ts";
+import { findReferences } from "../../lang/eval/references.ts";
 import type { Body, Expression } from "../../lang/hcl/tree.ts";
 import { callPathText, inModule, parseAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -112,7 +112,7 @@ function* declaredIn(
 function watchersIn({ resources }: Configuration) {
   const pairs = resources.flatMap(({ body, origin, name }) => {
     const triggers = argumentsOf(body).get("triggers");
-    return (triggers === undefined ? [] : references(triggers)).flatMap(({ root, steps: [first] }) =>
+    return (triggers === undefined ? [] : findReferences(triggers)).flatMap(({ root, steps: [first] }) =>
       first !== undefined && "attribute" in first
         ? [{ watched: `${root}.${first.attribute}`, watcher: origin?.member ?? name }]
         : [],

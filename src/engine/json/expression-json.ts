@@ -3,8 +3,8 @@
  * Source: https://opentofu.org/docs/internals/json-format/#expression-representation, and what `tofu show -json` prints.
  */
 import { evaluate } from "../../lang/eval/evaluate.ts";
-import { type Reference, references } from "../../lang/eval/references.ts";
-import { scopeOf } from "../../lang/eval/scope.ts";
+import { findReferences, type Reference } from "../../lang/eval/references.ts";
+import { createScope } from "../../lang/eval/scope.ts";
 import type { Body, Expression } from "../../lang/hcl/tree.ts";
 import { withKey } from "../../values/address.ts";
 import type { PathStep } from "../../values/path.ts";
@@ -14,7 +14,7 @@ import { exactJson, listText, objectText, plainText } from "./exact-json.ts";
 
 /** JSON text. A call is not a constant. */
 export function expressionJson(expression: Expression): string {
-  const named = references(expression).flatMap(referenceTexts);
+  const named = findReferences(expression).flatMap(referenceTexts);
   return objectText({
     constant_value: constantJson(expression),
     references: named.length === 0 ? undefined : plainText(named),
@@ -22,7 +22,7 @@ export function expressionJson(expression: Expression): string {
 }
 
 function constantJson(expression: Expression): string | undefined {
-  const { value, diagnostics } = evaluate(expression, scopeOf({}));
+  const { value, diagnostics } = evaluate(expression, createScope({}));
   return diagnostics.length > 0 || !isWhollyKnown(value) ? undefined : exactJson(value);
 }
 

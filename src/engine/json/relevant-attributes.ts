@@ -4,7 +4,7 @@
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation (`relevant_attributes`)
  */
 import { type Configuration, expressionsOf, type ModuleCall } from "../../compiler/index.ts";
-import { type Reference, references } from "../../lang/eval/references.ts";
+import { findReferences, type Reference } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { formatAddress, inModule, type ModuleStep, parseAddress, withKey } from "../../values/address.ts";
 import type { PathStep } from "../../values/path.ts";
@@ -37,7 +37,7 @@ export function relevantAttributes(plan: Plan, configuration: Configuration): re
     visit(expression, origin);
   };
   const visit = (expression: Expression, origin: Origin): void => {
-    for (const reference of references(expression)) {
+    for (const reference of findReferences(expression)) {
       const one = attributeOf(reference, origin);
       if (one !== undefined) found.set(JSON.stringify([one.resource, one.attribute]), one);
       else for (const named of namedBy(reference, origin, origins)) follow(named);
@@ -127,7 +127,7 @@ function namedBy(
 /** Of all instances of the module, or of the one that is named; all outputs where none is named. */
 function outputsMeant(
   name: string,
-  { steps, beyond = [] }: Reference,
+  { steps, remainingSteps: beyond = [] }: Reference,
   origin: Origin,
   origins: ReadonlyMap<string, Origin>,
 ): readonly Named[] {

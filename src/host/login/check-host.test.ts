@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
 import { givenText } from "../../compiler/hosts/given-text.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
-import { scopeOf } from "../../lang/eval/scope.ts";
-import { parsed } from "../../lang/eval/testing.ts";
+import { createScope } from "../../lang/eval/scope.ts";
+import { parseTestExpression } from "../../lang/eval/testing.ts";
 import { withMark } from "../../values/marks.ts";
 import { dynamicType } from "../../values/type.ts";
 import { unknownValue } from "../../values/value.ts";
 import { checkHost } from "./check-host.ts";
 import { type Given, givenValue } from "./given.ts";
 
-const scope = scopeOf({ unknown: unknownValue(dynamicType) });
+const scope = createScope({ unknown: unknownValue(dynamicType) });
 
 function found(given: Given) {
   const problems: (readonly [string, string | undefined])[] = [];
@@ -17,9 +17,9 @@ function found(given: Given) {
   return { problems, unusable: [...unusable] };
 }
 
-const asText = (host: string) => found(givenText(parsed(host)));
+const asText = (host: string) => found(givenText(parseTestExpression(host)));
 const asValue = (host: string) => {
-  const expression = parsed(host);
+  const expression = parseTestExpression(host);
   return found(givenValue(evaluate(expression, scope).value, expression));
 };
 
@@ -92,7 +92,9 @@ describe("what only a text or only a value can tell", () => {
   });
 
   test("what is sensitive is looked at all the same", () => {
-    const value = evaluate(parsed('{ address = "" }'), scope).value;
-    expect(found(givenValue(withMark(value, "sensitive"), parsed("null"))).unusable).toEqual(["address"]);
+    const value = evaluate(parseTestExpression('{ address = "" }'), scope).value;
+    expect(found(givenValue(withMark(value, "sensitive"), parseTestExpression("null"))).unusable).toEqual([
+      "address",
+    ]);
   });
 });

@@ -6,7 +6,7 @@ import { convert, isConversionError } from "../../values/convert.ts";
 import { numberType, stringType, type Type } from "../../values/type.ts";
 import { Unknown, unknownValue, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
-import { anything, type Evaluator, failed, withMarksOf } from "./evaluator.ts";
+import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 
 /**
  * Returns an attribute of an object or an element of a map. Reports an error and returns an unknown value if it does
@@ -14,48 +14,54 @@ import { anything, type Evaluator, failed, withMarksOf } from "./evaluator.ts";
  *
  * @param range the source range of the attribute name
  */
-export function attributeOf(value: Value, written: string, range: SourceRange, at: Evaluator): Value {
+export function getAttribute(value: Value, rawName: string, range: SourceRange, evaluator: Evaluator): Value {
   const { type, data } = value;
   // The keys of values are normalised to NFC, but declared names keep their original form, so both forms are tried.
-  const name = isEntries(data) && data.has(written) ? written : written.normalize("NFC");
+  const name = isEntries(data) && data.has(rawName) ? rawName : rawName.normalize("NFC");
   if (data === null) {
-    return failed(
-      at,
+    return reportFailure(
+      evaluator,
       range,
       "null-attribute-access",
       "Attempt to get attribute from null value",
       "This value is null, so it does not have any attributes.",
     );
   }
-  if (type.kind === "dynamic") return withMarksOf(anything, value);
-  if (type.kind === "object") return objectAttribute(value, type.attributes, name, range, at);
+  if (type.kind === "dynamic") return withMarksOf(dynamicUnknown, value);
+  if (type.kind === "object") return getObjectAttribute(value, type.attributes, name, range, evaluator);
   if (type.kind !== "map")
-    return failed(at, range, "unsupported-attribute", "Unsupported attribute", noAttributes(type, name));
+    return reportFailure(
+      evaluator,
+      range,
+      "unsupported-attribute",
+      "Unsupported attribute",
+      describeInvalidAttributeAccess(type, name),
+    );
   if (!isEntries(data)) return withMarksOf(unknownValue(type.element), value);
   const element = data.get(name);
   if (element !== undefined) return withMarksOf(element, element, value);
-  const hint = at.secret || isHidden(value) ? "" : didYouMean(name, data.keys());
+  const hint = evaluator.secret || hasMarks(value) ? "" : didYouMean(name, data.keys());
   const detail = `This map does not have an element with the key ${JSON.stringify(name)}.${hint}`;
-  return failed(at, range, "missing-map-element", "Missing map element", detail);
+  return reportFailure(evaluator, range, "missing-map-element", "Missing map element", detail);
 }
 
-function objectAttribute(
+function getObjectAttribute(
   value: Value,
   attributes: Readonly<Record<string, Type>>,
   name: string,
   range: SourceRange,
-  at: Evaluator,
+  evaluator: Evaluator,
 ): Value {
   if (!Object.hasOwn(attributes, name)) {
     const hint = didYouMean(name, Object.keys(attributes));
     const detail = `This object does not have an attribute named ${JSON.stringify(name)}.${hint}`;
-    return failed(at, range, "unsupported-attribute", "Unsupported attribute", detail);
+    return reportFailure(evaluator, range, "unsupported-attribute", "Unsupported attribute", detail);
   }
   const attribute = isEntries(value.data) ? value.data.get(name) : undefined;
   return withMarksOf(attribute ?? unknownValue(attributes[name]!), ...(attribute ? [attribute] : []), value);
 }
 
-function noAttributes(type: Type, name: string): string {
+function describeInvalidAttributeAccess(type: Type, name: string): string {
   if ((type.kind === "list" || type.kind === "set") && type.element.kind === "object") {
     const attributes = type.element.attributes;
     if (type.kind === "list" && Object.hasOwn(attributes, name)) {
@@ -73,7 +79,7 @@ function noAttributes(type: Type, name: string): string {
  * Checks whether a value has marks. The keys of a sensitive value are also sensitive, so error messages must not
  * suggest them.
  */
-const isHidden = ({ marks }: Value): boolean => marks !== undefined && marks.size > 0;
+const hasMarks = ({ marks }: Value): boolean => marks !== undefined && marks.size > 0;
 
 const noSuchElement = "The given key does not identify an element in this collection value";
 
@@ -83,30 +89,31 @@ const noSuchElement = "The given key does not identify an element in this collec
  *
  * @param range the source range of the key
  */
-export function elementOf(collection: Value, key: Value, range: SourceRange, at: Evaluator): Value {
-  const invalid = (detail: string): Value => failed(at, range, "invalid-index", "Invalid index", detail);
+export function getElement(collection: Value, key: Value, range: SourceRange, evaluator: Evaluator): Value {
+  const invalid = (detail: string): Value =>
+    reportFailure(evaluator, range, "invalid-index", "Invalid index", detail);
   if (collection.data === null) {
     const detail = "This value is null, so it does not have any indices.";
-    return failed(at, range, "null-index-access", "Attempt to index null value", detail);
+    return reportFailure(evaluator, range, "null-index-access", "Attempt to index null value", detail);
   }
   if (key.data === null) return invalid("Can't use a null value as an indexing key.");
-  const found = find(collection, key, at.secret || isHidden(collection) || isHidden(key));
+  const found = findElement(collection, key, evaluator.secret || hasMarks(collection) || hasMarks(key));
   if (typeof found === "string") return invalid(found);
   return withMarksOf(found, found, collection, key);
 }
 
 /** Returns the element for a key, which may be unknown, or an error message if the key selects no element. */
-function find(collection: Value, key: Value, hidden: boolean): Value | string {
+function findElement(collection: Value, key: Value, hideKeys: boolean): Value | string {
   const { type } = collection;
   switch (type.kind) {
     case "dynamic":
-      return anything;
+      return dynamicUnknown;
     case "list":
     case "tuple":
-      return elementAt(collection, type, key);
+      return findElementByIndex(collection, type, key);
     case "map":
     case "object":
-      return elementNamed(collection, type, key, hidden);
+      return findElementByKey(collection, type, key, hideKeys);
     case "set":
       return "Elements of a set are identified only by their value and don't have any separate index or key to select with, so it's only possible to perform operations across all elements of the set.";
     default:
@@ -114,7 +121,7 @@ function find(collection: Value, key: Value, hidden: boolean): Value | string {
   }
 }
 
-function elementAt(
+function findElementByIndex(
   { data }: Value,
   type: Extract<Type, { kind: "list" | "tuple" }>,
   key: Value,
@@ -122,8 +129,8 @@ function elementAt(
   const conversion = convert(key, numberType);
   if (isConversionError(conversion)) return `${noSuchElement}: ${conversion.error}.`;
   const position = conversion.value.data;
-  const open = unknownValue(type.kind === "list" ? type.element : anything.type);
-  if (!(position instanceof BigFloat)) return open;
+  const unknownElement = unknownValue(type.kind === "list" ? type.element : dynamicUnknown.type);
+  if (!(position instanceof BigFloat)) return unknownElement;
   if (!position.isInteger) {
     return `${noSuchElement}: indexing a sequence requires a whole number, but the given index has a fractional part.`;
   }
@@ -135,26 +142,26 @@ function elementAt(
     if (data.length === 0) return `${noSuchElement}: the collection has no elements.`;
     return data[index] ?? `${noSuchElement}.`;
   }
-  if (type.kind === "list") return open;
+  if (type.kind === "list") return unknownElement;
   const element = type.elements[index];
   return element === undefined ? `${noSuchElement}.` : unknownValue(element);
 }
 
-function elementNamed(
+function findElementByKey(
   { data }: Value,
   type: Extract<Type, { kind: "map" | "object" }>,
   key: Value,
-  hidden: boolean,
+  hideKeys: boolean,
 ): Value | string {
   const conversion = convert(key, stringType);
   if (isConversionError(conversion)) return `${noSuchElement}: ${conversion.error}.`;
   const name = conversion.value.data;
-  if (name instanceof Unknown) return unknownValue(type.kind === "map" ? type.element : anything.type);
+  if (name instanceof Unknown) return unknownValue(type.kind === "map" ? type.element : dynamicUnknown.type);
   if (typeof name !== "string") return `${noSuchElement}.`;
   if (isEntries(data)) {
-    return data.get(name) ?? `${noSuchElement}.${hidden ? "" : didYouMean(name, data.keys())}`;
+    return data.get(name) ?? `${noSuchElement}.${hideKeys ? "" : didYouMean(name, data.keys())}`;
   }
   if (type.kind === "map") return unknownValue(type.element);
   if (Object.hasOwn(type.attributes, name)) return unknownValue(type.attributes[name]!);
-  return `${noSuchElement}.${hidden ? "" : didYouMean(name, Object.keys(type.attributes))}`;
+  return `${noSuchElement}.${hideKeys ? "" : didYouMean(name, Object.keys(type.attributes))}`;
 }

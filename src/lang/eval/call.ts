@@ -13,7 +13,7 @@ import type { Type } from "../../values/type.ts";
 import { isNull, isUnknown, type Mark, unknownValue, type Value } from "../../values/value.ts";
 import { isElements, isWhollyKnown } from "../../values/walk.ts";
 import type { Expression, FunctionCall } from "../hcl/tree.ts";
-import { anything, type Evaluator, failed, tooLarge } from "./evaluator.ts";
+import { describeRangeError, dynamicUnknown, type Evaluator, reportFailure } from "./evaluator.ts";
 import {
   type EagerFunction,
   type FunctionError,
@@ -33,41 +33,43 @@ interface Argument {
  * Evaluates a function call. Reports an error and returns an unknown value if the function does not exist, an argument
  * is invalid or the call fails.
  */
-export function evaluateCall(call: FunctionCall, at: Evaluator): Value {
-  const definition = at.scope.functions.get(call.name.replace(/^core::/, ""));
+export function evaluateCall(call: FunctionCall, evaluator: Evaluator): Value {
+  const definition = evaluator.scope.functions.get(call.name.replace(/^core::/, ""));
   if (definition === undefined) {
-    call.args.forEach(at.evaluate);
-    return unknownFunction(call, at);
+    call.args.forEach(evaluator.evaluate);
+    return reportUnknownFunction(call, evaluator);
   }
-  if ("callLazily" in definition) return callLazily(definition, call, at);
-  const expanded = argumentsOf(call, at);
-  if ("unknown" in expanded) return withMarks(anything, expanded.unknown.marks ?? []);
-  if (!countFits(definition, expanded.args.length, call, at)) return anything;
-  const ready = convertAll(definition, expanded.args, call.name, at);
-  return ready === undefined ? anything : applied(definition, ready, expanded.args, call, at);
+  if ("callLazily" in definition) return callLazily(definition, call, evaluator);
+  const expanded = evaluateArguments(call, evaluator);
+  if ("unknown" in expanded) return withMarks(dynamicUnknown, expanded.unknown.marks ?? []);
+  if (!checkArgumentCount(definition, expanded.args.length, call, evaluator)) return dynamicUnknown;
+  const convertedArgs = convertArguments(definition, expanded.args, call.name, evaluator);
+  return convertedArgs === undefined
+    ? dynamicUnknown
+    : callAndPropagateMarks(definition, convertedArgs, expanded.args, call, evaluator);
 }
 
-function unknownFunction(call: FunctionCall, at: Evaluator): Value {
-  const { functions } = at.scope;
+function reportUnknownFunction(call: FunctionCall, evaluator: Evaluator): Value {
+  const { functions } = evaluator.scope;
   const detail =
     call.name.includes("::") && !call.name.startsWith("provider::conn3x::")
       ? `There is no function named "${call.name}". Functions of other providers cannot be called here.`
       : `There is no function named "${call.name}".${didYouMean(call.name, functions.keys())}`;
-  return failed(at, call.nameRange, "unknown-function", "Call to unknown function", detail);
+  return reportFailure(evaluator, call.nameRange, "unknown-function", "Call to unknown function", detail);
 }
 
-function callLazily(definition: LazyFunction, call: FunctionCall, at: Evaluator): Value {
-  const written = call.expandFinal ? call.args.slice(0, -1) : call.args;
-  const args = written.map((expression) => () => at.apart(expression));
+function callLazily(definition: LazyFunction, call: FunctionCall, evaluator: Evaluator): Value {
+  const fixedArgs = call.expandFinal ? call.args.slice(0, -1) : call.args;
+  const args = fixedArgs.map((expression) => () => evaluator.tryEvaluate(expression));
   if (call.expandFinal) {
-    const expanded = expandFinal(call.args.at(-1)!, at);
-    if ("unknown" in expanded) return withMarks(anything, expanded.unknown.marks ?? []);
+    const expanded = expandFinal(call.args.at(-1)!, evaluator);
+    if ("unknown" in expanded) return withMarks(dynamicUnknown, expanded.unknown.marks ?? []);
     args.push(
       ...expanded.args.map(({ value }) => () => ({ value, diagnostics: [] })),
     );
   }
   const result = definition.callLazily(args);
-  return isFunctionError(result) ? reportError(result, [], call.name, call, at) : result;
+  return isFunctionError(result) ? reportFunctionError(result, [], call.name, call, evaluator) : result;
 }
 
 type Arguments = { readonly args: readonly Argument[] } | { readonly unknown: Value };
@@ -76,23 +78,25 @@ type Arguments = { readonly args: readonly Argument[] } | { readonly unknown: Va
  * Evaluates the arguments of a call, and expands the last one if `...` follows it. Returns `unknown` if that argument
  * cannot be expanded.
  */
-function argumentsOf(call: FunctionCall, at: Evaluator): Arguments {
-  const written = call.expandFinal ? call.args.slice(0, -1) : call.args;
-  const args = written.map((expression): Argument => ({ value: at.evaluate(expression), range: expression }));
+function evaluateArguments(call: FunctionCall, evaluator: Evaluator): Arguments {
+  const fixedArgs = call.expandFinal ? call.args.slice(0, -1) : call.args;
+  const args = fixedArgs.map(
+    (expression): Argument => ({ value: evaluator.evaluate(expression), range: expression }),
+  );
   if (!call.expandFinal) return { args };
-  const expanded = expandFinal(call.args.at(-1)!, at);
+  const expanded = expandFinal(call.args.at(-1)!, evaluator);
   return "unknown" in expanded ? expanded : { args: [...args, ...expanded.args] };
 }
 
 /** Expands `expression...` into one argument per element. Each element inherits the marks of the collection. */
-function expandFinal(expression: Expression, at: Evaluator): Arguments {
-  const value = at.evaluate(expression);
+function expandFinal(expression: Expression, evaluator: Evaluator): Arguments {
+  const value = evaluator.evaluate(expression);
   const { type, data } = value;
   const invalid = (problem: string): Arguments => {
     const detail = `The expanding argument (indicated by ...) must ${problem}.`;
     return {
-      unknown: failed(
-        at,
+      unknown: reportFailure(
+        evaluator,
         expression,
         "invalid-expanding-argument",
         "Invalid expanding argument value",
@@ -111,18 +115,23 @@ function expandFinal(expression: Expression, at: Evaluator): Arguments {
   };
 }
 
-function countFits(definition: EagerFunction, count: number, call: FunctionCall, at: Evaluator): boolean {
+function checkArgumentCount(
+  definition: EagerFunction,
+  count: number,
+  call: FunctionCall,
+  evaluator: Evaluator,
+): boolean {
   const { params, variadic } = definition;
   if (count < params.length) {
     const expected = variadic === undefined ? `${params.length}` : `at least ${params.length}`;
     const detail = `Function "${call.name}" expects ${expected} argument(s). Missing value for "${params[count]!.name}".`;
-    failed(at, call, "too-few-function-arguments", "Not enough function arguments", detail);
+    reportFailure(evaluator, call, "too-few-function-arguments", "Not enough function arguments", detail);
     return false;
   }
   if (count > params.length && variadic === undefined) {
     const detail = `Function "${call.name}" expects only ${params.length} argument(s).`;
-    failed(
-      at,
+    reportFailure(
+      evaluator,
       call.args[params.length] ?? call,
       "too-many-function-arguments",
       "Too many function arguments",
@@ -133,7 +142,7 @@ function countFits(definition: EagerFunction, count: number, call: FunctionCall,
   return true;
 }
 
-function parameterAt(definition: EagerFunction, index: number): Parameter {
+function getParameter(definition: EagerFunction, index: number): Parameter {
   return definition.params[index] ?? definition.variadic!;
 }
 
@@ -141,15 +150,15 @@ function parameterAt(definition: EagerFunction, index: number): Parameter {
  * Converts each argument to the type of its parameter. Reports an error and returns undefined if any argument is
  * invalid.
  */
-function convertAll(
+function convertArguments(
   definition: EagerFunction,
   args: readonly Argument[],
   name: string,
-  at: Evaluator,
+  evaluator: Evaluator,
 ): readonly Value[] | undefined {
-  let fit = true;
+  let allValid = true;
   const converted = args.map(({ value, range }, i) => {
-    const parameter = parameterAt(definition, i);
+    const parameter = getParameter(definition, i);
     const conversion = convert(value, parameter.type);
     const error = isConversionError(conversion)
       ? withPath(conversion.error, formatPath(conversion.path))
@@ -157,34 +166,34 @@ function convertAll(
         ? "argument must not be null"
         : undefined;
     if (error === undefined && !isConversionError(conversion)) return conversion.value;
-    failed(
-      at,
+    reportFailure(
+      evaluator,
       range,
       "invalid-function-argument",
       "Invalid function argument",
       `Invalid value for "${parameter.name}" parameter: ${error}.`,
     );
-    fit = false;
+    allValid = false;
     return value;
   });
-  return fit && name !== "" ? converted : undefined;
+  return allValid && name !== "" ? converted : undefined;
 }
 
 function withPath(error: string, path: string): string {
   return path === "" ? error : `element ${path}: ${error}`;
 }
 
-function applied(
+function callAndPropagateMarks(
   definition: EagerFunction,
   values: readonly Value[],
   args: readonly Argument[],
   call: FunctionCall,
-  at: Evaluator,
+  evaluator: Evaluator,
 ): Value {
   const marks = new Set<Mark>();
-  let mayQuoteMarked = at.secret;
+  let mayQuoteMarked = evaluator.secret;
   const plain = values.map((value, i) => {
-    const { allowMarked, neverQuoted = [] } = parameterAt(definition, i);
+    const { allowMarked, neverQuoted = [] } = getParameter(definition, i);
     if (allowMarked === true) return value;
     if (allowMarked === "inside") {
       for (const mark of value.marks ?? []) marks.add(mark);
@@ -196,9 +205,15 @@ function applied(
     mayQuoteMarked ||= paths.some(({ path }) => !neverQuoted.some((part) => within(path, part)));
     return unmarked;
   });
-  const result = applyPlain(definition, plain);
+  const result = callIfKnown(definition, plain);
   if (isFunctionError(result)) {
-    return reportError(mayQuoteMarked ? withoutReason(result) : result, args, call.name, call, at);
+    return reportFunctionError(
+      mayQuoteMarked ? redactError(result) : result,
+      args,
+      call.name,
+      call,
+      evaluator,
+    );
   }
   const marked = withMarks(result, new Set([...(result.marks ?? []), ...marks]));
   const { data } = marked;
@@ -210,7 +225,7 @@ function applied(
 }
 
 /** Replaces the message of a function error with a generic one, because the original may quote a sensitive argument. */
-function withoutReason({ argument }: FunctionError): FunctionError {
+function redactError({ argument }: FunctionError): FunctionError {
   return functionError("the reason is not shown, because an argument is sensitive or ephemeral", argument);
 }
 
@@ -218,24 +233,24 @@ function withoutReason({ argument }: FunctionError): FunctionError {
  * Calls a function with arguments whose marks have been handled. Returns an unknown result instead if an argument is
  * unknown and its parameter does not allow that.
  */
-function applyPlain(definition: EagerFunction, args: readonly Value[]): Value | FunctionError {
+function callIfKnown(definition: EagerFunction, args: readonly Value[]): Value | FunctionError {
   const type =
     typeof definition.returnType === "function" ? definition.returnType(args) : definition.returnType;
   if (isFunctionError(type)) return type;
-  const mustWait = args.some((value, i) => {
-    const { allowUnknown } = parameterAt(definition, i);
+  const hasUnknownArgument = args.some((value, i) => {
+    const { allowUnknown } = getParameter(definition, i);
     if (allowUnknown === true) return false;
     return allowUnknown === "inside" ? isUnknown(value) : !isWhollyKnown(value);
   });
-  if (!mustWait) return called(definition, args);
+  if (!hasUnknownArgument) return callWithSizeLimit(definition, args);
   return unknownValue(type, isPrimitive(type) ? { notNull: true } : undefined);
 }
 
-function called(definition: EagerFunction, args: readonly Value[]): Value | FunctionError {
+function callWithSizeLimit(definition: EagerFunction, args: readonly Value[]): Value | FunctionError {
   try {
     return definition.call(args);
   } catch (error) {
-    if (error instanceof RangeError) return functionError(tooLarge(error));
+    if (error instanceof RangeError) return functionError(describeRangeError(error));
     throw error;
   }
 }
@@ -244,25 +259,31 @@ function isPrimitive(type: Type): boolean {
   return type.kind === "string" || type.kind === "number" || type.kind === "bool";
 }
 
-function reportError(
+function reportFunctionError(
   { error, argument }: FunctionError,
   args: readonly Argument[],
   name: string,
   call: FunctionCall,
-  at: Evaluator,
+  evaluator: Evaluator,
 ): Value {
-  const definition = at.scope.functions.get(name.replace(/^core::/, ""));
-  const wrong = argument === undefined ? undefined : args[argument];
-  if (wrong === undefined || definition === undefined || "callLazily" in definition) {
-    return failed(
-      at,
+  const definition = evaluator.scope.functions.get(name.replace(/^core::/, ""));
+  const invalidArgument = argument === undefined ? undefined : args[argument];
+  if (invalidArgument === undefined || definition === undefined || "callLazily" in definition) {
+    return reportFailure(
+      evaluator,
       call,
       "function-call-failed",
       "Error in function call",
       `Call to function "${name}" failed: ${error}.`,
     );
   }
-  const parameter = parameterAt(definition, argument!);
+  const parameter = getParameter(definition, argument!);
   const detail = `Invalid value for "${parameter.name}" parameter: ${error}.`;
-  return failed(at, wrong.range, "invalid-function-argument", "Invalid function argument", detail);
+  return reportFailure(
+    evaluator,
+    invalidArgument.range,
+    "invalid-function-argument",
+    "Invalid function argument",
+    detail,
+  );
 }

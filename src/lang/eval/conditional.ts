@@ -8,16 +8,16 @@ import { friendlyName } from "../../values/type-text.ts";
 import { unify } from "../../values/unify.ts";
 import { type Data, isUnknown, Unknown, type Value } from "../../values/value.ts";
 import type { Conditional } from "../hcl/tree.ts";
-import { anything, type Evaluator, failed, withMarksOf } from "./evaluator.ts";
-import type { Outcome } from "./function-definition.ts";
+import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
+import type { EvaluationResult } from "./function-definition.ts";
 
-export function evaluateConditional(expression: Conditional, at: Evaluator): Value {
-  return choose(
-    at,
+export function evaluateConditional(expression: Conditional, evaluator: Evaluator): Value {
+  return selectBranch(
+    evaluator,
     expression,
-    { range: expression.condition, value: at.evaluate(expression.condition) },
-    at.apart(expression.then),
-    at.apart(expression.otherwise),
+    { range: expression.condition, value: evaluator.evaluate(expression.condition) },
+    evaluator.tryEvaluate(expression.then),
+    evaluator.tryEvaluate(expression.otherwise),
   );
 }
 
@@ -26,18 +26,18 @@ export function evaluateConditional(expression: Conditional, at: Evaluator): Val
  *
  * Only the diagnostics of the selected branch are reported, so `x == null ? 0 : x.size` does not fail when `x` is null.
  */
-export function choose(
-  at: Evaluator,
+export function selectBranch(
+  evaluator: Evaluator,
   range: SourceRange,
   condition: { readonly range: SourceRange; readonly value: Value },
-  then: Outcome,
-  otherwise: Outcome,
+  then: EvaluationResult,
+  otherwise: EvaluationResult,
 ): Value {
   const type = commonType(then.value, otherwise.value);
   if (type === undefined) {
     const difference = describeDifference(then.value.type, otherwise.value.type);
-    return failed(
-      at,
+    return reportFailure(
+      evaluator,
       range,
       "inconsistent-conditional-types",
       "Inconsistent conditional result types",
@@ -46,19 +46,25 @@ export function choose(
   }
   if (condition.value.data === null) {
     const detail = "The condition value is null. Conditions must either be true or false.";
-    return failed(at, condition.range, "null-condition", "Null condition", detail);
+    return reportFailure(evaluator, condition.range, "null-condition", "Null condition", detail);
   }
   if (isUnknown(condition.value)) {
-    const open = unknownChoice(type, then.value, otherwise.value);
-    return withMarksOf(open, condition.value, then.value, otherwise.value);
+    const unknownResult = resultForUnknownCondition(type, then.value, otherwise.value);
+    return withMarksOf(unknownResult, condition.value, then.value, otherwise.value);
   }
   const bool = convert(condition.value, boolType);
   if (isConversionError(bool)) {
     const detail = "The condition expression must be of type bool.";
-    return failed(at, condition.range, "invalid-condition-type", "Incorrect condition type", detail);
+    return reportFailure(
+      evaluator,
+      condition.range,
+      "invalid-condition-type",
+      "Incorrect condition type",
+      detail,
+    );
   }
   const chosen = bool.value.data === true ? then : otherwise;
-  reportAll(at, chosen.diagnostics);
+  reportAll(evaluator, chosen.diagnostics);
   const converted = convert(chosen.value, type);
   // The result inherits the marks of both branches, so that its marks do not reveal which branch was selected.
   if (!isConversionError(converted)) {
@@ -66,20 +72,26 @@ export function choose(
   }
   const which = chosen === then ? "true" : "false";
   const detail = `The ${which} result value has the wrong type: ${converted.error}.`;
-  return failed(at, range, "inconsistent-conditional-types", "Inconsistent conditional result types", detail);
+  return reportFailure(
+    evaluator,
+    range,
+    "inconsistent-conditional-types",
+    "Inconsistent conditional result types",
+    detail,
+  );
 }
 
-function reportAll(at: Evaluator, diagnostics: readonly Diagnostic[]): void {
-  for (const diagnostic of diagnostics) at.report(diagnostic);
+function reportAll(evaluator: Evaluator, diagnostics: readonly Diagnostic[]): void {
+  for (const diagnostic of diagnostics) evaluator.report(diagnostic);
 }
 
 /**
  * Returns the result of a conditional whose condition is unknown. The result is known only if both branches are equal,
  * and is refined as non-null if neither branch can be null.
  */
-function unknownChoice(type: Type, then: Value, otherwise: Value): Value {
+function resultForUnknownCondition(type: Type, then: Value, otherwise: Value): Value {
   if (isSame(then.data, otherwise.data)) return { type, data: then.data };
-  const refined = notNull(then) && notNull(otherwise);
+  const refined = isNeverNull(then) && isNeverNull(otherwise);
   return { type, data: new Unknown(refined ? { notNull: true } : undefined) };
 }
 
@@ -91,7 +103,7 @@ function isSame(a: Data, b: Data): boolean {
   return a === null ? b === null : a instanceof BigFloat && b instanceof BigFloat && a.equals(b);
 }
 
-function notNull({ data }: Value): boolean {
+function isNeverNull({ data }: Value): boolean {
   return data !== null && (!(data instanceof Unknown) || data.refinement?.notNull === true);
 }
 
@@ -100,13 +112,13 @@ function notNull({ data }: Value): boolean {
  * the other branch, and an unknown value of unknown type makes the result dynamic.
  */
 function commonType(then: Value, otherwise: Value): Type | undefined {
-  if (isBareNull(then)) return otherwise.type;
-  if (isBareNull(otherwise)) return then.type;
-  if (then.type.kind === "dynamic" || otherwise.type.kind === "dynamic") return anything.type;
+  if (isUntypedNull(then)) return otherwise.type;
+  if (isUntypedNull(otherwise)) return then.type;
+  if (then.type.kind === "dynamic" || otherwise.type.kind === "dynamic") return dynamicUnknown.type;
   return unify([then.type, otherwise.type]);
 }
 
-function isBareNull(value: Value): boolean {
+function isUntypedNull(value: Value): boolean {
   return value.data === null && value.type.kind === "dynamic";
 }
 

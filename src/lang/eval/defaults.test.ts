@@ -7,17 +7,17 @@ import type { Value } from "../../values/value.ts";
 import { unknownValue } from "../../values/value.ts";
 import { applyDefaults } from "./defaults.ts";
 import { evaluate } from "./evaluate.ts";
-import { scopeOf } from "./scope.ts";
-import { parsed } from "./testing.ts";
-import { typeConstraint } from "./type-constraint.ts";
+import { createScope } from "./scope.ts";
+import { parseTestExpression } from "./testing.ts";
+import { parseTypeConstraint } from "./type-constraint.ts";
 
-function filled(type: string, value: Value): string {
-  const constraint = typeConstraint(parsed(type));
+function formatWithDefaults(type: string, value: Value): string {
+  const constraint = parseTypeConstraint(parseTestExpression(type));
   const converted = convert(applyDefaults(value, constraint.defaults), constraint.type);
   return isConversionError(converted) ? converted.error : showValue(converted.value).replace(/\s+/g, " ");
 }
 
-const constant = (text: string): Value => evaluate(parsed(text), scopeOf({})).value;
+const evaluateConstant = (text: string): Value => evaluate(parseTestExpression(text), createScope({})).value;
 
 // The tests in test/differential compare more cases with a real engine.
 describe("applyDefaults", () => {
@@ -35,12 +35,12 @@ describe("applyDefaults", () => {
     ["tuple([object({ a = optional(number, 1) })])", "[{}]", '[ { "a" = 1 }, ]'],
     ["set(object({ a = optional(number, 1) }))", "[{}, { a = 1 }]", 'toset([ { "a" = 1 }, ])'],
   ])("applies the defaults of %s to %s", (type, text, result) => {
-    expect(filled(type, constant(text))).toBe(result);
+    expect(formatWithDefaults(type, evaluateConstant(text))).toBe(result);
   });
 
   it("preserves the marks of the value", () => {
-    const value = withMark(constant("{}"), "sensitive");
-    const { defaults } = typeConstraint(parsed("object({ a = optional(number, 1) })"));
+    const value = withMark(evaluateConstant("{}"), "sensitive");
+    const { defaults } = parseTypeConstraint(parseTestExpression("object({ a = optional(number, 1) })"));
     expect(applyDefaults(value, defaults).marks?.has("sensitive")).toBe(true);
   });
 

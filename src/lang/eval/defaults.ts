@@ -30,7 +30,8 @@ export interface Defaults {
  */
 export function applyDefaults(value: Value, defaults: Defaults | undefined): Value {
   if (defaults === undefined || value.data === null || isUnknown(value)) return value;
-  if (defaults.values !== undefined || defaults.attributes !== undefined) return toObject(value, defaults);
+  if (defaults.values !== undefined || defaults.attributes !== undefined)
+    return applyObjectDefaults(value, defaults);
   const { data, type } = value;
   if (isElements(data)) {
     const filled = data.map((element, i) =>
@@ -38,24 +39,25 @@ export function applyDefaults(value: Value, defaults: Defaults | undefined): Val
     );
     // Defaults can add attributes to some elements, so this returns a tuple and leaves the common element type to the
     // conversion.
-    return unchanged(data, filled) ? value : withMarks(tupleValue(filled), value);
+    return isUnchanged(data, filled) ? value : withMarks(tupleValue(filled), value);
   }
   if (!isEntries(data) || defaults.element === undefined) return value;
   const filled = new Map([...data].map(([key, element]) => [key, applyDefaults(element, defaults.element)]));
-  if (unchanged([...data.values()], [...filled.values()])) return value;
-  return type.kind === "map" ? asMap(filled, value) : withMarks(objectValue(filled), value);
+  if (isUnchanged([...data.values()], [...filled.values()])) return value;
+  return type.kind === "map" ? rebuildMap(filled, value) : withMarks(objectValue(filled), value);
 }
 
-function toObject(value: Value, defaults: Defaults): Value {
+function applyObjectDefaults(value: Value, defaults: Defaults): Value {
   if (!isEntries(value.data)) return value;
   const filled = new Map(value.data);
-  for (const [name, standard] of defaults.values ?? []) {
-    const given = filled.get(name);
-    if (given === undefined || (given.data === null && given.marks === undefined)) filled.set(name, standard);
+  for (const [name, defaultValue] of defaults.values ?? []) {
+    const attribute = filled.get(name);
+    if (attribute === undefined || (attribute.data === null && attribute.marks === undefined))
+      filled.set(name, defaultValue);
   }
   for (const [name, inner] of defaults.attributes ?? []) {
-    const given = filled.get(name);
-    if (given !== undefined) filled.set(name, applyDefaults(given, inner));
+    const attribute = filled.get(name);
+    if (attribute !== undefined) filled.set(name, applyDefaults(attribute, inner));
   }
   return withMarks(objectValue(filled), value);
 }
@@ -64,14 +66,14 @@ function toObject(value: Value, defaults: Defaults): Value {
  * Builds a map from entries whose defaults have been applied. Returns an object instead if the entries no longer have a
  * common type.
  */
-function asMap(entries: ReadonlyMap<string, Value>, original: Value): Value {
+function rebuildMap(entries: ReadonlyMap<string, Value>, original: Value): Value {
   const type = unify([...entries.values()].map((element) => element.type));
   const object = withMarks(objectValue(entries), original);
   const map = type === undefined ? undefined : convert(object, mapOf(type));
   return map === undefined || isConversionError(map) ? object : map.value;
 }
 
-function unchanged(before: readonly Value[], after: readonly Value[]): boolean {
+function isUnchanged(before: readonly Value[], after: readonly Value[]): boolean {
   return before.every((value, i) => value === after[i]);
 }
 

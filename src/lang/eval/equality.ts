@@ -27,7 +27,7 @@ function union(a: ReadonlySet<Mark>, b: ReadonlySet<Mark>): ReadonlySet<Mark> {
 
 function compare(a: Value, b: Value): boolean | undefined {
   if (a.data === null || b.data === null) return compareWithNull(a, b);
-  if (a.type.kind !== "dynamic" && b.type.kind !== "dynamic" && !mayBeSame(a.type, b.type)) return false;
+  if (a.type.kind !== "dynamic" && b.type.kind !== "dynamic" && !canBeSameType(a.type, b.type)) return false;
   if (a.data instanceof Unknown || b.data instanceof Unknown) return compareUnknown(a, b);
   if (!typeEquals(a.type, b.type))
     return hasDynamic(a.type) || hasDynamic(b.type) ? compareParts(a, b) : false;
@@ -73,25 +73,25 @@ function compareParts(a: Value, b: Value): boolean | undefined {
       const other = b.data.get(name);
       results.push(other === undefined ? false : compare(value, other));
     }
-    return all(results);
+    return combineResults(results);
   }
   return valuesEqual(a, b);
 }
 
-function all(results: readonly (boolean | undefined)[]): boolean | undefined {
+function combineResults(results: readonly (boolean | undefined)[]): boolean | undefined {
   if (results.includes(false)) return false;
   return results.includes(undefined) ? undefined : true;
 }
 
 /** Checks whether two types could turn out to be equal once their dynamic parts are known. */
-function mayBeSame(a: Type, b: Type): boolean {
+function canBeSameType(a: Type, b: Type): boolean {
   if (a.kind === "dynamic" || b.kind === "dynamic") return true;
   if (a.kind !== b.kind) return false;
-  if ("element" in a && "element" in b) return mayBeSame(a.element, b.element);
+  if ("element" in a && "element" in b) return canBeSameType(a.element, b.element);
   if (a.kind === "tuple" && b.kind === "tuple") {
     return (
       a.elements.length === b.elements.length &&
-      a.elements.every((type, i) => mayBeSame(type, b.elements[i]!))
+      a.elements.every((type, i) => canBeSameType(type, b.elements[i]!))
     );
   }
   if (a.kind === "object" && b.kind === "object") {
@@ -99,7 +99,8 @@ function mayBeSame(a: Type, b: Type): boolean {
     return (
       names.length === Object.keys(b.attributes).length &&
       names.every(
-        (name) => Object.hasOwn(b.attributes, name) && mayBeSame(a.attributes[name]!, b.attributes[name]!),
+        (name) =>
+          Object.hasOwn(b.attributes, name) && canBeSameType(a.attributes[name]!, b.attributes[name]!),
       )
     );
   }

@@ -14,11 +14,11 @@ import {
   type Value,
 } from "../../values/value.ts";
 import { evaluate } from "./evaluate.ts";
-import { functionTable } from "./functions/table.ts";
-import { type Scope, scopeOf } from "./scope.ts";
-import { parsed } from "./testing.ts";
+import { createFunctionTable } from "./functions/table.ts";
+import { createScope, type Scope } from "./scope.ts";
+import { parseTestExpression } from "./testing.ts";
 
-const scope = scopeOf(
+const scope = createScope(
   {
     var: objectValue({
       name: stringValue("x"),
@@ -33,18 +33,18 @@ const scope = scopeOf(
     hosts: mapValue(stringType, new Map([["web1", stringValue("10.0.0.1")]])),
     nothing: nullValue(stringType),
   },
-  functionTable({ baseDirectory: "/nonexistent" }),
+  createFunctionTable({ baseDirectory: "/nonexistent" }),
 );
 
-function value(text: string, where: Scope = scope): Value {
-  const outcome = evaluate(parsed(text), where);
+function value(text: string, evaluationScope: Scope = scope): Value {
+  const outcome = evaluate(parseTestExpression(text), evaluationScope);
   expect(outcome.diagnostics).toEqual([]);
   return outcome.value;
 }
 
 /** Evaluates an expression and returns its diagnostics, each with the source text that it underlines. */
-function problems(text: string): unknown[] {
-  return evaluate(parsed(text), scope).diagnostics.map(({ summary, detail, range }) => ({
+function collectErrors(text: string): unknown[] {
+  return evaluate(parseTestExpression(text), scope).diagnostics.map(({ summary, detail, range }) => ({
     summary,
     detail,
     at: range && text.slice(range.start, range.end),
@@ -152,15 +152,15 @@ describe("evaluate", () => {
       "provider::x::y",
     ],
   ])('rejects %s with the error "%s"', (text, summary, detail, at) => {
-    expect(problems(text)).toEqual([{ summary, detail, at }]);
+    expect(collectErrors(text)).toEqual([{ summary, detail, at }]);
   });
 
   it("reports every error in an expression exactly once", () => {
-    expect(problems("[nope1, nope2, [for x in [1, 2, 3] : nope3]]")).toHaveLength(3);
+    expect(collectErrors("[nope1, nope2, [for x in [1, 2, 3] : nope3]]")).toHaveLength(3);
   });
 
   it("continues with an unknown value after an error", () => {
-    const outcome = evaluate(parsed("[nope, 1]"), scope);
+    const outcome = evaluate(parseTestExpression("[nope, 1]"), scope);
     expect(showValue(outcome.value)).toBe("[\n  (known after apply),\n  1,\n]");
   });
 
@@ -185,13 +185,16 @@ describe("evaluate", () => {
     '"%{ for x in sensitive(["geheim"]) }${tonumber(x)}%{ endfor }"',
     '[for x in sensitive(["geheim"]) : x == "" ? 1 : parseint(x, 10)]',
   ])("does not reveal a sensitive value in the error for %s", (text) => {
-    const { diagnostics } = evaluate(parsed(text), scope);
+    const { diagnostics } = evaluate(parseTestExpression(text), scope);
     expect(diagnostics).not.toEqual([]);
     for (const { detail } of diagnostics) expect(detail.replace("geheim2", "")).not.toMatch(/geheim|"s"/);
   });
 
   it("does not show a sensitive key in the duplicate key error", () => {
-    const [problem] = evaluate(parsed("{ for x in [1, 2] : var.secret => x }"), scope).diagnostics;
+    const [problem] = evaluate(
+      parseTestExpression("{ for x in [1, 2] : var.secret => x }"),
+      scope,
+    ).diagnostics;
     expect(problem?.summary).toBe("Duplicate object key");
     expect(problem?.detail).not.toContain('"s"');
   });
@@ -222,12 +225,12 @@ describe("unknown values", () => {
 });
 
 describe("Scope.resolve", () => {
-  const asked: unknown[] = [];
+  const resolveCalls: unknown[] = [];
   const lazy: Scope = {
     ...scope,
     resolve: (root, steps) => {
       if (root !== "conn3x_file") return undefined;
-      asked.push(steps);
+      resolveCalls.push(steps);
       const [name, key] = steps;
       if (name === undefined || !("attribute" in name))
         return { code: "incomplete-reference", summary: "Invalid reference", detail: "A name." };
@@ -240,31 +243,35 @@ describe("Scope.resolve", () => {
 
   it("receives all steps of a reference and can consume only some of them", () => {
     expect(value("conn3x_file.web__config[var.name].revision", lazy).data).toBe("web__config/x");
-    expect(asked.pop()).toEqual([{ attribute: "web__config" }, { key: "x" }, { attribute: "revision" }]);
+    expect(resolveCalls.pop()).toEqual([
+      { attribute: "web__config" },
+      { key: "x" },
+      { attribute: "revision" },
+    ]);
   });
 
   it("does not receive unknown or sensitive keys", () => {
     value("conn3x_file.web__config[unknown.string].revision", lazy);
-    expect(asked.pop()).toEqual([{ attribute: "web__config" }]);
+    expect(resolveCalls.pop()).toEqual([{ attribute: "web__config" }]);
     const revision = value("conn3x_file.web__config[var.secret].revision", lazy);
-    expect(asked.pop()).toEqual([{ attribute: "web__config" }]);
+    expect(resolveCalls.pop()).toEqual([{ attribute: "web__config" }]);
     expect(revision.marks?.has("sensitive")).toBe(true);
   });
 
   it("can return an error, which is reported for the whole reference", () => {
     const text = "conn3x_file[0].x";
-    const [problem] = evaluate(parsed(text), lazy).diagnostics;
+    const [problem] = evaluate(parseTestExpression(text), lazy).diagnostics;
     expect(problem).toMatchObject({
       code: "incomplete-reference",
       summary: "Invalid reference",
       detail: "A name.",
     });
     expect(text.slice(problem!.range!.start, problem!.range!.end)).toBe(text);
-    asked.pop();
+    resolveCalls.pop();
   });
 
   it("is not called for the variable of a for expression", () => {
     expect(value("[for conn3x_file in [1] : conn3x_file]", lazy).type.kind).toBe("tuple");
-    expect(asked).toEqual([]);
+    expect(resolveCalls).toEqual([]);
   });
 });

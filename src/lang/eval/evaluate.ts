@@ -12,9 +12,9 @@ import { boolValue, nullValue, numberValue, tupleValue, type Value } from "../..
 import type { Expression, TemplatePart } from "../hcl/tree.ts";
 import { evaluateCall } from "./call.ts";
 import { evaluateConditional } from "./conditional.ts";
-import { type Evaluator, failed, mostItems, tooLarge } from "./evaluator.ts";
+import { describeRangeError, type Evaluator, maximumItems, reportFailure } from "./evaluator.ts";
 import { evaluateFor } from "./for-expression.ts";
-import type { Outcome } from "./function-definition.ts";
+import type { EvaluationResult } from "./function-definition.ts";
 import { evaluateObject } from "./object-expression.ts";
 import { evaluateBinary, evaluateUnary } from "./operators.ts";
 import type { Scope } from "./scope.ts";
@@ -26,28 +26,33 @@ import { evaluateTraversal } from "./traversal.ts";
  * Evaluates an expression in a scope and returns its value and diagnostics. Any part that fails evaluates to an unknown
  * value.
  */
-export function evaluate(expression: Expression, scope: Scope): Outcome {
-  return outcomeOf(expression, scope, false, { items: 0 });
+export function evaluate(expression: Expression, scope: Scope): EvaluationResult {
+  return evaluateWithDiagnostics(expression, scope, false, { items: 0 });
 }
 
 /** Counts the items that all loops of one expression have visited. */
-interface Tally {
+interface ItemCounter {
   items: number;
 }
 
-function outcomeOf(expression: Expression, scope: Scope, secret: boolean, tally: Tally): Outcome {
+function evaluateWithDiagnostics(
+  expression: Expression,
+  scope: Scope,
+  secret: boolean,
+  counter: ItemCounter,
+): EvaluationResult {
   const diagnostics: Diagnostic[] = [];
-  const evaluator = evaluatorFor(scope, diagnostics, secret, tally);
+  const evaluator = createEvaluator(scope, diagnostics, secret, counter);
   try {
     return { value: evaluator.evaluate(expression), diagnostics };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    const value = failed(
+    const value = reportFailure(
       evaluator,
       expression,
       "value-too-large",
       "Value too large",
-      `Failed to evaluate this expression: ${tooLarge(error)}.`,
+      `Failed to evaluate this expression: ${describeRangeError(error)}.`,
     );
     return { value, diagnostics };
   }
@@ -61,30 +66,35 @@ export function evaluateTemplateFile(
   file: SourceFile,
   parts: readonly TemplatePart[],
   scope: Scope,
-): Outcome {
+): EvaluationResult {
   return evaluate({ kind: "template", form: "quoted", parts, file, start: 0, end: file.text.length }, scope);
 }
 
-function evaluatorFor(scope: Scope, diagnostics: Diagnostic[], secret: boolean, tally: Tally): Evaluator {
+function createEvaluator(
+  scope: Scope,
+  diagnostics: Diagnostic[],
+  secret: boolean,
+  counter: ItemCounter,
+): Evaluator {
   const evaluator: Evaluator = {
     scope,
     secret,
-    evaluate: (expression) => evaluated(expression, evaluator),
+    evaluate: (expression) => evaluateNode(expression, evaluator),
     report: (diagnostic) => {
       // A `for` expression can produce the same error for thousands of elements, so duplicates are dropped.
-      if (!diagnostics.some((other) => isSame(other, diagnostic))) diagnostics.push(diagnostic);
+      if (!diagnostics.some((other) => isSameDiagnostic(other, diagnostic))) diagnostics.push(diagnostic);
     },
-    within: (inner, hides) => evaluatorFor(inner, diagnostics, secret || hides, tally),
-    count: (items) => {
-      tally.items += items;
-      return tally.items <= mostItems;
+    withScope: (inner, isSecret) => createEvaluator(inner, diagnostics, secret || isSecret, counter),
+    countItems: (items) => {
+      counter.items += items;
+      return counter.items <= maximumItems;
     },
-    apart: (expression) => outcomeOf(expression, scope, secret, tally),
+    tryEvaluate: (expression) => evaluateWithDiagnostics(expression, scope, secret, counter),
   };
   return evaluator;
 }
 
-function isSame(a: Diagnostic, b: Diagnostic): boolean {
+function isSameDiagnostic(a: Diagnostic, b: Diagnostic): boolean {
   return (
     a.summary === b.summary &&
     a.detail === b.detail &&
@@ -94,12 +104,12 @@ function isSame(a: Diagnostic, b: Diagnostic): boolean {
   );
 }
 
-function evaluated(expression: Expression, at: Evaluator): Value {
+function evaluateNode(expression: Expression, at: Evaluator): Value {
   switch (expression.kind) {
     case "number": {
       const number = BigFloat.parse(expression.text);
       if (number !== undefined) return numberValue(number);
-      return failed(
+      return reportFailure(
         at,
         expression,
         "invalid-number",

@@ -10,7 +10,7 @@ import { withMarks } from "../../values/marks.ts";
 import { dynamicType } from "../../values/type.ts";
 import { type Mark, unknownValue, type Value } from "../../values/value.ts";
 import type { Expression } from "../hcl/tree.ts";
-import type { Outcome } from "./function-definition.ts";
+import type { EvaluationResult } from "./function-definition.ts";
 import type { Scope } from "./scope.ts";
 
 /** The context in which an expression is evaluated. */
@@ -27,42 +27,42 @@ export interface Evaluator {
    * Creates a nested evaluator with the given scope that reports to the same diagnostics. It is secret if either this
    * evaluator or `secret` is.
    */
-  readonly within: (scope: Scope, secret: boolean) => Evaluator;
+  readonly withScope: (scope: Scope, secret: boolean) => Evaluator;
   /**
    * Adds to the number of visited items. Returns false once the whole expression has visited more than
-   * {@link mostItems}.
+   * {@link maximumItems}.
    */
-  readonly count: (items: number) => boolean;
+  readonly countItems: (items: number) => boolean;
   /**
    * Evaluates a subexpression and returns its diagnostics instead of reporting them, so that the caller can discard
    * them.
    */
-  readonly apart: (expression: Expression) => Outcome;
+  readonly tryEvaluate: (expression: Expression) => EvaluationResult;
 }
 
 /**
  * The maximum number of items that one expression may visit. Without a limit, nested `for` expressions could exhaust
  * the memory.
  */
-export const mostItems = 2_000_000;
+export const maximumItems = 2_000_000;
 
 /** An unknown value of unknown type. It stands in for any value that could not be determined. */
-export const anything: Value = unknownValue(dynamicType);
+export const dynamicUnknown: Value = unknownValue(dynamicType);
 
-/** Reports an error at a source range and returns {@link anything}, so that evaluation can continue. */
-export function failed(
-  at: Evaluator,
+/** Reports an error at a source range and returns {@link dynamicUnknown}, so that evaluation can continue. */
+export function reportFailure(
+  evaluator: Evaluator,
   range: SourceRange,
   code: string,
   summary: string,
   detail: string,
 ): Value {
-  at.report(
+  evaluator.report(
     errorDiagnostic(code, summary, detail, {
       range: { file: range.file, start: range.start, end: range.end },
     }),
   );
-  return anything;
+  return dynamicUnknown;
 }
 
 /** Returns `value` with the marks of all `sources`. */
@@ -76,7 +76,7 @@ export function withMarksOf(value: Value, ...sources: readonly Value[]): Value {
  * Returns a user-facing message for a `RangeError`. V8's messages about stack and size limits are reworded, and other
  * messages are returned unchanged.
  */
-export function tooLarge({ message }: RangeError): string {
+export function describeRangeError({ message }: RangeError): string {
   if (/call stack/.test(message)) return "a value or expression is nested too deeply";
   return /^Invalid (?:string|array|count)|[Mm]aximum|too (?:large|big)/.test(message)
     ? "the result would be too large"

@@ -16,74 +16,75 @@ import {
 } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 import type { Expression, For } from "../hcl/tree.ts";
-import { anything, type Evaluator, failed, mostItems, withMarksOf } from "./evaluator.ts";
-import { innerScope } from "./scope.ts";
+import { dynamicUnknown, type Evaluator, maximumItems, reportFailure, withMarksOf } from "./evaluator.ts";
+import { createInnerScope } from "./scope.ts";
 
-export function evaluateFor(expression: For, at: Evaluator): Value {
-  const collection = at.evaluate(expression.collection);
-  const items = iterated(collection, expression.collection, at);
-  if (items === undefined) return isUnknown(collection) ? withMarksOf(anything, collection) : anything;
-  if (!at.count(items.length)) {
-    const detail = `An expression can iterate over at most ${mostItems} items, including those of nested loops.`;
-    return failed(at, expression, "too-many-items", "Too many items", detail);
+export function evaluateFor(expression: For, evaluator: Evaluator): Value {
+  const collection = evaluator.evaluate(expression.collection);
+  const items = getLoopItems(collection, expression.collection, evaluator);
+  if (items === undefined)
+    return isUnknown(collection) ? withMarksOf(dynamicUnknown, collection) : dynamicUnknown;
+  if (!evaluator.countItems(items.length)) {
+    const detail = `An expression can iterate over at most ${maximumItems} items, including those of nested loops.`;
+    return reportFailure(evaluator, expression, "too-many-items", "Too many items", detail);
   }
   const marks = new Set<Mark>(collection.marks);
   const key = expression.key;
   const result =
     key === undefined
-      ? tupleOfItems(expression, collection, items, at, marks)
-      : objectOfItems(expression, key, collection, items, at, marks);
-  return withMarks(result ?? anything, marks);
+      ? buildTuple(expression, collection, items, evaluator, marks)
+      : buildObject(expression, key, collection, items, evaluator, marks);
+  return withMarks(result ?? dynamicUnknown, marks);
 }
 
 /**
  * Returns the items that a `for` iterates over, or undefined if the collection is unknown. Reports an error and returns
  * undefined if the value is null or not iterable.
  */
-export function iterated(
+export function getLoopItems(
   collection: Value,
   expression: Expression,
-  at: Evaluator,
-): readonly Item[] | undefined {
+  evaluator: Evaluator,
+): readonly CollectionItem[] | undefined {
   if (collection.data === null) {
     const detail = "A null value cannot be used as the collection in a 'for' expression.";
-    failed(at, expression, "null-iteration", "Iteration over null value", detail);
+    reportFailure(evaluator, expression, "null-iteration", "Iteration over null value", detail);
     return undefined;
   }
   const { kind } = collection.type;
   if (kind === "string" || kind === "number" || kind === "bool") {
     const detail = `A value of type ${friendlyName(collection.type)} cannot be used as the collection in a 'for' expression.`;
-    failed(at, expression, "non-iterable-value", "Iteration over non-iterable value", detail);
+    reportFailure(evaluator, expression, "non-iterable-value", "Iteration over non-iterable value", detail);
     return undefined;
   }
-  return itemsOf(collection);
+  return listCollectionItems(collection);
 }
 
 /** Creates an evaluator in which the variables of a `for` are bound to the key and value of one item. */
-export function withItem(
+export function bindLoopVariables(
   names: { readonly keyName: string | undefined; readonly valueName: string },
-  item: Item,
+  item: CollectionItem,
   collection: Value,
-  at: Evaluator,
+  evaluator: Evaluator,
 ): Evaluator {
   const locals = new Map<string, Value>();
   if (names.keyName !== undefined) locals.set(names.keyName, item.key);
   // If both variables have the same name, the value takes precedence, as in OpenTofu.
   locals.set(names.valueName, item.value);
-  return at.within(innerScope(at.scope, locals), (collection.marks?.size ?? 0) > 0);
+  return evaluator.withScope(createInnerScope(evaluator.scope, locals), (collection.marks?.size ?? 0) > 0);
 }
 
-function tupleOfItems(
+function buildTuple(
   expression: For,
   collection: Value,
-  items: readonly Item[],
-  at: Evaluator,
+  items: readonly CollectionItem[],
+  evaluator: Evaluator,
   marks: Set<Mark>,
 ): Value | undefined {
   const values: Value[] = [];
   let known = true;
   for (const item of items) {
-    const inner = withItem(expression, item, collection, at);
+    const inner = bindLoopVariables(expression, item, collection, evaluator);
     const included = isIncluded(expression.condition, inner, marks);
     if (included === false) continue;
     const value = inner.evaluate(expression.value);
@@ -93,21 +94,21 @@ function tupleOfItems(
   return known ? tupleValue(values) : undefined;
 }
 
-function objectOfItems(
+function buildObject(
   expression: For,
   keyExpression: Expression,
   collection: Value,
-  items: readonly Item[],
-  at: Evaluator,
+  items: readonly CollectionItem[],
+  evaluator: Evaluator,
   marks: Set<Mark>,
 ): Value | undefined {
   const groups = new Map<string, Value[]>();
   let known = true;
   for (const item of items) {
-    const inner = withItem(expression, item, collection, at);
+    const inner = bindLoopVariables(expression, item, collection, evaluator);
     const included = isIncluded(expression.condition, inner, marks);
     if (included === false) continue;
-    const key = keyOf(keyExpression, inner);
+    const key = evaluateKey(keyExpression, inner);
     for (const mark of key?.marks ?? []) marks.add(mark);
     const value = inner.evaluate(expression.value);
     if (included === undefined || typeof key?.data !== "string") {
@@ -117,7 +118,7 @@ function objectOfItems(
     const group = groups.get(key.data);
     if (group === undefined) groups.set(key.data, [value]);
     else if (expression.grouped) group.push(value);
-    else duplicate(keyExpression, key, inner);
+    else reportDuplicateKey(keyExpression, key, inner);
   }
   if (!known) return undefined;
   const entries = [...groups].map(([name, values]): [string, Value] => {
@@ -130,13 +131,17 @@ function objectOfItems(
  * Evaluates the `if` clause of a `for` expression. Returns undefined if the result is unknown, or if it is invalid,
  * which is reported as an error.
  */
-function isIncluded(condition: Expression | undefined, at: Evaluator, marks: Set<Mark>): boolean | undefined {
+function isIncluded(
+  condition: Expression | undefined,
+  evaluator: Evaluator,
+  marks: Set<Mark>,
+): boolean | undefined {
   if (condition === undefined) return true;
-  const value = at.evaluate(condition);
+  const value = evaluator.evaluate(condition);
   for (const mark of value.marks ?? []) marks.add(mark);
   if (value.data === null) {
-    failed(
-      at,
+    reportFailure(
+      evaluator,
       condition,
       "null-condition",
       "Condition is null",
@@ -146,8 +151,8 @@ function isIncluded(condition: Expression | undefined, at: Evaluator, marks: Set
   }
   const bool = convert(value, boolType);
   if (isConversionError(bool)) {
-    failed(
-      at,
+    reportFailure(
+      evaluator,
       condition,
       "invalid-condition-type",
       "Invalid 'for' condition",
@@ -158,10 +163,10 @@ function isIncluded(condition: Expression | undefined, at: Evaluator, marks: Set
   return isUnknown(bool.value) ? undefined : bool.value.data === true;
 }
 
-function keyOf(expression: Expression, at: Evaluator): Value | undefined {
-  const key = at.evaluate(expression);
+function evaluateKey(expression: Expression, evaluator: Evaluator): Value | undefined {
+  const key = evaluator.evaluate(expression);
   const invalid = (detail: string): undefined => {
-    failed(at, expression, "invalid-object-key", "Invalid object key", detail);
+    reportFailure(evaluator, expression, "invalid-object-key", "Invalid object key", detail);
   };
   if (key.data === null) return invalid("Key expression in 'for' expression must not produce a null value.");
   const text = convert(key, stringType);
@@ -170,11 +175,11 @@ function keyOf(expression: Expression, at: Evaluator): Value | undefined {
   return text.value;
 }
 
-function duplicate(expression: Expression, key: Value, at: Evaluator): void {
-  const hidden = at.secret || (key.marks !== undefined && key.marks.size > 0);
+function reportDuplicateKey(expression: Expression, key: Value, evaluator: Evaluator): void {
+  const hidden = evaluator.secret || (key.marks !== undefined && key.marks.size > 0);
   const shown = hidden ? "one key" : `the key ${JSON.stringify(key.data)}`;
-  failed(
-    at,
+  reportFailure(
+    evaluator,
     expression,
     "duplicate-object-key",
     "Duplicate object key",
@@ -183,14 +188,14 @@ function duplicate(expression: Expression, key: Value, at: Evaluator): void {
 }
 
 /** The key and value for one iteration over a collection. */
-export interface Item {
+export interface CollectionItem {
   /** The index in a list or tuple, the key in a map or object, or the element itself in a set. */
   readonly key: Value;
   readonly value: Value;
 }
 
 /** Returns the items of a known collection in the language's iteration order, or undefined for any other value. */
-export function itemsOf({ type, data }: Value): readonly Item[] | undefined {
+export function listCollectionItems({ type, data }: Value): readonly CollectionItem[] | undefined {
   if (isElements(data)) {
     if (type.kind === "set") return data.map((value) => ({ key: value, value }));
     return data.map((value, index) => ({ key: numberValue(index), value }));

@@ -59,13 +59,13 @@ export interface EagerFunction {
 /** A function that evaluates its arguments on demand and handles their diagnostics itself, as `try` and `can` do. */
 export interface LazyFunction {
   readonly name: string;
-  readonly callLazily: (args: readonly (() => Outcome)[]) => Value | FunctionError;
+  readonly callLazily: (args: readonly (() => EvaluationResult)[]) => Value | FunctionError;
 }
 
 export type FunctionDefinition = EagerFunction | LazyFunction;
 
 /** The value of an expression, with the diagnostics that its evaluation produced. */
-export interface Outcome {
+export interface EvaluationResult {
   readonly value: Value;
   readonly diagnostics: readonly Diagnostic[];
 }

@@ -1,15 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { measureCpuSeconds } from "../../../test/support/timing.ts";
 import { evaluate } from "./evaluate.ts";
-import { functionTable } from "./functions/table.ts";
-import { scopeOf } from "./scope.ts";
-import { parsed } from "./testing.ts";
+import { createFunctionTable } from "./functions/table.ts";
+import { createScope } from "./scope.ts";
+import { parseTestExpression } from "./testing.ts";
 
-const scope = scopeOf({}, functionTable({ baseDirectory: "/nonexistent" }));
+const scope = createScope({}, createFunctionTable({ baseDirectory: "/nonexistent" }));
 
 /** Evaluates an expression and returns the detail of its first diagnostic, if any. */
-const detail = (text: string): string | undefined =>
-  evaluate(parsed(text), scope).diagnostics[0]?.detail.replace(/^Call to function "\w+" failed: /, "");
+const firstErrorDetail = (text: string): string | undefined =>
+  evaluate(parseTestExpression(text), scope).diagnostics[0]?.detail.replace(
+    /^Call to function "\w+" failed: /,
+    "",
+  );
 
 const aliases = Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} {x: *a${i}, y: *a${i}}\\n`);
 
@@ -26,11 +29,13 @@ describe("memory and time limits", () => {
     ["sum([1 / 0, -1 / 0])", "the result is not a number."],
     ['join(format("%1000000d", 1), range(1000))', "the result would be too large."],
   ])("rejects %s", (text, problem) => {
-    expect(detail(text)).toContain(problem);
+    expect(firstErrorDetail(text)).toContain(problem);
   });
 
   it("accepts a YAML document with a moderate number of aliases", () => {
-    expect(detail(`yamldecode("a0: &a0 {a: 1}\\n${aliases.slice(0, 10).join("")}")`)).toBeUndefined();
+    expect(
+      firstErrorDetail(`yamldecode("a0: &a0 {a: 1}\\n${aliases.slice(0, 10).join("")}")`),
+    ).toBeUndefined();
   });
 
   it.each([
@@ -38,12 +43,12 @@ describe("memory and time limits", () => {
     ["chomp", "\\n", "x"],
   ])("runs %s in linear time", (name, space, letter) => {
     const seconds = measureCpuSeconds(() => {
-      expect(detail(`${name}("${space.repeat(300_000)}${letter}")`)).toBeUndefined();
+      expect(firstErrorDetail(`${name}("${space.repeat(300_000)}${letter}")`)).toBeUndefined();
     });
     expect(seconds).toBeLessThan(5);
   });
 
   it("flattens 250,000 nested lists", () => {
-    expect(detail("flatten([for a in range(500): [for b in range(500): [a, b]]])")).toBeUndefined();
+    expect(firstErrorDetail("flatten([for a in range(500): [for b in range(500): [a, b]]])")).toBeUndefined();
   });
 });

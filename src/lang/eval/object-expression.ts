@@ -5,36 +5,36 @@ import { withMarks } from "../../values/marks.ts";
 import { stringType } from "../../values/type.ts";
 import { isUnknown, type Mark, objectValue, stringValue, type Value } from "../../values/value.ts";
 import type { Expression, ObjectExpression } from "../hcl/tree.ts";
-import { anything, type Evaluator, failed } from "./evaluator.ts";
+import { dynamicUnknown, type Evaluator, reportFailure } from "./evaluator.ts";
 
 /**
  * Evaluates an object constructor. The whole object is unknown if any key is unknown. If a key occurs more than once,
  * the last value wins.
  */
-export function evaluateObject(expression: ObjectExpression, at: Evaluator): Value {
+export function evaluateObject(expression: ObjectExpression, evaluator: Evaluator): Value {
   const attributes = new Map<string, Value>();
   const marks = new Set<Mark>();
   let known = true;
   for (const item of expression.items) {
-    const key = keyOf(item.key, at);
-    const value = at.evaluate(item.value);
+    const key = evaluateKey(item.key, evaluator);
+    const value = evaluator.evaluate(item.value);
     for (const mark of key?.marks ?? []) marks.add(mark);
     if (typeof key?.data === "string") attributes.set(key.data, value);
     else known = false;
   }
-  return withMarks(known ? objectValue(attributes) : anything, marks);
+  return withMarks(known ? objectValue(attributes) : dynamicUnknown, marks);
 }
 
 /**
  * Evaluates an object key to a string or an unknown value. Reports an error and returns undefined if the key is
  * invalid.
  */
-function keyOf(expression: Expression, at: Evaluator): Value | undefined {
+function evaluateKey(expression: Expression, evaluator: Evaluator): Value | undefined {
   if (expression.kind === "variable") return stringValue(expression.name);
   if (expression.kind === "keyword") return stringValue(String(expression.value));
   if (expression.kind === "attributeAccess") {
-    failed(
-      at,
+    reportFailure(
+      evaluator,
       expression,
       "ambiguous-attribute-key",
       "Ambiguous attribute key",
@@ -42,15 +42,21 @@ function keyOf(expression: Expression, at: Evaluator): Value | undefined {
     );
     return undefined;
   }
-  const key = at.evaluate(expression);
+  const key = evaluator.evaluate(expression);
   if (key.data === null) {
-    failed(at, expression, "invalid-object-key", "Null value as key", "Can't use a null value as a key.");
+    reportFailure(
+      evaluator,
+      expression,
+      "invalid-object-key",
+      "Null value as key",
+      "Can't use a null value as a key.",
+    );
     return undefined;
   }
   const text = convert(key, stringType);
   if (isConversionError(text)) {
-    failed(
-      at,
+    reportFailure(
+      evaluator,
       expression,
       "invalid-object-key",
       "Incorrect key type",
@@ -59,6 +65,6 @@ function keyOf(expression: Expression, at: Evaluator): Value | undefined {
     return undefined;
   }
   return isUnknown(text.value)
-    ? { ...anything, ...(text.value.marks && { marks: text.value.marks }) }
+    ? { ...dynamicUnknown, ...(text.value.marks && { marks: text.value.marks }) }
     : text.value;
 }

@@ -7,31 +7,55 @@ import { boolType, numberType, type Type } from "../../values/type.ts";
 import { boolValue, isUnknown, numberValue, unknownValue, type Value } from "../../values/value.ts";
 import type { Binary, BinaryOperator, Expression, Unary } from "../hcl/tree.ts";
 import { equalValues } from "./equality.ts";
-import { type Evaluator, failed, withMarksOf } from "./evaluator.ts";
-import type { Outcome } from "./function-definition.ts";
+import { type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
+import type { EvaluationResult } from "./function-definition.ts";
 
-export function evaluateUnary(expression: Unary, at: Evaluator): Value {
+export function evaluateUnary(expression: Unary, evaluator: Evaluator): Value {
   const type = expression.operator === "!" ? boolType : numberType;
-  const operand = operandOf(expression.operand, at.evaluate(expression.operand), type, "unary", at);
+  const operand = convertOperand(
+    expression.operand,
+    evaluator.evaluate(expression.operand),
+    type,
+    "unary",
+    evaluator,
+  );
   if (operand === undefined) return unknownValue(type);
-  if (operand.data === null) return nullOperand(expression, type, at);
+  if (operand.data === null) return reportNullOperand(expression, type, evaluator);
   if (isUnknown(operand)) return operand;
   const { data } = operand;
   return withMarksOf(data instanceof BigFloat ? numberValue(data.neg()) : boolValue(data !== true), operand);
 }
 
-export function evaluateBinary(expression: Binary, at: Evaluator): Value {
+export function evaluateBinary(expression: Binary, evaluator: Evaluator): Value {
   const { operator } = expression;
-  if (operator === "==" || operator === "!=") return evaluateEquality(expression, at);
-  if (operator === "&&" || operator === "||") return evaluateLogic(expression, operator, at);
+  if (operator === "==" || operator === "!=") return evaluateEquality(expression, evaluator);
+  if (operator === "&&" || operator === "||") return evaluateLogic(expression, operator, evaluator);
   const result = operator in arithmetic ? numberType : boolType;
-  const left = operandOf(expression.left, at.evaluate(expression.left), numberType, "left", at);
-  const right = operandOf(expression.right, at.evaluate(expression.right), numberType, "right", at);
+  const left = convertOperand(
+    expression.left,
+    evaluator.evaluate(expression.left),
+    numberType,
+    "left",
+    evaluator,
+  );
+  const right = convertOperand(
+    expression.right,
+    evaluator.evaluate(expression.right),
+    numberType,
+    "right",
+    evaluator,
+  );
   if (left === undefined || right === undefined) return unknownValue(result);
-  if (left.data === null || right.data === null) return nullOperand(expression, result, at);
-  const value = calculation(operator, left, right);
+  if (left.data === null || right.data === null) return reportNullOperand(expression, result, evaluator);
+  const value = applyNumericOperator(operator, left, right);
   if (typeof value === "object") return withMarksOf(value, left, right);
-  failed(at, expression, "operator-failed", "Operation failed", `Error during operation: ${value}.`);
+  reportFailure(
+    evaluator,
+    expression,
+    "operator-failed",
+    "Operation failed",
+    `Error during operation: ${value}.`,
+  );
   return unknownValue(result);
 }
 
@@ -42,23 +66,26 @@ export function evaluateBinary(expression: Binary, at: Evaluator): Value {
  * and it may be unknown. As in OpenTofu, a null operand of `&&` counts as false, and a null operand of `||` is an error
  * unless the other operand is true.
  */
-function evaluateLogic(expression: Binary, operator: "&&" | "||", at: Evaluator): Value {
-  const outcomes = { left: at.apart(expression.left), right: at.apart(expression.right) };
-  const left = operandOf(expression.left, outcomes.left.value, boolType, "left", at);
-  const right = operandOf(expression.right, outcomes.right.value, boolType, "right", at);
+function evaluateLogic(expression: Binary, operator: "&&" | "||", evaluator: Evaluator): Value {
+  const outcomes = {
+    left: evaluator.tryEvaluate(expression.left),
+    right: evaluator.tryEvaluate(expression.right),
+  };
+  const left = convertOperand(expression.left, outcomes.left.value, boolType, "left", evaluator);
+  const right = convertOperand(expression.right, outcomes.right.value, boolType, "right", evaluator);
   if (left === undefined || right === undefined) return unknownValue(boolType);
-  const decides = ({ data }: Value): boolean =>
+  const determinesResult = ({ data }: Value): boolean =>
     operator === "||" ? data === true : data === false || data === null;
-  if (decides(left) || decides(right)) {
-    reportAll(decides(left) ? outcomes.left : outcomes.right, at);
+  if (determinesResult(left) || determinesResult(right)) {
+    reportAll(determinesResult(left) ? outcomes.left : outcomes.right, evaluator);
     return withMarksOf(boolValue(operator === "||"), left, right);
   }
-  reportAll(outcomes.left, at);
+  reportAll(outcomes.left, evaluator);
   // As in HCL, errors in the right operand are suppressed while the left one is unknown, because it may still determine
   // the result.
-  const mayNotCount = isUnknown(left) && isUnknown(right) && !hasErrors(outcomes.left.diagnostics);
-  if (!mayNotCount) reportAll(outcomes.right, at);
-  if (left.data === null || right.data === null) return nullOperand(expression, boolType, at);
+  const mayShortCircuit = isUnknown(left) && isUnknown(right) && !hasErrors(outcomes.left.diagnostics);
+  if (!mayShortCircuit) reportAll(outcomes.right, evaluator);
+  if (left.data === null || right.data === null) return reportNullOperand(expression, boolType, evaluator);
   const unknown = isUnknown(left) || isUnknown(right);
   return withMarksOf(
     unknown ? unknownValue(boolType, { notNull: true }) : boolValue(operator === "&&"),
@@ -67,36 +94,36 @@ function evaluateLogic(expression: Binary, operator: "&&" | "||", at: Evaluator)
   );
 }
 
-function reportAll({ diagnostics }: Outcome, at: Evaluator): void {
-  for (const diagnostic of diagnostics) at.report(diagnostic);
+function reportAll({ diagnostics }: EvaluationResult, evaluator: Evaluator): void {
+  for (const diagnostic of diagnostics) evaluator.report(diagnostic);
 }
 
-function evaluateEquality(expression: Binary, at: Evaluator): Value {
-  const left = at.evaluate(expression.left);
-  const right = at.evaluate(expression.right);
+function evaluateEquality(expression: Binary, evaluator: Evaluator): Value {
+  const left = evaluator.evaluate(expression.left);
+  const right = evaluator.evaluate(expression.right);
   const { equal, marks } = equalValues(left, right);
   if (equal === undefined) return withMarks(unknownValue(boolType, { notNull: true }), marks);
   return withMarks(boolValue(expression.operator === "==" ? equal : !equal), marks);
 }
 
 /** Converts an operand to the given type. Reports an error and returns undefined if the conversion fails. */
-function operandOf(
+function convertOperand(
   expression: Expression,
   value: Value,
   type: Type,
   side: "left" | "right" | "unary",
-  at: Evaluator,
+  evaluator: Evaluator,
 ): Value | undefined {
   const conversion = convert(value, type);
   if (!isConversionError(conversion)) return conversion.value;
   const detail = `Unsuitable value for ${side} operand: ${conversion.error}.`;
-  failed(at, expression, "invalid-operand", "Invalid operand", detail);
+  reportFailure(evaluator, expression, "invalid-operand", "Invalid operand", detail);
   return undefined;
 }
 
-function nullOperand(expression: Expression, type: Type, at: Evaluator): Value {
-  failed(
-    at,
+function reportNullOperand(expression: Expression, type: Type, evaluator: Evaluator): Value {
+  reportFailure(
+    evaluator,
     expression,
     "operator-failed",
     "Operation failed",
@@ -106,7 +133,7 @@ function nullOperand(expression: Expression, type: Type, at: Evaluator): Value {
 }
 
 /** Applies an arithmetic or ordering operator to two numbers. Returns an error message if the result is undefined. */
-function calculation(operator: BinaryOperator, left: Value, right: Value): Value | string {
+function applyNumericOperator(operator: BinaryOperator, left: Value, right: Value): Value | string {
   const result = operator in arithmetic ? numberType : boolType;
   if (!(left.data instanceof BigFloat && right.data instanceof BigFloat)) {
     return unknownValue(result, { notNull: true });
@@ -130,7 +157,7 @@ const comparison = {
   ">=": (order: number) => order >= 0,
 } as const;
 
-interface Arithmetic {
+interface ArithmeticOperator {
   readonly calculate: (left: BigFloat, right: BigFloat) => BigFloat;
   /** The error message for operands whose result would be NaN. */
   readonly impossible: string;
@@ -148,4 +175,4 @@ const arithmetic = {
     impossible: "can't divide zero by zero or infinity by infinity",
   },
   "%": { calculate: (left, right) => left.mod(right), impossible: "can't use modulo with zero and infinity" },
-} as const satisfies Record<string, Arithmetic>;
+} as const satisfies Record<string, ArithmeticOperator>;

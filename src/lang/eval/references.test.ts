@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import { formatPath } from "../../values/path.ts";
-import { references } from "./references.ts";
-import { parsed } from "./testing.ts";
+import { findReferences } from "./references.ts";
+import { parseTestExpression } from "./testing.ts";
 
 /** Returns the formatted path and the source text of each reference in an expression. */
-function found(text: string): (readonly [string, string])[] {
-  return references(parsed(text)).map(({ root, steps, range }) => [
+function describeReferences(text: string): (readonly [string, string])[] {
+  return findReferences(parseTestExpression(text)).map(({ root, steps, range }) => [
     formatPath([{ attribute: root }, ...steps]),
     text.slice(range.start, range.end),
   ]);
 }
 
-describe("references", () => {
+describe("findReferences", () => {
   it.each<[string, (readonly [string, string])[]]>([
     ["1 + 2", []],
     ["var.a", [["var.a", "var.a"]]],
@@ -79,6 +79,6 @@ describe("references", () => {
       ],
     ],
   ])("finds the references in %s", (text, expected) => {
-    expect(found(text)).toEqual(expected);
+    expect(describeReferences(text)).toEqual(expected);
   });
 });

@@ -1,7 +1,7 @@
 /** @module Finds the references in an expression without evaluating it. */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { PathStep } from "../../values/path.ts";
-import { type BoundNames, eachPart, noNames } from "../hcl/parts.ts";
+import { type BoundNames, forEachSubexpression, noBoundNames } from "../hcl/parts.ts";
 import type { Expression } from "../hcl/tree.ts";
 
 /**
@@ -15,7 +15,7 @@ export interface Reference {
   /**
    * The remaining steps, with undefined for each computed key. For `module.a[each.key].b`, these are `[undefined, b]`.
    */
-  readonly beyond?: readonly (PathStep | undefined)[];
+  readonly remainingSteps?: readonly (PathStep | undefined)[];
   /** The source range that covers `root` and `steps`. */
   readonly range: SourceRange;
 }
@@ -24,16 +24,16 @@ export interface Reference {
  * Returns all references in an expression in source order. References inside index keys are included, but the variables
  * of a `for` are not.
  */
-export function references(expression: Expression): readonly Reference[] {
+export function findReferences(expression: Expression): readonly Reference[] {
   const found: Reference[] = [];
-  visit(expression, noNames, found);
+  visit(expression, noBoundNames, found);
   return found.sort((a, b) => a.range.start - b.range.start);
 }
 
 function visit(expression: Expression, bound: BoundNames, found: Reference[]): void {
   if (expression.kind === "variable" || expression.kind === "attributeAccess" || expression.kind === "index")
     visitTraversal(expression, bound, found);
-  else eachPart(expression, bound, (part, inner) => visit(part, inner, found));
+  else forEachSubexpression(expression, bound, (part, inner) => visit(part, inner, found));
 }
 
 /** Records the reference for a chain of attribute and index accesses, and any references inside its keys. */
@@ -55,12 +55,12 @@ function visitTraversal(expression: Expression, bound: BoundNames, found: Refere
     return;
   }
   if (bound.has(base.name)) return;
-  const open = steps.findIndex(({ step }) => step === undefined);
-  const known = open === -1 ? steps : steps.slice(0, open);
+  const firstComputed = steps.findIndex(({ step }) => step === undefined);
+  const known = firstComputed === -1 ? steps : steps.slice(0, firstComputed);
   found.push({
     root: base.name,
     steps: known.map(({ step }) => step!),
-    ...(open === -1 ? {} : { beyond: steps.slice(open).map(({ step }) => step) }),
+    ...(firstComputed === -1 ? {} : { remainingSteps: steps.slice(firstComputed).map(({ step }) => step) }),
     range: { file: base.file, start: base.start, end: known.at(-1)?.end ?? base.end },
   });
 }

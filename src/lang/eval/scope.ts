@@ -30,7 +30,7 @@ export type Resolution =
   | { readonly code: string; readonly summary: string; readonly detail: string };
 
 /** Creates a scope from a fixed set of named values. */
-export function scopeOf(
+export function createScope(
   values: Readonly<Record<string, Value>>,
   functions: ReadonlyMap<string, FunctionDefinition> = new Map(),
 ): Scope {
@@ -42,7 +42,7 @@ export function scopeOf(
 }
 
 /** Creates a nested scope whose local names, such as the variables of a `for`, shadow the names of the outer scope. */
-export function innerScope(outer: Scope, locals: ReadonlyMap<string, Value>): Scope {
+export function createInnerScope(outer: Scope, locals: ReadonlyMap<string, Value>): Scope {
   return {
     lookup: (name) => locals.get(name) ?? outer.lookup(name),
     resolve: (root, steps) => (locals.has(root) ? undefined : outer.resolve?.(root, steps)),

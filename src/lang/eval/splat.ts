@@ -7,49 +7,51 @@ import { listOf, type Type, tupleOf, typeEquals } from "../../values/type.ts";
 import { isUnknown, tupleValue, unknownValue, type Value } from "../../values/value.ts";
 import { isElements } from "../../values/walk.ts";
 import type { Splat, SplatStep } from "../hcl/tree.ts";
-import { attributeOf, elementOf } from "./access.ts";
-import { anything, type Evaluator, failed, withMarksOf } from "./evaluator.ts";
+import { getAttribute, getElement } from "./access.ts";
+import { dynamicUnknown, type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
 
 /**
  * Evaluates a splat expression. A list or set yields a list. A value that is not a list, tuple or set is treated as a
  * single element, or as empty if it is null.
  */
-export function evaluateSplat(expression: Splat, at: Evaluator): Value {
-  const apply = prepared(expression.steps, at);
-  return splat(at.evaluate(expression.source), apply, expression, at);
+export function evaluateSplat(expression: Splat, evaluator: Evaluator): Value {
+  const apply = compileSteps(expression.steps, evaluator);
+  return applySplat(evaluator.evaluate(expression.source), apply, expression, evaluator);
 }
 
-type Apply = (value: Value, at: Evaluator) => Value;
+type ApplySteps = (value: Value, evaluator: Evaluator) => Value;
 
 /** Compiles the steps of a splat into a function. Index keys are evaluated once rather than for each element. */
-function prepared(steps: readonly SplatStep[], at: Evaluator): Apply {
-  const functions = steps.map((step): Apply => {
-    if (step.kind === "attribute") return (value, where) => attributeOf(value, step.name, step, where);
+function compileSteps(steps: readonly SplatStep[], evaluator: Evaluator): ApplySteps {
+  const functions = steps.map((step): ApplySteps => {
+    if (step.kind === "attribute")
+      return (value, elementEvaluator) => getAttribute(value, step.name, step, elementEvaluator);
     if (step.kind === "index") {
-      const key = at.evaluate(step.key);
-      return (value, where) => elementOf(value, key, step.key, where);
+      const key = evaluator.evaluate(step.key);
+      return (value, elementEvaluator) => getElement(value, key, step.key, elementEvaluator);
     }
-    const inner = prepared(step.steps, at);
-    return (value, where) => splat(value, inner, step, where);
+    const inner = compileSteps(step.steps, evaluator);
+    return (value, elementEvaluator) => applySplat(value, inner, step, elementEvaluator);
   });
-  return (value, where) => functions.reduce((inner, apply) => apply(inner, where), value);
+  return (value, elementEvaluator) =>
+    functions.reduce((inner, apply) => apply(inner, elementEvaluator), value);
 }
 
-function splat(source: Value, steps: Apply, range: SourceRange, at: Evaluator): Value {
+function applySplat(source: Value, steps: ApplySteps, range: SourceRange, evaluator: Evaluator): Value {
   const { type, data } = source;
-  const inner = at.within(at.scope, (source.marks?.size ?? 0) > 0);
+  const inner = evaluator.withScope(evaluator.scope, (source.marks?.size ?? 0) > 0);
   const apply = (value: Value): Value => steps(value, inner);
   const isSequence = type.kind === "tuple" || type.kind === "list" || type.kind === "set";
   if (data === null) {
     if (!isSequence) return withMarksOf(tupleValue([]), source);
     const detail = "Splat expressions (with the * symbol) cannot be applied to null sequences.";
-    return failed(at, range, "null-splat", "Splat of null value", detail);
+    return reportFailure(evaluator, range, "null-splat", "Splat of null value", detail);
   }
-  if (type.kind === "dynamic") return withMarksOf(anything, source);
+  if (type.kind === "dynamic") return withMarksOf(dynamicUnknown, source);
   if (!isSequence) {
     const value = apply(source);
     // An unknown source may turn out to be null, so the number of elements is unknown.
-    return withMarksOf(isUnknown(source) ? anything : tupleValue([value]), source);
+    return withMarksOf(isUnknown(source) ? dynamicUnknown : tupleValue([value]), source);
   }
   if (!isElements(data)) return withMarksOf(unknownResult(type, apply), source);
   return withMarksOf(knownResult(type, data.map(apply), apply), source);

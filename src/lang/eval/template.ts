@@ -7,43 +7,56 @@ import { registerSecrets } from "../../values/secrets/secret-registry.ts";
 import { stringType } from "../../values/type.ts";
 import { type Mark, stringValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
 import type { TemplateFor, TemplateIf, TemplatePart } from "../hcl/tree.ts";
-import { choose } from "./conditional.ts";
-import { type Evaluator, failed, withMarksOf } from "./evaluator.ts";
-import { iterated, withItem } from "./for-expression.ts";
-import type { Outcome } from "./function-definition.ts";
+import { selectBranch } from "./conditional.ts";
+import { type Evaluator, reportFailure, withMarksOf } from "./evaluator.ts";
+import { bindLoopVariables, getLoopItems } from "./for-expression.ts";
+import type { EvaluationResult } from "./function-definition.ts";
 
 /**
  * Evaluates a template to a string. If the template is a single interpolation, its value is returned without
  * conversion.
  */
-export function evaluateTemplate(parts: readonly TemplatePart[], at: Evaluator): Value {
+export function evaluateTemplate(parts: readonly TemplatePart[], evaluator: Evaluator): Value {
   const [first] = parts;
-  if (parts.length === 1 && first?.kind === "interpolation") return at.evaluate(first.expression);
-  return join(parts, at);
+  if (parts.length === 1 && first?.kind === "interpolation") return evaluator.evaluate(first.expression);
+  return join(parts, evaluator);
 }
 
-function join(parts: readonly TemplatePart[], at: Evaluator): Value {
+function join(parts: readonly TemplatePart[], evaluator: Evaluator): Value {
   const text = new TextBuilder();
   for (const part of parts) {
     if (part.kind === "literal") text.append(stringValue(part.value));
-    else text.append(asText(partValue(part, at), part.kind === "interpolation" ? part.expression : part, at));
+    else
+      text.append(
+        convertToString(
+          evaluatePart(part, evaluator),
+          part.kind === "interpolation" ? part.expression : part,
+          evaluator,
+        ),
+      );
   }
   return text.value();
 }
 
 /** Evaluates an interpolation or directive without converting the result to a string. */
-function partValue(part: Exclude<TemplatePart, { kind: "literal" }>, at: Evaluator): Value {
-  if (part.kind === "interpolation") return at.evaluate(part.expression);
-  return part.kind === "if" ? evaluateIf(part, at) : evaluateForDirective(part, at);
+function evaluatePart(part: Exclude<TemplatePart, { kind: "literal" }>, evaluator: Evaluator): Value {
+  if (part.kind === "interpolation") return evaluator.evaluate(part.expression);
+  return part.kind === "if" ? evaluateIf(part, evaluator) : evaluateForDirective(part, evaluator);
 }
 
 /**
  * Converts a value to a string, which may be unknown. Reports an error and returns an unknown string if the conversion
  * fails.
  */
-function asText(value: Value, range: SourceRange, at: Evaluator): Value {
+function convertToString(value: Value, range: SourceRange, evaluator: Evaluator): Value {
   const invalid = (detail: string): Value => {
-    failed(at, range, "invalid-template-interpolation", "Invalid template interpolation value", detail);
+    reportFailure(
+      evaluator,
+      range,
+      "invalid-template-interpolation",
+      "Invalid template interpolation value",
+      detail,
+    );
     return unknownValue(stringType);
   };
   if (value.data === null) {
@@ -54,31 +67,31 @@ function asText(value: Value, range: SourceRange, at: Evaluator): Value {
   return invalid(`Cannot include the given value in a string template: ${conversion.error}.`);
 }
 
-function evaluateIf(part: TemplateIf, at: Evaluator): Value {
-  const branch = (parts: readonly TemplatePart[] | undefined): Outcome =>
-    at.apart(templateOf(parts ?? [], part));
-  return choose(
-    at,
+function evaluateIf(part: TemplateIf, evaluator: Evaluator): Value {
+  const branch = (parts: readonly TemplatePart[] | undefined): EvaluationResult =>
+    evaluator.tryEvaluate(toTemplateExpression(parts ?? [], part));
+  return selectBranch(
+    evaluator,
     part,
-    { range: part.condition, value: at.evaluate(part.condition) },
+    { range: part.condition, value: evaluator.evaluate(part.condition) },
     branch(part.then),
     branch(part.otherwise),
   );
 }
 
 /** Wraps one branch of an `if` directive in a template expression, so that it can be evaluated separately. */
-function templateOf(parts: readonly TemplatePart[], { file, start, end }: SourceRange) {
+function toTemplateExpression(parts: readonly TemplatePart[], { file, start, end }: SourceRange) {
   return { kind: "template", form: "quoted", parts, file, start, end } as const;
 }
 
-function evaluateForDirective(part: TemplateFor, at: Evaluator): Value {
-  const collection = at.evaluate(part.collection);
-  const items = iterated(collection, part.collection, at);
+function evaluateForDirective(part: TemplateFor, evaluator: Evaluator): Value {
+  const collection = evaluator.evaluate(part.collection);
+  const items = getLoopItems(collection, part.collection, evaluator);
   if (items === undefined) return withMarksOf(unknownValue(stringType), collection);
   const text = new TextBuilder();
   for (const item of items) {
-    const inner = withItem(part, item, collection, at);
-    text.append(asText(evaluateTemplate(part.body, inner), part, inner));
+    const inner = bindLoopVariables(part, item, collection, evaluator);
+    text.append(convertToString(evaluateTemplate(part.body, inner), part, inner));
   }
   return withMarksOf(text.value(), text.value(), collection);
 }

@@ -9,7 +9,7 @@ import type { Expression } from "../hcl/tree.ts";
  *
  * @throws Error if the string has a syntax error
  */
-export function parsed(text: string): Expression {
+export function parseTestExpression(text: string): Expression {
   const { expression, diagnostics } = parseExpression(new SourceFile("expression", text));
   if (hasErrors(diagnostics)) throw new Error(`${text}: ${diagnostics[0]!.detail}`);
   return expression;

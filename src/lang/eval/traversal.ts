@@ -7,8 +7,8 @@ import { BigFloat } from "../../values/big-float.ts";
 import type { PathStep } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import type { AttributeAccess, Expression, IndexAccess, Variable } from "../hcl/tree.ts";
-import { attributeOf, elementOf } from "./access.ts";
-import { type Evaluator, failed } from "./evaluator.ts";
+import { getAttribute, getElement } from "./access.ts";
+import { type Evaluator, reportFailure } from "./evaluator.ts";
 
 type Access = AttributeAccess | IndexAccess;
 
@@ -19,7 +19,7 @@ interface Step {
   readonly key: Value | undefined;
 }
 
-export function evaluateTraversal(expression: Variable | Access, at: Evaluator): Value {
+export function evaluateTraversal(expression: Variable | Access, evaluator: Evaluator): Value {
   const accesses: Access[] = [];
   let base: Expression = expression;
   while (base.kind === "attributeAccess" || base.kind === "index") {
@@ -27,23 +27,26 @@ export function evaluateTraversal(expression: Variable | Access, at: Evaluator):
     base = base.kind === "index" ? base.collection : base.object;
   }
   const steps = accesses.map((access): Step => {
-    return { access, key: access.kind === "index" ? at.evaluate(access.key) : undefined };
+    return { access, key: access.kind === "index" ? evaluator.evaluate(access.key) : undefined };
   });
   const start =
-    base.kind === "variable" ? resolve(base, steps, at) : { value: at.evaluate(base), consumed: 0 };
-  if (start === undefined) return failedName(base as Variable, at);
+    base.kind === "variable"
+      ? resolve(base, steps, evaluator)
+      : { value: evaluator.evaluate(base), consumed: 0 };
+  if (start === undefined) return reportUnknownVariable(base as Variable, evaluator);
   return steps.slice(start.consumed).reduce((value, { access, key }) => {
-    if (access.kind === "attributeAccess") return attributeOf(value, access.name, access.nameRange, at);
-    return elementOf(value, key!, access.key, at);
+    if (access.kind === "attributeAccess")
+      return getAttribute(value, access.name, access.nameRange, evaluator);
+    return getElement(value, key!, access.key, evaluator);
   }, start.value);
 }
 
 function resolve(
   variable: Variable,
   steps: readonly Step[],
-  at: Evaluator,
+  evaluator: Evaluator,
 ): { readonly value: Value; readonly consumed: number } | undefined {
-  const { scope } = at;
+  const { scope } = evaluator;
   const resolution = scope.resolve?.(variable.name, staticSteps(steps));
   if (resolution === undefined) {
     const value = scope.lookup(variable.name);
@@ -51,8 +54,8 @@ function resolve(
   }
   if ("value" in resolution) return resolution;
   const last = steps.at(-1)?.access ?? variable;
-  const value = failed(
-    at,
+  const value = reportFailure(
+    evaluator,
     { ...variable, end: last.end },
     resolution.code,
     resolution.summary,
@@ -81,11 +84,11 @@ function keyStep({ data, marks }: Value): PathStep | undefined {
   return data instanceof BigFloat && data.isInteger ? { index: data.toNumber() } : undefined;
 }
 
-function failedName(variable: Variable, at: Evaluator): Value {
+function reportUnknownVariable(variable: Variable, evaluator: Evaluator): Value {
   const { name } = variable;
-  const hint = didYouMean(name, at.scope.names());
-  return failed(
-    at,
+  const hint = didYouMean(name, evaluator.scope.names());
+  return reportFailure(
+    evaluator,
     variable,
     "undeclared-reference",
     "Unknown variable",

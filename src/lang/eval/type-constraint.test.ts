@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { typeText } from "../../values/type-text.ts";
-import { parsed } from "./testing.ts";
-import { typeConstraint } from "./type-constraint.ts";
+import { parseTestExpression } from "./testing.ts";
+import { parseTypeConstraint } from "./type-constraint.ts";
 
 // The tests in test/differential compare the behaviour of valid constraints with a real engine.
-describe("typeConstraint", () => {
+describe("parseTypeConstraint", () => {
   it("parses deeply nested types", () => {
     const text = "map(list(object({ a = optional(tuple([set(string), any]), null), b = number })))";
-    const { type, diagnostics } = typeConstraint(parsed(text));
+    const { type, diagnostics } = parseTypeConstraint(parseTestExpression(text));
     expect(diagnostics).toEqual([]);
     expect(typeText(type)).toBe("map(list(object({a=optional(tuple([set(string),any])),b=number})))");
   });
@@ -54,7 +54,7 @@ describe("typeConstraint", () => {
       "1 + 1",
     ],
   ])("rejects %s", (text, detail, at) => {
-    const { diagnostics } = typeConstraint(parsed(text));
+    const { diagnostics } = parseTypeConstraint(parseTestExpression(text));
     expect(diagnostics.map((problem) => problem.detail)).toEqual([detail]);
     const { range } = diagnostics[0]!;
     expect(text.slice(range!.start, range!.end)).toBe(at);
@@ -62,7 +62,9 @@ describe("typeConstraint", () => {
 
   // This matches OpenTofu 1.12.
   it("accepts keywords as attribute names", () => {
-    const { type, diagnostics } = typeConstraint(parsed("object({ true = bool, null = optional(string) })"));
+    const { type, diagnostics } = parseTypeConstraint(
+      parseTestExpression("object({ true = bool, null = optional(string) })"),
+    );
     expect(diagnostics).toEqual([]);
     expect(type).toMatchObject({
       kind: "object",
@@ -78,13 +80,16 @@ describe("typeConstraint", () => {
     ["object({ a = string, a = number })", "a"],
     ["object({ true = bool, true = string })", "true"],
   ])("rejects %s as OpenTofu does", (text, at) => {
-    const { diagnostics } = typeConstraint(parsed(text));
+    const { diagnostics } = parseTypeConstraint(parseTestExpression(text));
     expect(diagnostics.map(({ summary }) => summary)).toEqual(["Invalid type specification"]);
     const { range } = diagnostics[0]!;
     expect(text.slice(range!.start, range!.end)).toBe(at);
   });
 
   it("accepts a legacy quoted type at the top level", () => {
-    expect(typeConstraint(parsed('"list"'))).toMatchObject({ type: { kind: "list" }, diagnostics: [] });
+    expect(parseTypeConstraint(parseTestExpression('"list"'))).toMatchObject({
+      type: { kind: "list" },
+      diagnostics: [],
+    });
   });
 });

@@ -24,7 +24,7 @@ import type { Value } from "../../values/value.ts";
 import type { Expression, FunctionCall, ObjectExpression, Tuple } from "../hcl/tree.ts";
 import type { Defaults } from "./defaults.ts";
 import { evaluate } from "./evaluate.ts";
-import { scopeOf } from "./scope.ts";
+import { createScope } from "./scope.ts";
 
 /** A type together with the default values of its optional attributes. */
 export interface TypeConstraint {
@@ -40,18 +40,18 @@ export interface TypeConstraint {
  * Parses a type expression into a type constraint. Each invalid part produces a diagnostic and becomes the dynamic
  * type.
  */
-export function typeConstraint(expression: Expression): TypeConstraint & {
+export function parseTypeConstraint(expression: Expression): TypeConstraint & {
   readonly diagnostics: readonly Diagnostic[];
 } {
   const diagnostics: Diagnostic[] = [];
-  const refuse: Refuse = (code, summary, detail, { file, start, end }) => {
+  const refuse: ReportError = (code, summary, detail, { file, start, end }) => {
     diagnostics.push(errorDiagnostic(code, summary, detail, { range: { file, start, end } }));
   };
-  const constraint = readQuoted(expression, refuse) ?? read(expression, refuse);
+  const constraint = readQuoted(expression, refuse) ?? readType(expression, refuse);
   return { ...constraint, diagnostics };
 }
 
-type Refuse = (code: string, summary: string, detail: string, range: SourceRange) => void;
+type ReportError = (code: string, summary: string, detail: string, range: SourceRange) => void;
 
 const primitives: Readonly<Record<string, Type>> = {
   string: stringType,
@@ -61,9 +61,9 @@ const primitives: Readonly<Record<string, Type>> = {
 };
 const constructors = ["list", "set", "map", "object", "tuple"];
 const anyType: TypeConstraint = { type: dynamicType, defaults: undefined };
-const invalid = "Invalid type specification";
+const invalidTypeSummary = "Invalid type specification";
 
-function read(expression: Expression, refuse: Refuse): TypeConstraint {
+function readType(expression: Expression, refuse: ReportError): TypeConstraint {
   switch (expression.kind) {
     case "variable":
       return readName(expression.name, expression, refuse);
@@ -72,14 +72,14 @@ function read(expression: Expression, refuse: Refuse): TypeConstraint {
   }
   refuse(
     "invalid-type-constraint",
-    invalid,
+    invalidTypeSummary,
     "A type specification is either a primitive type keyword (bool, number, string), the keyword any, or a complex type constructor call, like list(string).",
     expression,
   );
   return anyType;
 }
 
-function readName(name: string, range: SourceRange, refuse: Refuse): TypeConstraint {
+function readName(name: string, range: SourceRange, refuse: ReportError): TypeConstraint {
   if (Object.hasOwn(primitives, name)) return { type: primitives[name]!, defaults: undefined };
   if (constructors.includes(name)) {
     const example =
@@ -90,7 +90,7 @@ function readName(name: string, range: SourceRange, refuse: Refuse): TypeConstra
           : `${name}(string)`;
     refuse(
       "invalid-type-constraint",
-      invalid,
+      invalidTypeSummary,
       `The ${name} type constructor requires one argument, for example ${example}.`,
       range,
     );
@@ -98,7 +98,7 @@ function readName(name: string, range: SourceRange, refuse: Refuse): TypeConstra
     const hint = didYouMean(name, [...Object.keys(primitives), ...constructors]);
     refuse(
       "invalid-type-constraint",
-      invalid,
+      invalidTypeSummary,
       `The keyword ${JSON.stringify(name)} is not a valid type specification.${hint}`,
       range,
     );
@@ -110,23 +110,28 @@ function readName(name: string, range: SourceRange, refuse: Refuse): TypeConstra
  * Parses the legacy quoted types "string", "list" and "map", which are valid only at the top level. Returns undefined
  * if the expression is not a literal string.
  */
-function readQuoted(expression: Expression, refuse: Refuse): TypeConstraint | undefined {
+function readQuoted(expression: Expression, refuse: ReportError): TypeConstraint | undefined {
   const [part] = expression.kind === "template" ? expression.parts : [];
   if (expression.kind !== "template" || part?.kind !== "literal" || expression.parts.length !== 1)
     return undefined;
   if (part.value === "string") return { type: stringType, defaults: undefined };
   if (part.value === "list") return { type: listOf(dynamicType), defaults: undefined };
   if (part.value === "map") return { type: mapOf(dynamicType), defaults: undefined };
-  refuse("invalid-type-constraint", invalid, "A type must not be in quotes. Remove the quotes.", expression);
+  refuse(
+    "invalid-type-constraint",
+    invalidTypeSummary,
+    "A type must not be in quotes. Remove the quotes.",
+    expression,
+  );
   return anyType;
 }
 
-function readConstructor(call: FunctionCall, refuse: Refuse): TypeConstraint {
+function readConstructor(call: FunctionCall, refuse: ReportError): TypeConstraint {
   const { name } = call;
   if (name === "optional") {
     refuse(
       "invalid-type-constraint",
-      invalid,
+      invalidTypeSummary,
       "The optional() modifier is allowed only for the attributes of an object() type.",
       call,
     );
@@ -136,7 +141,7 @@ function readConstructor(call: FunctionCall, refuse: Refuse): TypeConstraint {
     const hint = didYouMean(name, constructors);
     refuse(
       "invalid-type-constraint",
-      invalid,
+      invalidTypeSummary,
       `The keyword ${JSON.stringify(name)} is not a valid type constructor.${hint}`,
       call.nameRange,
     );
@@ -146,7 +151,7 @@ function readConstructor(call: FunctionCall, refuse: Refuse): TypeConstraint {
   if (argument === undefined || extra !== undefined) {
     refuse(
       "invalid-type-constraint",
-      invalid,
+      invalidTypeSummary,
       `The ${name} type constructor requires one argument.`,
       extra ?? call,
     );
@@ -154,23 +159,23 @@ function readConstructor(call: FunctionCall, refuse: Refuse): TypeConstraint {
   }
   if (name === "object") return readObject(argument, refuse);
   if (name === "tuple") return readTuple(argument, refuse);
-  const element = read(argument, refuse);
+  const element = readType(argument, refuse);
   const type =
     name === "list" ? listOf(element.type) : name === "set" ? setOf(element.type) : mapOf(element.type);
   return { type, defaults: element.defaults && { element: element.defaults } };
 }
 
-function readTuple(argument: Expression, refuse: Refuse): TypeConstraint {
+function readTuple(argument: Expression, refuse: ReportError): TypeConstraint {
   if (argument.kind !== "tuple") {
     refuse(
       "invalid-type-constraint",
-      invalid,
+      invalidTypeSummary,
       "The tuple type constructor requires a list of element types: tuple([string, number]).",
       argument,
     );
     return anyType;
   }
-  const elements = (argument satisfies Tuple).items.map((item) => read(item, refuse));
+  const elements = (argument satisfies Tuple).items.map((item) => readType(item, refuse));
   const defaults = new Map<number, Defaults>();
   for (const [i, element] of elements.entries())
     if (element.defaults !== undefined) defaults.set(i, element.defaults);
@@ -180,11 +185,11 @@ function readTuple(argument: Expression, refuse: Refuse): TypeConstraint {
   };
 }
 
-function readObject(argument: Expression, refuse: Refuse): TypeConstraint {
+function readObject(argument: Expression, refuse: ReportError): TypeConstraint {
   if (argument.kind !== "object") {
     refuse(
       "invalid-type-constraint",
-      invalid,
+      invalidTypeSummary,
       "The object type constructor requires a map of attribute types: object({ name = string }).",
       argument,
     );
@@ -201,7 +206,7 @@ function readObject(argument: Expression, refuse: Refuse): TypeConstraint {
     if (types.some(([other]) => other === name))
       refuse(
         "invalid-type-constraint",
-        invalid,
+        invalidTypeSummary,
         `The attribute ${JSON.stringify(name)} is already declared. Attribute names must be unique.`,
         key,
       );
@@ -215,12 +220,12 @@ function readObject(argument: Expression, refuse: Refuse): TypeConstraint {
   return { type, defaults: { values, attributes: inner } };
 }
 
-function attributeName(key: Expression, refuse: Refuse): string | undefined {
+function attributeName(key: Expression, refuse: ReportError): string | undefined {
   if (key.kind === "variable") return key.name;
   if (key.kind === "keyword") return String(key.value);
   refuse(
     "invalid-type-constraint",
-    invalid,
+    invalidTypeSummary,
     "Object constructor map keys must be attribute names, written without quotes.",
     key,
   );
@@ -233,20 +238,20 @@ interface AttributeConstraint extends TypeConstraint {
   readonly value?: Value;
 }
 
-function readAttribute(expression: Expression, refuse: Refuse): AttributeConstraint {
+function readAttribute(expression: Expression, refuse: ReportError): AttributeConstraint {
   if (expression.kind !== "call" || expression.name !== "optional")
-    return { ...read(expression, refuse), optional: false };
+    return { ...readType(expression, refuse), optional: false };
   const [typeExpression, defaultExpression, extra] = expression.args;
   if (typeExpression === undefined || extra !== undefined) {
     refuse(
       "invalid-type-constraint",
-      invalid,
+      invalidTypeSummary,
       "The optional() modifier requires the attribute type, and accepts a default value as its second argument.",
       extra ?? expression,
     );
     return { ...anyType, optional: true };
   }
-  const constraint = { ...read(typeExpression, refuse), optional: true };
+  const constraint = { ...readType(typeExpression, refuse), optional: true };
   if (defaultExpression === undefined) return constraint;
   const value = readDefault(defaultExpression, constraint.type, refuse);
   return value === undefined ? constraint : { ...constraint, value };
@@ -256,8 +261,8 @@ function readAttribute(expression: Expression, refuse: Refuse): AttributeConstra
  * Evaluates the default of an optional attribute, which must be a constant, and converts it to `type`. Reports an error
  * and returns undefined if either step fails.
  */
-function readDefault(expression: Expression, type: Type, refuse: Refuse): Value | undefined {
-  const { value, diagnostics } = evaluate(expression, scopeOf({}));
+function readDefault(expression: Expression, type: Type, refuse: ReportError): Value | undefined {
+  const { value, diagnostics } = evaluate(expression, createScope({}));
   if (hasErrors(diagnostics)) {
     const reason = diagnostics.map(({ detail }) => detail).join(" ");
     refuse(

@@ -75,8 +75,8 @@ describe("syntax errors", () => {
     ["/* a\nx = 1\n", "1: Unclosed comment «/*»"],
     ["x = \u00a01\n", "1: Invalid no-break space «\u00a0»"],
     ["x = 1\ry = 2\n", "1: Carriage return without line feed «\r»"],
-  ])("reports each error in %j once, at the correct position", (text, ...wanted) => {
-    expect(errors(text)).toEqual(wanted);
+  ])("reports each error in %j once, at the correct position", (text, ...expected) => {
+    expect(errors(text)).toEqual(expected);
   });
 });
 
@@ -106,8 +106,8 @@ describe("template syntax errors", () => {
     ["x = <<EOT \na\nEOT\ny = 1\n", "1: Unexpected text after heredoc marker «<<EOT»"],
     ["x = <<'EOT'\na\nEOT\ny = 1\n", "1: Quoted heredoc marker «<<'EOT'»"],
     ["x = <<EOT\na\rb\nEOT\n", "2: Carriage return without line feed «\r»"],
-  ])("reports each error in %j once, at the correct position", (text, ...wanted) => {
-    expect(errors(text)).toEqual(wanted);
+  ])("reports each error in %j once, at the correct position", (text, ...expected) => {
+    expect(errors(text)).toEqual(expected);
   });
 
   test("explains why a misplaced end marker does not close a heredoc", () => {

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "./parse/parse.ts";
-import { eachPart, noNames } from "./parts.ts";
+import { forEachSubexpression, noBoundNames } from "./parts.ts";
 
 /** Returns the source text of each direct subexpression, followed by the names that are bound in it. */
 function parts(text: string): readonly string[] {
   const { expression } = parseExpression(new SourceFile("test", text));
   const found: string[] = [];
-  eachPart(expression, noNames, (part, bound) =>
+  forEachSubexpression(expression, noBoundNames, (part, bound) =>
     found.push([text.slice(part.start, part.end), ...[...bound].sort()].join(" with ")),
   );
   return found;

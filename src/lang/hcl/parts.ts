@@ -6,7 +6,7 @@ import type { Expression, For, SplatStep, Template, TemplatePart } from "./tree.
 /** The variable names of the `for` expressions and directives that enclose an expression. They shadow other names. */
 export type BoundNames = ReadonlySet<string>;
 
-export const noNames: BoundNames = new Set();
+export const noBoundNames: BoundNames = new Set();
 
 /**
  * Calls `visit` for each direct subexpression in source order. An unquoted object key is a literal string, so it is not
@@ -14,22 +14,22 @@ export const noNames: BoundNames = new Set();
  *
  * @param bound the `for` variables that are in scope for `expression`
  */
-export function eachPart(
+export function forEachSubexpression(
   expression: Expression,
   bound: BoundNames,
   visit: (part: Expression, bound: BoundNames) => void,
 ): void {
-  if (expression.kind === "template") eachTemplatePart(expression.parts, bound, visit);
+  if (expression.kind === "template") forEachTemplateExpression(expression.parts, bound, visit);
   else if (expression.kind === "for") {
     visit(expression.collection, bound);
-    const inner = withNames(bound, expression);
+    const inner = addBoundNames(bound, expression);
     for (const part of [expression.key, expression.value, expression.condition])
       if (part !== undefined) visit(part, inner);
-  } else for (const part of partsOf(expression)) visit(part, bound);
+  } else for (const part of listSubexpressions(expression)) visit(part, bound);
 }
 
 /** Returns the direct subexpressions of an expression that cannot bind names. */
-function partsOf(expression: Exclude<Expression, Template | For>): readonly Expression[] {
+function listSubexpressions(expression: Exclude<Expression, Template | For>): readonly Expression[] {
   switch (expression.kind) {
     case "number":
     case "keyword":
@@ -65,7 +65,7 @@ const splatKeys = (steps: readonly SplatStep[]): readonly Expression[] =>
     step.kind === "index" ? [step.key] : step.kind === "splat" ? splatKeys(step.steps) : [],
   );
 
-function eachTemplatePart(
+function forEachTemplateExpression(
   parts: readonly TemplatePart[],
   bound: BoundNames,
   visit: (part: Expression, bound: BoundNames) => void,
@@ -74,17 +74,17 @@ function eachTemplatePart(
     if (part.kind === "interpolation") visit(part.expression, bound);
     else if (part.kind === "if") {
       visit(part.condition, bound);
-      eachTemplatePart(part.then, bound, visit);
-      eachTemplatePart(part.otherwise ?? [], bound, visit);
+      forEachTemplateExpression(part.then, bound, visit);
+      forEachTemplateExpression(part.otherwise ?? [], bound, visit);
     } else if (part.kind === "for") {
       visit(part.collection, bound);
-      eachTemplatePart(part.body, withNames(bound, part), visit);
+      forEachTemplateExpression(part.body, addBoundNames(bound, part), visit);
     }
   }
 }
 
 /** Returns the bound names extended with the variables of a `for`. */
-export function withNames(
+export function addBoundNames(
   bound: BoundNames,
   { keyName, valueName }: { readonly keyName: string | undefined; readonly valueName: string },
 ): BoundNames {

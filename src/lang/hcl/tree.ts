@@ -54,7 +54,7 @@ export type Expression =
   | Tuple
   | ObjectExpression
   | For
-  | Meant;
+  | DualFormExpression;
 
 /**
  * A compiler-generated expression with two equivalent forms. The parser never produces this node.
@@ -62,7 +62,7 @@ export type Expression =
  * `written` is the plain HCL form, which is used to print and analyse the tree. `meaning` expresses the compiler's
  * intent with internal constructs, and an evaluator that supports them uses it instead.
  */
-export interface Meant extends SourceRange {
+export interface DualFormExpression extends SourceRange {
   readonly kind: "meant";
   /**
    * The internal form of the expression. It may use root names that are not valid identifiers, so they cannot collide
@@ -263,17 +263,17 @@ export interface For extends SourceRange {
 }
 
 /** The variable name of the node that replaces an invalid expression. No identifier contains a space, so it cannot collide. */
-export const brokenRoot = "NOT UNDERSTOOD";
+export const invalidExpressionRoot = "NOT UNDERSTOOD";
 
 /** Creates the node that replaces an invalid expression whose error has already been reported. Its value is unknown. */
-export const brokenAt = ({ file, start, end }: SourceRange): Expression => ({
+export const invalidExpressionAt = ({ file, start, end }: SourceRange): Expression => ({
   kind: "variable",
-  name: brokenRoot,
+  name: invalidExpressionRoot,
   file,
   start,
   end,
 });
 
 /** Checks whether an expression is the replacement node for an invalid expression. */
-export const isBroken = (expression: Expression): boolean =>
-  expression.kind === "variable" && expression.name === brokenRoot;
+export const isInvalidExpression = (expression: Expression): boolean =>
+  expression.kind === "variable" && expression.name === invalidExpressionRoot;

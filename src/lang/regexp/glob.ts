@@ -13,7 +13,7 @@
  * Two places cannot import this module: the host filter of the HTML report runs in a browser, and `compiler/lower/host-order.ts`
  * emits HCL.
  */
-import { type GoRegExp, goRegExp, type PatternProblem } from "./go-regexp.ts";
+import { compileGoRegExp, type GoRegExp, type PatternError } from "./go-regexp.ts";
 
 /** Translates a pattern in which `*` matches any string and `?` any character. Every other character is literal. */
 export const wildcardRegExp = (pattern: string): RegExp => joinAtStars(pattern.split("").map(translate), "s");
@@ -125,10 +125,10 @@ function joinAtStars(parts: readonly string[], flags: string): RegExp {
   return new RegExp(`^${first}${middle}${last === undefined ? "" : `.*${last}`}$`, flags);
 }
 
-const brokenPattern: PatternProblem = { problem: "syntax error in pattern" };
+const brokenPattern: PatternError = { problem: "syntax error in pattern" };
 
 /** Translates a pattern for relative paths. `*` and `?` do not match slashes, and `**` matches any number of directories. */
-export function globRegExp(pattern: string): GoRegExp | PatternProblem {
+export function globRegExp(pattern: string): GoRegExp | PatternError {
   let source = "";
   let braces = 0;
   for (let at = 0; at < pattern.length; ) {
@@ -153,7 +153,7 @@ export function globRegExp(pattern: string): GoRegExp | PatternProblem {
     } else source += found === "," && braces > 0 ? "|" : literal(found);
   }
   if (braces > 0) return brokenPattern;
-  return goRegExp(`(?s)^(?:${source})$`);
+  return compileGoRegExp(`(?s)^(?:${source})$`);
 }
 
 const literal = (character: string): string => character.replace(/[\^$\\.*+?()[\]{}|]/, "\\$&");

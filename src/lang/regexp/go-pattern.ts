@@ -16,17 +16,17 @@ export interface PreparedPattern {
  * Matches one token of a pattern: quoted text, a Unicode class, an escape, the start of a named group, a POSIX class,
  * an opening bracket or any other character.
  */
-const piece =
+const patternToken =
   /\\Q[\s\S]*?(?:\\E|$)|\\[pP](?:\{[^}]*\}|[A-Za-z])|\\[\s\S]|\(\?P?<\w+>|\[:\^?\w+:\]|\[\^?\]?|[\s\S]/gu;
 
 /** Rewrites a Go pattern for re2js by making group names unique and normalising the names of Unicode classes. */
-export function preparedPattern(pattern: string): PreparedPattern {
+export function preparePattern(pattern: string): PreparedPattern {
   const names = new Map<string, string>();
   const seen = new Set<string>();
   let inBrackets = false;
-  const prepared = pattern.replace(piece, (text) => {
-    if (/^\\[pP]/.test(text)) return unicodeClass(text, inBrackets);
-    if (text.startsWith("(?") && !inBrackets) return uniqueGroup(text, seen, names);
+  const prepared = pattern.replace(patternToken, (text) => {
+    if (/^\\[pP]/.test(text)) return normalizeUnicodeClass(text, inBrackets);
+    if (text.startsWith("(?") && !inBrackets) return makeGroupNameUnique(text, seen, names);
     if (text.startsWith("[") && !text.startsWith("[:")) inBrackets = !inBrackets || !text.endsWith("]");
     else if (text === "]") inBrackets = false;
     return text;
@@ -34,7 +34,7 @@ export function preparedPattern(pattern: string): PreparedPattern {
   return { pattern: prepared, names };
 }
 
-function uniqueGroup(text: string, seen: Set<string>, names: Map<string, string>): string {
+function makeGroupNameUnique(text: string, seen: Set<string>, names: Map<string, string>): string {
   const name = text.replace(/^\(\?P?<|>$/g, "");
   if (!seen.has(name)) {
     seen.add(name);
@@ -48,7 +48,7 @@ function uniqueGroup(text: string, seen: Set<string>, names: Map<string, string>
 }
 
 /** Rewrites a Unicode class such as `\p{…}`, `\P{…}` or `\pL` in a form that re2js accepts. */
-function unicodeClass(text: string, inBrackets: boolean): string {
+function normalizeUnicodeClass(text: string, inBrackets: boolean): string {
   const {
     sign = "p",
     caret = "",
@@ -59,10 +59,10 @@ function unicodeClass(text: string, inBrackets: boolean): string {
     const range = (sign === "P") === (caret === "^") ? "\\x00-\\x7F" : "\\x{80}-\\x{10FFFF}";
     return inBrackets ? range : `[${range}]`;
   }
-  return `\\${sign}{${caret}${categories.get(key) ?? capitalized(key)}}`;
+  return `\\${sign}{${caret}${categories.get(key) ?? capitalize(key)}}`;
 }
 
-const capitalized = (key: string): string =>
+const capitalize = (key: string): string =>
   key === "lc" ? "LC" : `${key.charAt(0).toUpperCase()}${key.slice(1)}`;
 
 /**

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { measureCpuSeconds } from "../../../test/support/timing.ts";
-import { expandReplacement, type GoMatch, goRegExp, isGoRegExp } from "./go-regexp.ts";
+import { compileGoRegExp, expandReplacement, type GoMatch, isGoRegExp } from "./go-regexp.ts";
 
 function matches(pattern: string, text: string): readonly GoMatch[] {
-  const regExp = goRegExp(pattern);
+  const regExp = compileGoRegExp(pattern);
   if (!isGoRegExp(regExp)) throw new Error(regExp.problem);
   return [...regExp.matches(text)];
 }
 
 // The expected results follow the syntax documentation of Go's regexp package. The tests in test/differential compare
 // more cases with a real engine.
-describe("goRegExp", () => {
+describe("compileGoRegExp", () => {
   it.each([
     ["(?i)ABC", "xabc", "abc"],
     ["(?s)a.b", "a\nb", "a\nb"],
@@ -66,13 +66,15 @@ describe("goRegExp", () => {
     ["\\p{letter}(?=a)", "does not support lookaround"],
     ["\\p{letter}[", "missing closing ] in ["],
   ])("rejects %s", (pattern, problem) => {
-    expect(goRegExp(pattern)).toEqual({ problem: expect.stringContaining(problem) });
+    expect(compileGoRegExp(pattern)).toEqual({ problem: expect.stringContaining(problem) });
   });
 
   it.each(["(?=a)", "(?!a)", "(?<=a)b", "(?<!a)b", "(a)\\1"])(
     "explains that %s is not supported in RE2 syntax",
     (pattern) => {
-      expect(goRegExp(pattern)).toEqual({ problem: expect.stringContaining("does not support lookaround") });
+      expect(compileGoRegExp(pattern)).toEqual({
+        problem: expect.stringContaining("does not support lookaround"),
+      });
     },
   );
 
@@ -86,7 +88,7 @@ describe("goRegExp", () => {
   });
 
   it("returns the names and the matched text of capture groups", () => {
-    expect(goRegExp("(a)(?P<n>b)?(?:c)")).toMatchObject({ groupNames: [undefined, "n"] });
+    expect(compileGoRegExp("(a)(?P<n>b)?(?:c)")).toMatchObject({ groupNames: [undefined, "n"] });
     expect(matches("(a)(?P<n>b)?", "aab").map(({ groups }) => groups)).toEqual([
       ["a", undefined],
       ["a", "b"],

@@ -5,7 +5,7 @@
  * a plan hang.
  */
 import type { RE2JS, RE2JSSyntaxException } from "re2js";
-import { preparedPattern } from "./go-pattern.ts";
+import { preparePattern } from "./go-pattern.ts";
 
 /** A compiled regular expression in Go's syntax. */
 export interface GoRegExp {
@@ -34,51 +34,50 @@ export interface GoMatch {
 }
 
 /** Returns the text of the first group with the given name that participated in the match, or undefined if none did. */
-export const groupNamed = ({ groups, positions }: GoMatch, name: string): string | undefined =>
+export const getNamedGroup = ({ groups, positions }: GoMatch, name: string): string | undefined =>
   positions
     .get(name)
     ?.map((position) => groups[position])
     .find((group) => group !== undefined);
 
 /** The error for an invalid pattern. The message follows Go's wording and has no trailing full stop. */
-export interface PatternProblem {
+export interface PatternError {
   readonly problem: string;
 }
 
-export const isGoRegExp = (compiled: GoRegExp | PatternProblem): compiled is GoRegExp =>
-  "matches" in compiled;
+export const isGoRegExp = (compiled: GoRegExp | PatternError): compiled is GoRegExp => "matches" in compiled;
 
 /** The cache of compiled patterns. A circuit typically has few patterns but evaluates them for every host. */
-const compiled = new Map<string, GoRegExp | PatternProblem>();
-const mostCompiled = 200;
+const compiled = new Map<string, GoRegExp | PatternError>();
+const maximumCacheSize = 200;
 
 /** Compiles a pattern in Go's syntax and caches the result. Returns an error object if Go would reject the pattern. */
-export function goRegExp(pattern: string): GoRegExp | PatternProblem {
-  const known = compiled.get(pattern);
-  if (known !== undefined) return known;
-  if (compiled.size >= mostCompiled) compiled.clear();
-  const made = compile(pattern);
-  compiled.set(pattern, made);
-  return made;
+export function compileGoRegExp(pattern: string): GoRegExp | PatternError {
+  const cached = compiled.get(pattern);
+  if (cached !== undefined) return cached;
+  if (compiled.size >= maximumCacheSize) compiled.clear();
+  const result = compile(pattern);
+  compiled.set(pattern, result);
+  return result;
 }
 
-function compile(pattern: string): GoRegExp | PatternProblem {
+function compile(pattern: string): GoRegExp | PatternError {
   // The library is loaded on demand, so that a plan without regular expressions does not pay for loading it.
   const library: typeof import("re2js") = require("re2js");
   try {
-    return goRegExpOf(library.RE2JS.compile(pattern), new Map());
-  } catch (unprepared) {
-    let error = unprepared;
-    const prepared = preparedPattern(pattern);
+    return wrapRegExp(library.RE2JS.compile(pattern), new Map());
+  } catch (firstError) {
+    let error = firstError;
+    const prepared = preparePattern(pattern);
     if (prepared.pattern !== pattern) {
       try {
-        return goRegExpOf(library.RE2JS.compile(prepared.pattern), prepared.names);
+        return wrapRegExp(library.RE2JS.compile(prepared.pattern), prepared.names);
       } catch (other) {
         // The first error may concern valid Go syntax that the rewrite has fixed, so the second error is reported.
         error = other;
       }
     }
-    if (error instanceof library.RE2JSSyntaxException) return invalid(error);
+    if (error instanceof library.RE2JSSyntaxException) return toPatternError(error);
     if (error instanceof library.RE2JSException) return { problem: error.message };
     throw error;
   }
@@ -89,7 +88,7 @@ function compile(pattern: string): GoRegExp | PatternProblem {
  *
  * @param names the original name of each renamed group
  */
-function goRegExpOf(regExp: RE2JS, names: ReadonlyMap<string, string>): GoRegExp {
+function wrapRegExp(regExp: RE2JS, names: ReadonlyMap<string, string>): GoRegExp {
   const groupNames: (string | undefined)[] = new Array(regExp.groupCount()).fill(undefined);
   for (const [name, group] of Object.entries(regExp.namedGroups()))
     groupNames[group - 1] = names.get(name) ?? name;
@@ -112,7 +111,7 @@ function goRegExpOf(regExp: RE2JS, names: ReadonlyMap<string, string>): GoRegExp
   };
 }
 
-function invalid({ error, input }: RE2JSSyntaxException): PatternProblem {
+function toPatternError({ error, input }: RE2JSSyntaxException): PatternError {
   const part = input === null || input === "" ? "" : ` in ${input}`;
   const missing = /^(?:\(\?(?:[=!]|<[=!])|\\[1-9])/.test(input ?? "");
   const hint = missing
@@ -132,7 +131,7 @@ export function expandReplacement(replacement: string, match: GoMatch): string {
       if (dollar !== undefined) return "$";
       const name = String(bare ?? braced);
       if (/^\d+$/.test(name)) return name === "0" ? match.text : (match.groups[Number(name) - 1] ?? "");
-      return groupNamed(match, name) ?? "";
+      return getNamedGroup(match, name) ?? "";
     },
   );
 }

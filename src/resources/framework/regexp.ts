@@ -5,24 +5,24 @@
 
 import { globRegExp } from "../../lang/regexp/glob.ts";
 import {
+  compileGoRegExp,
   type GoMatch,
   type GoRegExp,
-  goRegExp,
-  groupNamed,
+  getNamedGroup,
   isGoRegExp,
 } from "../../lang/regexp/go-regexp.ts";
 import type { Show } from "../../values/schema/schema.ts";
 
 /** @param source one that {@link badRegexp} finds nothing wrong with */
 export function compile(source: string): GoRegExp {
-  const regexp = goRegExp(source);
+  const regexp = compileGoRegExp(source);
   if (!isGoRegExp(regexp)) throw new Error(`unchecked regular expression ${source}: ${regexp.problem}`);
   return regexp;
 }
 
 /** What is wrong with a regular expression; undefined when it is fine. */
 export function badRegexp(source: string, show: Show): string | undefined {
-  const regexp = goRegExp(source);
+  const regexp = compileGoRegExp(source);
   return isGoRegExp(regexp) ? undefined : `must be a valid regular expression${show(`: ${regexp.problem}`)}`;
 }
 
@@ -43,7 +43,7 @@ export function expandMatch(text: string, match: GoMatch | undefined): string {
 }
 
 function groupOf(match: GoMatch | undefined, group: string): string | undefined {
-  if (!/^\d+$/.test(group)) return match && groupNamed(match, group);
+  if (!/^\d+$/.test(group)) return match && getNamedGroup(match, group);
   return Number(group) === 0 ? match?.text : match?.groups[Number(group) - 1];
 }
 

@@ -5,7 +5,7 @@ import type { IConstruct } from "constructs";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression, parseTemplate } from "../../lang/hcl/parse/parse.ts";
-import { eachPart, noNames } from "../../lang/hcl/parts.ts";
+import { forEachSubexpression, noBoundNames } from "../../lang/hcl/parts.ts";
 import { printExpression } from "../../lang/hcl/print/print.ts";
 import type { Expression, TemplatePart } from "../../lang/hcl/tree.ts";
 import { isIdentifier } from "../../values/strings.ts";
@@ -58,7 +58,7 @@ export function requireOperandsBetween(pieces: readonly string[], scope: IConstr
   let missing = pieces.length - 1;
   const count = (part: Expression): void => {
     if (part.kind === "variable" && part.name === marker) missing--;
-    eachPart(part, noNames, count);
+    forEachSubexpression(part, noBoundNames, count);
   };
   if (missing > 0) count(parse(`(${pieces.join(`(${marker})`)}\n)`, scope));
   if (missing > 0)

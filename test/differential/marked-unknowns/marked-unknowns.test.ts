@@ -6,7 +6,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, it, test } from "vitest";
-import { functionTable } from "../../../src/lang/eval/functions/table.ts";
+import { createFunctionTable } from "../../../src/lang/eval/functions/table.ts";
 import { configuration, ourAnswer } from "../answers.ts";
 import { failure, findEngine } from "../console.ts";
 import { type Answer, calls, expressionsOf, isSecret, readAnswer, secrecy, writeAnswer } from "./answers.ts";
@@ -57,7 +57,7 @@ const ours = (expression: string): Answer => ({
 
 test("every function is called", () => {
   const called = new Set(calls.map((call) => literalCall(call)!.name));
-  const uncalled = [...functionTable({ baseDirectory: "/nonexistent" }).keys()].filter(
+  const uncalled = [...createFunctionTable({ baseDirectory: "/nonexistent" }).keys()].filter(
     (name) => !called.has(name),
   );
   // Without arguments, or not available.

@@ -6,8 +6,8 @@ import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { applyDefaults } from "../../../src/lang/eval/defaults.ts";
 import { evaluate } from "../../../src/lang/eval/evaluate.ts";
-import { scopeOf } from "../../../src/lang/eval/scope.ts";
-import { typeConstraint } from "../../../src/lang/eval/type-constraint.ts";
+import { createScope } from "../../../src/lang/eval/scope.ts";
+import { parseTypeConstraint } from "../../../src/lang/eval/type-constraint.ts";
 import { parseExpression } from "../../../src/lang/hcl/parse/parse.ts";
 import type { Expression } from "../../../src/lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../../src/values/convert.ts";
@@ -65,9 +65,9 @@ function parsed(text: string): Expression {
 }
 
 function ours(type: string, text: string): string {
-  const constraint = typeConstraint(parsed(type));
+  const constraint = parseTypeConstraint(parsed(type));
   if (hasErrors(constraint.diagnostics)) return constraint.diagnostics[0]!.detail;
-  const { value } = evaluate(parsed(text), scopeOf({}));
+  const { value } = evaluate(parsed(text), createScope({}));
   const converted = convert(applyDefaults(value, constraint.defaults), constraint.type);
   return isConversionError(converted) ? converted.error : showValue(converted.value, 2);
 }

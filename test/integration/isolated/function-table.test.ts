@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { evaluate } from "../../../src/lang/eval/evaluate.ts";
-import { type FunctionTableOptions, functionTable } from "../../../src/lang/eval/functions/table.ts";
-import { scopeOf } from "../../../src/lang/eval/scope.ts";
-import { parsed } from "../../../src/lang/eval/testing.ts";
+import { createFunctionTable, type FunctionTableOptions } from "../../../src/lang/eval/functions/table.ts";
+import { createScope } from "../../../src/lang/eval/scope.ts";
+import { parseTestExpression } from "../../../src/lang/eval/testing.ts";
 import { showValue } from "../../../src/values/show.ts";
 
 /** What `tofu metadata functions -json` lists, without those for providers and the console. */
@@ -13,15 +13,15 @@ const names =
 
 function shown(text: string, options: Partial<FunctionTableOptions> = {}): string {
   const outcome = evaluate(
-    parsed(text),
-    scopeOf({}, functionTable({ baseDirectory: "/nonexistent", ...options })),
+    parseTestExpression(text),
+    createScope({}, createFunctionTable({ baseDirectory: "/nonexistent", ...options })),
   );
   return outcome.diagnostics[0]?.detail ?? showValue(outcome.value);
 }
 
-describe("functionTable", () => {
+describe("createFunctionTable", () => {
   it("has OpenTofu's functions", () => {
-    expect([...functionTable({ baseDirectory: "/" }).keys()].sort()).toEqual(names);
+    expect([...createFunctionTable({ baseDirectory: "/" }).keys()].sort()).toEqual(names);
   });
 
   it("knows the time only when it is told", () => {

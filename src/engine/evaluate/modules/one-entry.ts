@@ -6,7 +6,7 @@
  * and a thousand hosts do not each go through the instances of all.
  */
 import { evaluate } from "../../../lang/eval/evaluate.ts";
-import { innerScope, type Scope } from "../../../lang/eval/scope.ts";
+import { createInnerScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
@@ -34,7 +34,7 @@ export function oneEntry(
   if (!Number.isNaN(Number(step.key))) return undefined;
   const own: Access[] = [];
   const bound = new Map([[wantedKey, stringValue(step.key)]]);
-  const scope = innerScope(scopeWith(own), bound);
+  const scope = createInnerScope(scopeWith(own), bound);
   const valueFor = (expression: Expression): Value | undefined => {
     const { value, diagnostics } = evaluate(expression, scope);
     return diagnostics.length === 0 ? value : undefined;

@@ -8,7 +8,7 @@ import {
   providerFunctions,
 } from "../../../host/inventory/functions.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
-import { functionTable } from "../../../lang/eval/functions/table.ts";
+import { createFunctionTable } from "../../../lang/eval/functions/table.ts";
 import { jsonText, toJson } from "../../../values/json/json.ts";
 import { dynamicType } from "../../../values/type.ts";
 
@@ -23,7 +23,7 @@ export const functionsFor = (
   directory: string,
   clock: FunctionClock,
 ): ReadonlyMap<string, FunctionDefinition> =>
-  functionTable({
+  createFunctionTable({
     baseDirectory: resolve(directory),
     provided: providerFunctions.map((one) => provided(one, resolve(directory))),
     ...clock,

@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { type Reference, references } from "../../../lang/eval/references.ts";
+import { findReferences, type Reference } from "../../../lang/eval/references.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
@@ -186,7 +186,7 @@ const known = new WeakMap<Expression, readonly Reference[]>();
 
 /** What an expression refers to, found out once. */
 export function referencesOf(expression: Expression): readonly Reference[] {
-  const found = known.get(expression) ?? references(expression);
+  const found = known.get(expression) ?? findReferences(expression);
   known.set(expression, found);
   return found;
 }
@@ -194,7 +194,7 @@ export function referencesOf(expression: Expression): readonly Reference[] {
 function split(expression: Expression, module: ModuleInstance) {
   const values: string[] = [];
   const resources: string[] = [];
-  for (const { root, steps, beyond = [] } of referencesOf(expression)) {
+  for (const { root, steps, remainingSteps: beyond = [] } of referencesOf(expression)) {
     const [step, ...rest] = [...steps, ...beyond];
     if (step === undefined || "index" in step) continue;
     const name = "attribute" in step ? step.attribute : step.key;

@@ -6,7 +6,7 @@
 import { type Configuration, isLost, type Lost } from "../../../compiler/index.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { Block } from "../../../lang/hcl/tree.ts";
-import { brokenRoot } from "../../../lang/hcl/tree.ts";
+import { invalidExpressionRoot } from "../../../lang/hcl/tree.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { unknownValue } from "../../../values/value.ts";
@@ -26,7 +26,7 @@ export function unknownNames(
     const [first] = steps;
     const name =
       first === undefined || "index" in first ? "" : "attribute" in first ? first.attribute : first.key;
-    return root === brokenRoot ||
+    return root === invalidExpressionRoot ||
       anyOf.has(root) ||
       types.has(root) ||
       isUndeclared(root) ||

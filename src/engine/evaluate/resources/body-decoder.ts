@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { nearest, suggestName } from "../../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
-import { type Scope, scopeOf } from "../../../lang/eval/scope.ts";
+import { createScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Attribute, Block, Body, Expression } from "../../../lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsMark } from "../../../values/marks.ts";
@@ -208,7 +208,7 @@ function isConstant(expression: Expression): boolean {
   }
 }
 
-const nothing = scopeOf({});
+const nothing = createScope({});
 
 function once(read: Reader): Reader {
   let found: Value | undefined;

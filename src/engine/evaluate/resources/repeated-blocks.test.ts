@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
-import { scopeOf } from "../../../lang/eval/scope.ts";
+import { createScope } from "../../../lang/eval/scope.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import { withMark } from "../../../values/marks.ts";
 import { fromPlain, type Plain, toPlain } from "../../../values/plain.ts";
@@ -32,7 +32,7 @@ function decode(text: string, values: Readonly<Record<string, Value>> = {}) {
   const { body } = parseFile(new SourceFile("x.tf", text));
   const decoder = bodyDecoder(body, schema, body);
   const said: Diagnostic[] = [...decoder.problems];
-  const value = decoder.decode(scopeOf(values), (problem) => said.push(problem));
+  const value = decoder.decode(createScope(values), (problem) => said.push(problem));
   const hops = (value.data as ReadonlyMap<string, Value>).get("hop")!;
   return { value, hops, plain: toPlain(hops), said: said.map(({ summary }) => summary), decoder };
 }

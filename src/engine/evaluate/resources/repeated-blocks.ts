@@ -9,8 +9,8 @@ import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
-import { itemsOf } from "../../../lang/eval/for-expression.ts";
-import { innerScope, type Scope } from "../../../lang/eval/scope.ts";
+import { listCollectionItems } from "../../../lang/eval/for-expression.ts";
+import { createInnerScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Block, Body, Expression, For } from "../../../lang/hcl/tree.ts";
 import { withMarks } from "../../../values/marks.ts";
 import { type BlockSchema, blockType } from "../../../values/schema/schema.ts";
@@ -100,7 +100,7 @@ function dynamicPart(
             ["value", value],
           ]),
         );
-        return decoder.decode(innerScope(scope, new Map([[iterator, each]])), report);
+        return decoder.decode(createInnerScope(scope, new Map([[iterator, each]])), report);
       });
       return { values, marks: collection.marks ?? [] };
     },
@@ -127,7 +127,7 @@ const iteration = (collection: Expression, name: string, contents: readonly Expr
 
 function itemsIn(collection: Value, range: Expression, report: Report) {
   const iterable = ["list", "set", "tuple", "map", "object", "dynamic"].includes(collection.type.kind);
-  if (collection.data !== null && iterable) return itemsOf(collection);
+  if (collection.data !== null && iterable) return listCollectionItems(collection);
   report(
     errorDiagnostic(
       "invalid-for-each",

@@ -1,18 +1,18 @@
 import { describe, expect, test } from "vitest";
-import { scopeOf } from "../../../lang/eval/scope.ts";
-import { parsed } from "../../../lang/eval/testing.ts";
+import { createScope } from "../../../lang/eval/scope.ts";
+import { parseTestExpression } from "../../../lang/eval/testing.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue, numberValue, objectValue, stringValue, type Value } from "../../../values/value.ts";
 import { type Expansion, expandResource, hostKeyOf } from "./expansion.ts";
 import { subjectOf } from "./subject.ts";
 
-const { file, start, end } = parsed("null");
+const { file, start, end } = parseTestExpression("null");
 const range = { file, start, end };
 const resource = (ownKeys: boolean) => ({
   type: "conn3x_file",
   name: "web__a",
   address: "conn3x_file.web__a",
-  forEach: parsed("hosts"),
+  forEach: parseTestExpression("hosts"),
   count: undefined,
   body: { items: [], ...range },
   dependsOn: [],
@@ -26,7 +26,7 @@ const pair = (host: Value, key: Value): Value =>
   objectValue({ host: objectValue({ name: host }), key, value: nullValue(dynamicType) });
 
 function expansionOf(ownKeys: boolean, entries: Readonly<Record<string, Value>>): Expansion {
-  const scope = scopeOf({ hosts: objectValue(entries) });
+  const scope = createScope({ hosts: objectValue(entries) });
   return expandResource(resource(ownKeys), scope).expansion!;
 }
 

@@ -2,7 +2,7 @@
  * @module Type constraints of variables.
  */
 import { applyDefaults } from "../../../lang/eval/defaults.ts";
-import { typeConstraint } from "../../../lang/eval/type-constraint.ts";
+import { parseTypeConstraint } from "../../../lang/eval/type-constraint.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import { dynamicType, type Type } from "../../../values/type.ts";
 import type { Value } from "../../../values/value.ts";
@@ -19,7 +19,7 @@ export const anyType: Constraint = { type: dynamicType, withDefaults: (value) =>
 
 /** Reports what is no type. */
 export function readConstraint(expression: Expression, problems: Problems): Constraint {
-  const { type, defaults, diagnostics } = typeConstraint(expression);
+  const { type, defaults, diagnostics } = parseTypeConstraint(expression);
   problems.reportAll(diagnostics);
   return { type, withDefaults: (value) => applyDefaults(value, defaults) };
 }

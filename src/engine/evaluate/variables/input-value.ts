@@ -7,8 +7,8 @@ import { literalKey, type Variable, visitExpression } from "../../../compiler/in
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
-import { references } from "../../../lang/eval/references.ts";
-import { scopeOf } from "../../../lang/eval/scope.ts";
+import { findReferences } from "../../../lang/eval/references.ts";
+import { createScope } from "../../../lang/eval/scope.ts";
 import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
@@ -52,7 +52,7 @@ export function readInput(
     );
   const parsed = parseExpression(file);
   if (!report(parsed.diagnostics) || !report(misplacedIn(parsed.expression))) return undefined;
-  const { value, diagnostics } = evaluate(parsed.expression, scopeOf({}));
+  const { value, diagnostics } = evaluate(parsed.expression, createScope({}));
   if (!report(diagnostics)) return undefined;
   if (range === undefined || isHidden(variable)) return { value, source: location };
   return {
@@ -64,7 +64,7 @@ export function readInput(
 
 /** What means nothing outside of the configuration. A word without quotes is what it is mostly. */
 function misplacedIn(expression: Expression): readonly Diagnostic[] {
-  const found = references(expression).map(({ range }) =>
+  const found = findReferences(expression).map(({ range }) =>
     errorDiagnostic(
       "reference-in-constant",
       "Reference not allowed in variable value",

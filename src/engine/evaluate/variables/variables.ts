@@ -8,7 +8,7 @@ import { nearest, suggestName } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
-import { type Scope, scopeOf } from "../../../lang/eval/scope.ts";
+import { createScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsHidden, containsMark, withMarks } from "../../../values/marks.ts";
@@ -146,7 +146,7 @@ function settled(
     );
     return pending;
   }
-  const { value, diagnostics } = evaluate(variable.default, scopeOf({}, functions));
+  const { value, diagnostics } = evaluate(variable.default, createScope({}, functions));
   if (!problems.reportAll(diagnostics)) return pending;
   asGiven?.set(variable.name, value);
   const fitted = fitting(

@@ -8,7 +8,7 @@ import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
-import { scopeOf } from "../../../lang/eval/scope.ts";
+import { createScope } from "../../../lang/eval/scope.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { rm } from "../../../platform/files/write.ts";
@@ -123,7 +123,7 @@ async function fileSettings(
       new SourceFile(path, readRegularSync(path, { pipes: true }).toString("utf8"), 0, "values"),
     );
     diagnostics.forEach(report);
-    return diagnostics.length > 0 ? {} : bodySettings(body, { type, spec, scope: scopeOf({}) }, report);
+    return diagnostics.length > 0 ? {} : bodySettings(body, { type, spec, scope: createScope({}) }, report);
   } catch (error) {
     const detail = `${path}: ${systemErrorText(error)}. The option must be NAME=VALUE, or the path of a file with NAME = "VALUE" lines.`;
     report(errorDiagnostic("invalid-backend-config-option", "Invalid -backend-config option", detail));

@@ -9,7 +9,7 @@ import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
-import { type Scope, scopeOf } from "../../../lang/eval/scope.ts";
+import { createScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Body } from "../../../lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
@@ -36,7 +36,7 @@ export const textOf = (settings: Settings, name: string): string | undefined =>
 
 /** The settings in the block. */
 export function blockSettings({ type, body }: Backend, spec: BackendSpec, report: Report): Settings {
-  return bodySettings(body, { type, spec, scope: scopeOf({}) }, report);
+  return bodySettings(body, { type, spec, scope: createScope({}) }, report);
 }
 
 interface Reading {

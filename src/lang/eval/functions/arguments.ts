@@ -7,7 +7,7 @@ import { BigFloat } from "../../../values/big-float.ts";
 import { dynamicType, numberType, stringType, type Type } from "../../../values/type.ts";
 import { numberValue, stringValue, type Value } from "../../../values/value.ts";
 import { isElements, isEntries } from "../../../values/walk.ts";
-import type { PatternProblem } from "../../regexp/go-regexp.ts";
+import type { PatternError } from "../../regexp/go-regexp.ts";
 import {
   type EagerFunction,
   type FunctionError,
@@ -15,9 +15,9 @@ import {
   type Parameter,
 } from "../function-definition.ts";
 
-export type Flags = Pick<Parameter, "allowNull" | "allowUnknown" | "allowMarked">;
+export type ParameterFlags = Pick<Parameter, "allowNull" | "allowUnknown" | "allowMarked">;
 
-export const parameter = (name: string, type: Type, flags: Flags = {}): Parameter => ({
+export const parameter = (name: string, type: Type, flags: ParameterFlags = {}): Parameter => ({
   name,
   type,
   ...flags,
@@ -27,20 +27,21 @@ export const parameter = (name: string, type: Type, flags: Flags = {}): Paramete
  * The flags for a collection parameter whose elements may be unknown or marked and are passed to the function
  * unchanged.
  */
-export const inside: Flags = { allowUnknown: "inside", allowMarked: "inside" };
+export const passThroughElements: ParameterFlags = { allowUnknown: "inside", allowMarked: "inside" };
 
 /** Declares a collection parameter of any type whose elements are passed to the function unchanged. */
-export const container = (name: string): Parameter => parameter(name, dynamicType, inside);
+export const collectionParameter = (name: string): Parameter =>
+  parameter(name, dynamicType, passThroughElements);
 
 /** Creates the error for an argument that is not a valid regular expression. */
-export const badPattern = ({ problem }: PatternProblem, argument: number): FunctionError =>
+export const invalidPatternError = ({ problem }: PatternError, argument: number): FunctionError =>
   functionError(`invalid regexp pattern: ${problem}`, argument);
 
 /** Returns the value of a string argument. */
-export const text = (value: Value | undefined): string => String(value?.data);
+export const stringArgument = (value: Value | undefined): string => String(value?.data);
 
 /** Returns the value of a number argument. */
-export function number(value: Value | undefined): BigFloat {
+export function numberArgument(value: Value | undefined): BigFloat {
   return value?.data instanceof BigFloat ? value.data : BigFloat.zero;
 }
 
@@ -67,17 +68,17 @@ export const isCollection = ({ type }: Value): boolean =>
  *
  * @param argument the zero-based index of the argument, for the error
  */
-export function wholeNumber(
+export function integerArgument(
   value: Value | undefined,
   argument: number,
-  least = Number.MIN_SAFE_INTEGER,
-  most = Number.MAX_SAFE_INTEGER,
+  minimum = Number.MIN_SAFE_INTEGER,
+  maximum = Number.MAX_SAFE_INTEGER,
 ): number | FunctionError {
-  const given = number(value);
-  if (!given.isInteger) return { error: "a whole number is required", argument };
-  const whole = given.toNumber();
-  if (whole < least) return { error: `must be greater than or equal to ${least}`, argument };
-  return whole > most ? { error: `must be less than or equal to ${most}`, argument } : whole;
+  const input = numberArgument(value);
+  if (!input.isInteger) return { error: "a whole number is required", argument };
+  const whole = input.toNumber();
+  if (whole < minimum) return { error: `must be greater than or equal to ${minimum}`, argument };
+  return whole > maximum ? { error: `must be less than or equal to ${maximum}`, argument } : whole;
 }
 
 /** Declares a function whose parameters and result are all strings. */
@@ -91,7 +92,7 @@ export function stringFunction(
     params: params.map((param) => parameter(param, stringType)),
     returnType: stringType,
     call: (args) => {
-      const result = call(...args.map(text));
+      const result = call(...args.map(stringArgument));
       return typeof result === "string" ? stringValue(result) : result;
     },
   };
@@ -108,18 +109,18 @@ export function numberFunction(
     params: params.map((param) => parameter(param, numberType)),
     returnType: numberType,
     call: (args) => {
-      const result = call(...args.map(number));
+      const result = call(...args.map(numberArgument));
       return result instanceof BigFloat ? { type: numberType, data: result } : result;
     },
   };
 }
 
 /** Returns the element type of a list, set or map, or the dynamic type for any other value. */
-export const elementTypeOf = (value: Value | undefined): Type =>
+export const getElementType = (value: Value | undefined): Type =>
   value !== undefined && "element" in value.type ? value.type.element : dynamicType;
 
 /**
  * Converts a length or index to a number with the 64-bit precision of a Go integer. The precision affects the result
  * when one length is divided by another.
  */
-export const size = (count: number): Value => numberValue(BigFloat.of(count, 64));
+export const toIntegerValue = (count: number): Value => numberValue(BigFloat.of(count, 64));

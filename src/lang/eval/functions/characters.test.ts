@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { characterCount, characters, firstCharacters } from "./characters.ts";
+import { characterCount, firstCharacters, splitCharacters } from "./characters.ts";
 
-describe("characters", () => {
+describe("splitCharacters", () => {
   const family = "👨‍👩‍👧‍👦";
   it.each([
     ["", []],
@@ -10,7 +10,7 @@ describe("characters", () => {
     ["e\u0301x", ["e\u0301", "x"]],
     [`${family}🇩🇪🇫🇷`, [family, "🇩🇪", "🇫🇷"]],
   ])("splits %j into grapheme clusters", (text, expected) => {
-    expect(characters(text)).toEqual(expected);
+    expect(splitCharacters(text)).toEqual(expected);
     expect(characterCount(text)).toBe(expected.length);
     expect(firstCharacters(text, 1)).toBe(expected[0] ?? "");
   });

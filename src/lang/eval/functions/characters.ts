@@ -10,22 +10,22 @@ import { charactersOf } from "../../../diagnostics/characters.ts";
 const windowSize = 1024;
 
 /** Splits a string into grapheme clusters. */
-export const characters = (value: string): string[] => [...clusters(value)];
+export const splitCharacters = (value: string): string[] => [...iterateClusters(value)];
 
 /** Returns the number of grapheme clusters in a string. */
 export function characterCount(value: string): number {
-  if (isPlain(value)) return value.length;
+  if (isSimpleAscii(value)) return value.length;
   let count = 0;
-  for (const _ of clusters(value)) count++;
+  for (const _ of iterateClusters(value)) count++;
   return count;
 }
 
 /** Returns at most the first `count` grapheme clusters of a string. */
 export function firstCharacters(value: string, count: number): string {
-  if (isPlain(value)) return value.slice(0, count);
+  if (isSimpleAscii(value)) return value.slice(0, count);
   let result = "";
   let left = count;
-  for (const character of clusters(value)) {
+  for (const character of iterateClusters(value)) {
     if (left-- <= 0) break;
     result += character;
   }
@@ -37,11 +37,11 @@ export function firstCharacters(value: string, count: number): string {
  * combine with a following line feed.
  */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern covers all of ASCII except the carriage return
-const isPlain = (value: string): boolean => /^[\0-\x0c\x0e-\x7f]*$/.test(value);
+const isSimpleAscii = (value: string): boolean => /^[\0-\x0c\x0e-\x7f]*$/.test(value);
 
 const isHighSurrogate = (code: number): boolean => code >= 0xd800 && code < 0xdc00;
 
-function* clusters(value: string): Generator<string> {
+function* iterateClusters(value: string): Generator<string> {
   let size = windowSize;
   for (let start = 0; start < value.length; ) {
     const cut = start + size;

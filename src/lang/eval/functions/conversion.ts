@@ -16,18 +16,18 @@ import { isUnknown, nullValue, unknownValue, type Value } from "../../../values/
 import { type EagerFunction, functionError, isFunctionError } from "../function-definition.ts";
 import { parameter } from "./arguments.ts";
 
-function conversion(name: string, type: Type): EagerFunction {
+function conversionFunction(name: string, type: Type): EagerFunction {
   const call: EagerFunction["call"] = ([value]) => {
-    const given = value ?? nullValue(dynamicType);
-    const converted = convert(given, type);
+    const input = value ?? nullValue(dynamicType);
+    const converted = convert(input, type);
     if (!isConversionError(converted)) {
       // An implicit conversion can derive the number of elements from an unknown value's type, but an explicit
       // conversion must stay unknown.
-      return isUnknown(given) && !isUnknown(converted.value)
-        ? withMarks(unknownValue(converted.value.type, { notNull: true }), given.marks ?? [])
+      return isUnknown(input) && !isUnknown(converted.value)
+        ? withMarks(unknownValue(converted.value.type, { notNull: true }), input.marks ?? [])
         : converted.value;
     }
-    return functionError(explain(given, type), 0);
+    return functionError(describeConversionError(input, type), 0);
   };
   return {
     name,
@@ -40,13 +40,13 @@ function conversion(name: string, type: Type): EagerFunction {
   };
 }
 
-function explain(value: Value, type: Type): string {
+function describeConversionError(value: Value, type: Type): string {
   const hidden = isUnknown(value) || (value.marks?.size ?? 0) > 0;
   if (value.type.kind === "string" && (type.kind === "number" || type.kind === "bool")) {
-    const given = hidden ? "this sensitive string" : JSON.stringify(value.data);
+    const input = hidden ? "this sensitive string" : JSON.stringify(value.data);
     return type.kind === "number"
-      ? `cannot convert ${given} to number; given string must be a decimal representation of a number`
-      : `cannot convert ${given} to bool; only the strings "true" or "false" are allowed`;
+      ? `cannot convert ${input} to number; given string must be a decimal representation of a number`
+      : `cannot convert ${input} to bool; only the strings "true" or "false" are allowed`;
   }
   return `cannot convert ${friendlyName(value.type)} to ${friendlyConstraint(type)}`.replace(
     "any type",
@@ -55,10 +55,10 @@ function explain(value: Value, type: Type): string {
 }
 
 export const conversionFunctions: readonly EagerFunction[] = [
-  conversion("tostring", stringType),
-  conversion("tonumber", numberType),
-  conversion("tobool", boolType),
-  conversion("tolist", listOf(dynamicType)),
-  conversion("toset", setOf(dynamicType)),
-  conversion("tomap", mapOf(dynamicType)),
+  conversionFunction("tostring", stringType),
+  conversionFunction("tonumber", numberType),
+  conversionFunction("tobool", boolType),
+  conversionFunction("tolist", listOf(dynamicType)),
+  conversionFunction("toset", setOf(dynamicType)),
+  conversionFunction("tomap", mapOf(dynamicType)),
 ];

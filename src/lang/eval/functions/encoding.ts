@@ -23,13 +23,13 @@ import {
   functionError,
   isFunctionError,
 } from "../function-definition.ts";
-import { parameter, stringFunction, text } from "./arguments.ts";
+import { parameter, stringArgument, stringFunction } from "./arguments.ts";
 import { parseCsv } from "./csv.ts";
 
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Decodes bytes as UTF-8. Returns undefined if they are not valid UTF-8. */
-export function utf8(bytes: Uint8Array): string | undefined {
+export function decodeUtf8(bytes: Uint8Array): string | undefined {
   try {
     return strictUtf8.decode(bytes);
   } catch {
@@ -40,14 +40,14 @@ export function utf8(bytes: Uint8Array): string | undefined {
 /** Decodes a Base64 string. Padding is required, and line breaks are ignored. */
 function fromBase64(encoded: string): Uint8Array | FunctionError {
   const compact = encoded.replace(/[\r\n]/g, "");
-  const proper = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(compact);
-  if (proper) return Buffer.from(compact, "base64");
+  const isValid = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(compact);
+  if (isValid) return Buffer.from(compact, "base64");
   return functionError(`failed to decode base64 data ${JSON.stringify(encoded)}`);
 }
 
-function decodedText(bytes: Uint8Array | FunctionError): string | FunctionError {
+function bytesToString(bytes: Uint8Array | FunctionError): string | FunctionError {
   if ("error" in bytes) return bytes;
-  return utf8(bytes) ?? functionError("the result of decoding the provided string is not valid UTF-8");
+  return decodeUtf8(bytes) ?? functionError("the result of decoding the provided string is not valid UTF-8");
 }
 
 /**
@@ -68,17 +68,17 @@ function gzip(value: string): string {
 }
 
 /** The maximum size of decompressed data, in bytes. A small input could otherwise expand to gigabytes. */
-const longestText = 256 * 2 ** 20;
+const maximumDecompressedBytes = 256 * 2 ** 20;
 
 function gunzip(encoded: string): string | FunctionError {
   const bytes = fromBase64(encoded);
   if ("error" in bytes) return bytes;
   try {
-    return decodedText(gunzipSync(bytes, { maxOutputLength: longestText }));
+    return bytesToString(gunzipSync(bytes, { maxOutputLength: maximumDecompressedBytes }));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE")
       return functionError(
-        `failed to uncompress the given bytes: the result exceeds ${longestText / 2 ** 20} MiB`,
+        `failed to uncompress the given bytes: the result exceeds ${maximumDecompressedBytes / 2 ** 20} MiB`,
       );
     return functionError("failed to uncompress the given bytes: the data is not in gzip format");
   }
@@ -91,14 +91,16 @@ function urlEncode(value: string): string {
 }
 
 function urlDecode(value: string): string | FunctionError {
-  const wrong = /%(?![0-9A-Fa-f]{2}).{0,2}/s.exec(value);
-  if (wrong !== null) {
-    return functionError(`failed to decode URL '${value}': invalid URL escape ${JSON.stringify(wrong[0])}`);
+  const invalidEscape = /%(?![0-9A-Fa-f]{2}).{0,2}/s.exec(value);
+  if (invalidEscape !== null) {
+    return functionError(
+      `failed to decode URL '${value}': invalid URL escape ${JSON.stringify(invalidEscape[0])}`,
+    );
   }
   const hex = value.replace(/%([0-9A-Fa-f]{2})|([^%]+)/g, (_, escaped, plain) => {
     return escaped ?? Buffer.from(String(plain).replaceAll("+", " ")).toString("hex");
   });
-  const decoded = utf8(Buffer.from(hex, "hex"));
+  const decoded = decodeUtf8(Buffer.from(hex, "hex"));
   return decoded ?? functionError("the result of decoding the provided string is not valid UTF-8");
 }
 
@@ -145,9 +147,9 @@ const jsondecode: EagerFunction = {
   params: [parameter("str", stringType)],
   returnType: dynamicType,
   call: ([encoded]) => {
-    if (text(encoded).trim() === "") return functionError("EOF");
+    if (stringArgument(encoded).trim() === "") return functionError("EOF");
     try {
-      return impliedValue(parseJson(text(encoded)));
+      return impliedValue(parseJson(stringArgument(encoded)));
     } catch (error) {
       if (error instanceof SyntaxError) return functionError(`invalid JSON: ${error.message}`);
       throw error;
@@ -160,12 +162,12 @@ const csvdecode: EagerFunction = {
   params: [parameter("str", stringType)],
   returnType: dynamicType,
   call: ([encoded]) => {
-    const records = parseCsv(text(encoded));
+    const records = parseCsv(stringArgument(encoded));
     if (isFunctionError(records)) return records;
     const [header, ...rows] = records;
     if (header === undefined) return functionError("missing header line");
-    const twice = header.find((name, i) => header.indexOf(name) !== i);
-    if (twice !== undefined) return functionError(`duplicate column name ${JSON.stringify(twice)}`);
+    const duplicate = header.find((name, i) => header.indexOf(name) !== i);
+    if (duplicate !== undefined) return functionError(`duplicate column name ${JSON.stringify(duplicate)}`);
     const type = objectOf(Object.fromEntries(header.map((name) => [name, stringType])));
     const data = rows.map((row): Value => {
       return { type, data: new Map(header.map((name, i) => [name, stringValue(row[i] ?? "")])) };
@@ -178,7 +180,7 @@ const csvdecode: EagerFunction = {
  * Returns the encoder for a named character encoding, or undefined if the encoding is not supported. The encoder
  * returns undefined for a string that it cannot represent.
  */
-function textEncoder(encoding: string): ((value: string) => Uint8Array | undefined) | undefined {
+function findTextEncoder(encoding: string): ((value: string) => Uint8Array | undefined) | undefined {
   switch (encoding.toUpperCase().replace(/_/g, "-")) {
     case "UTF-8":
     case "UTF8":
@@ -189,10 +191,10 @@ function textEncoder(encoding: string): ((value: string) => Uint8Array | undefin
       return (value) => Buffer.from(value, "utf16le").swap16();
     case "US-ASCII":
     case "ASCII":
-      return (value) => singleBytes(value, 0x7f);
+      return (value) => encodeSingleByte(value, 0x7f);
     case "ISO-8859-1":
     case "LATIN1":
-      return (value) => singleBytes(value, 0xff);
+      return (value) => encodeSingleByte(value, 0xff);
     case "WINDOWS-1252":
       return toWindows1252;
     default:
@@ -200,8 +202,8 @@ function textEncoder(encoding: string): ((value: string) => Uint8Array | undefin
   }
 }
 
-function singleBytes(value: string, most: number): Uint8Array | undefined {
-  return [...value].every((character) => character.codePointAt(0)! <= most)
+function encodeSingleByte(value: string, maximumCode: number): Uint8Array | undefined {
+  return [...value].every((character) => character.codePointAt(0)! <= maximumCode)
     ? Buffer.from(value, "latin1")
     : undefined;
 }
@@ -220,7 +222,7 @@ function toWindows1252(value: string): Uint8Array | undefined {
   const lost = [...value].some(
     (character) => /[\x80-\x9f]/.test(character) && !windows1252.includes(character),
   );
-  return lost ? undefined : singleBytes(latin.join(""), 0xff);
+  return lost ? undefined : encodeSingleByte(latin.join(""), 0xff);
 }
 
 function fromWindows1252(bytes: Uint8Array): string {
@@ -229,12 +231,12 @@ function fromWindows1252(bytes: Uint8Array): string {
     .replace(/[\x80-\x9f]/g, (character) => windows1252[character.charCodeAt(0) - 0x80]!);
 }
 
-const unsupported = (encoding: string): FunctionError =>
+const unsupportedEncodingError = (encoding: string): FunctionError =>
   functionError(`${JSON.stringify(encoding)} is not a supported IANA encoding name or alias`, 1);
 
 function encodeText(value: string, encoding: string): string | FunctionError {
-  const encode = textEncoder(encoding);
-  if (encode === undefined) return unsupported(encoding);
+  const encode = findTextEncoder(encoding);
+  if (encode === undefined) return unsupportedEncodingError(encoding);
   const bytes = encode(value);
   if (bytes !== undefined) return Buffer.from(bytes).toString("base64");
   return functionError(`the given string contains characters that cannot be represented in ${encoding}`, 0);
@@ -247,14 +249,14 @@ function decodeText(encoded: string, encoding: string): string | FunctionError {
   try {
     return new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch (error) {
-    if (error instanceof RangeError) return unsupported(encoding);
+    if (error instanceof RangeError) return unsupportedEncodingError(encoding);
     return functionError(`the given string contains bytes that cannot be decoded as ${encoding}`, 0);
   }
 }
 
 export const encodingFunctions: readonly EagerFunction[] = [
   stringFunction("base64encode", ["str"], (value) => Buffer.from(value).toString("base64")),
-  stringFunction("base64decode", ["str"], (encoded) => decodedText(fromBase64(encoded))),
+  stringFunction("base64decode", ["str"], (encoded) => bytesToString(fromBase64(encoded))),
   stringFunction("base64gzip", ["str"], gzip),
   stringFunction("base64gunzip", ["str"], gunzip),
   stringFunction("urlencode", ["str"], urlEncode),

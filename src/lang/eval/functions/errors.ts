@@ -4,10 +4,10 @@ import { marksDeep, withMarks } from "../../../values/marks.ts";
 import { boolType } from "../../../values/type.ts";
 import { boolValue, unknownValue, type Value } from "../../../values/value.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
-import { anything } from "../evaluator.ts";
+import { dynamicUnknown } from "../evaluator.ts";
 import { type FunctionError, functionError, type LazyFunction } from "../function-definition.ts";
 
-function describe({ summary, detail, range }: Diagnostic): string {
+function formatDiagnostic({ summary, detail, range }: Diagnostic): string {
   const location = range === undefined ? "" : ` (at ${range.file.name}:${range.file.lineOf(range.start)})`;
   return `- ${summary}${location}\n  ${detail}`;
 }
@@ -16,7 +16,7 @@ function describe({ summary, detail, range }: Diagnostic): string {
  * Returns the result of `try` for an argument that is not wholly known. The type is dynamic, because the argument may
  * still fail and the fallback may have a different type.
  */
-const undecided = (value: Value): Value => withMarks(anything, marksDeep(value));
+const unknownTryResult = (value: Value): Value => withMarks(dynamicUnknown, marksDeep(value));
 
 export const errorFunctions: readonly LazyFunction[] = [
   {
@@ -26,8 +26,8 @@ export const errorFunctions: readonly LazyFunction[] = [
       const problems: string[] = [];
       for (const argument of args) {
         const { value, diagnostics } = argument();
-        if (!hasErrors(diagnostics)) return isWhollyKnown(value) ? value : undecided(value);
-        problems.push(...diagnostics.map(describe));
+        if (!hasErrors(diagnostics)) return isWhollyKnown(value) ? value : unknownTryResult(value);
+        problems.push(...diagnostics.map(formatDiagnostic));
       }
       return functionError(
         `no expression succeeded:\n${problems.join("\n")}\nAt least one expression must produce a successful result`,

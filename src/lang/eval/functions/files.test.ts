@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { showValue } from "../../../values/show.ts";
 import { evaluate } from "../evaluate.ts";
-import { scopeOf } from "../scope.ts";
-import { parsed } from "../testing.ts";
-import { functionTable } from "./table.ts";
+import { createScope } from "../scope.ts";
+import { parseTestExpression } from "../testing.ts";
+import { createFunctionTable } from "./table.ts";
 
 let directory = "";
 beforeAll(() => {
@@ -30,8 +30,11 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-function shown(text: string): string {
-  const outcome = evaluate(parsed(text), scopeOf({}, functionTable({ baseDirectory: directory })));
+function evaluateAndFormat(text: string): string {
+  const outcome = evaluate(
+    parseTestExpression(text),
+    createScope({}, createFunctionTable({ baseDirectory: directory })),
+  );
   return outcome.diagnostics[0]?.detail ?? showValue(outcome.value);
 }
 
@@ -55,20 +58,22 @@ describe("file functions", () => {
     ['fileset(".", "[a-b].t?t")', 'toset([\n  "a.txt",\n])'],
     ['fileset("nowhere", "*")', "toset([])"],
   ])("evaluates %s to %s", (text, result) => {
-    expect(shown(text)).toBe(result);
+    expect(evaluateAndFormat(text)).toBe(result);
   });
 
   it("resolves paths against the base directory and the home directory", () => {
-    expect(shown('abspath("x/../y")')).toBe(JSON.stringify(join(directory, "y")));
-    expect(shown('pathexpand("~/x")')).toBe(JSON.stringify(`${homedir()}/x`));
+    expect(evaluateAndFormat('abspath("x/../y")')).toBe(JSON.stringify(join(directory, "y")));
+    expect(evaluateAndFormat('pathexpand("~/x")')).toBe(JSON.stringify(`${homedir()}/x`));
   });
 
   it("reports a missing file, invalid UTF-8, a directory or an invalid pattern", () => {
-    expect(shown('file("nope")')).toContain('Invalid value for "path" parameter: no file exists at "nope"');
-    expect(shown('file("bin.dat")')).toContain('contents of "bin.dat" are not valid UTF-8');
-    expect(shown('file("sub")')).toContain('"sub" is a directory');
-    expect(shown('fileexists("sub")')).toContain('"sub" is a directory');
-    expect(shown('fileset(".", "[")')).toContain("syntax error in pattern");
+    expect(evaluateAndFormat('file("nope")')).toContain(
+      'Invalid value for "path" parameter: no file exists at "nope"',
+    );
+    expect(evaluateAndFormat('file("bin.dat")')).toContain('contents of "bin.dat" are not valid UTF-8');
+    expect(evaluateAndFormat('file("sub")')).toContain('"sub" is a directory');
+    expect(evaluateAndFormat('fileexists("sub")')).toContain('"sub" is a directory');
+    expect(evaluateAndFormat('fileset(".", "[")')).toContain("syntax error in pattern");
   });
 });
 
@@ -81,7 +86,7 @@ describe("template functions", () => {
     ['templatefile("t.tftpl", { name = sensitive("x"), ports = [] })', "(sensitive value)"],
     ['templatefile("inner.tftpl", tomap({ x = "y" }))', '"inner y"'],
   ])("evaluates %s to %s", (text, result) => {
-    expect(shown(text)).toBe(result);
+    expect(evaluateAndFormat(text)).toBe(result);
   });
 
   it.each([
@@ -94,11 +99,11 @@ describe("template functions", () => {
     ['templatefile("t.tftpl", [])', "invalid vars value: must be a map"],
     ['templatefile("endless.tftpl", {})', "nested more than 50 levels deep"],
   ])("reports an error for %s", (text, part) => {
-    expect(shown(text)).toContain(part);
+    expect(evaluateAndFormat(text)).toContain(part);
   });
 
   it("reports excessive template nesting only once", () => {
-    expect(shown('templatefile("endless.tftpl", {})')).toBe(
+    expect(evaluateAndFormat('templatefile("endless.tftpl", {})')).toBe(
       'Invalid value for "path" parameter: templates are nested more than 50 levels deep.',
     );
   });

@@ -15,9 +15,9 @@ import {
   functionError,
   isFunctionError,
 } from "../function-definition.ts";
-import { parameter, stringFunction, text } from "./arguments.ts";
-import { utf8 } from "./encoding.ts";
-import { matchingFiles } from "./glob.ts";
+import { parameter, stringArgument, stringFunction } from "./arguments.ts";
+import { decodeUtf8 } from "./encoding.ts";
+import { findMatchingFiles } from "./glob.ts";
 import { type HashAlgorithm, hash } from "./hashes.ts";
 
 /** Replaces a leading `~` in a path with the home directory. */
@@ -26,7 +26,7 @@ function expandHome(path: string): string {
 }
 
 /** Resolves a function's path argument. @throws an error if `-untrusted` forbids reading it */
-function readablePath(baseDirectory: string, path: string): string {
+function resolveReadablePath(baseDirectory: string, path: string): string {
   const absolute = resolve(baseDirectory, expandHome(path));
   checkConfiguredPath(absolute, "read");
   return absolute;
@@ -35,23 +35,23 @@ function readablePath(baseDirectory: string, path: string): string {
 /**
  * Runs a read operation. If the `-untrusted` boundary forbids it, returns an error for the function's first argument.
  */
-function withinBoundary<T>(path: string, read: () => T): T | FunctionError {
+function catchBoundaryError<T>(path: string, read: () => T): T | FunctionError {
   try {
     return read();
   } catch (error) {
     if (!isBoundaryError(error)) throw error;
-    return refused(path, error);
+    return readDeniedError(path, error);
   }
 }
 
-const refused = (path: string, error: unknown): FunctionError =>
+const readDeniedError = (path: string, error: unknown): FunctionError =>
   functionError(`failed to read ${JSON.stringify(path)}: ${(error as Error).message}`, 0);
 
 function readBytes(baseDirectory: string, path: string): Uint8Array | FunctionError {
   try {
-    return readRegularSync(readablePath(baseDirectory, path));
+    return readRegularSync(resolveReadablePath(baseDirectory, path));
   } catch (error) {
-    if (isBoundaryError(error)) return refused(path, error);
+    if (isBoundaryError(error)) return readDeniedError(path, error);
     const code = error instanceof Error && "code" in error ? error.code : undefined;
     if (code === "EISDIR") return functionError(`${JSON.stringify(path)} is a directory, not a file`, 0);
     if (code === "EINVAL") return functionError(`${JSON.stringify(path)} is not a regular file`, 0);
@@ -69,7 +69,7 @@ export function readText(baseDirectory: string, path: string): string | Function
   const bytes = readBytes(baseDirectory, path);
   if ("error" in bytes) return bytes;
   return (
-    utf8(bytes) ??
+    decodeUtf8(bytes) ??
     functionError(
       `contents of ${JSON.stringify(path)} are not valid UTF-8; use the filebase64 function to obtain the Base64 encoded contents or the other file functions (e.g. filemd5, filesha256) to obtain file hashing results instead`,
       0,
@@ -78,7 +78,7 @@ export function readText(baseDirectory: string, path: string): string | Function
 }
 
 function exists(baseDirectory: string, path: string): boolean | FunctionError {
-  const status = statSync(readablePath(baseDirectory, path), { throwIfNoEntry: false });
+  const status = statSync(resolveReadablePath(baseDirectory, path), { throwIfNoEntry: false });
   if (status === undefined) return false;
   return status.isFile() || functionError(`${JSON.stringify(path)} is a directory, not a file`, 0);
 }
@@ -89,28 +89,33 @@ function exists(baseDirectory: string, path: string): boolean | FunctionError {
  * @param baseDirectory the absolute directory against which relative paths are resolved
  */
 export function fileFunctions(baseDirectory: string): readonly EagerFunction[] {
-  const reading = (name: string, use: (bytes: Uint8Array) => string): EagerFunction =>
+  const fileFunction = (name: string, use: (bytes: Uint8Array) => string): EagerFunction =>
     stringFunction(name, ["path"], (path) => {
       const bytes = readBytes(baseDirectory, path);
       return "error" in bytes ? bytes : use(bytes);
     });
-  const hashing = (name: string, algorithm: HashAlgorithm, encoding: "hex" | "base64"): EagerFunction =>
-    reading(name, (bytes) => hash(algorithm, bytes, encoding));
+  const fileHashFunction = (
+    name: string,
+    algorithm: HashAlgorithm,
+    encoding: "hex" | "base64",
+  ): EagerFunction => fileFunction(name, (bytes) => hash(algorithm, bytes, encoding));
   return [
     stringFunction("file", ["path"], (path) => readText(baseDirectory, path)),
-    reading("filebase64", (bytes) => Buffer.from(bytes).toString("base64")),
-    hashing("filemd5", "md5", "hex"),
-    hashing("filesha1", "sha1", "hex"),
-    hashing("filesha256", "sha256", "hex"),
-    hashing("filesha512", "sha512", "hex"),
-    hashing("filebase64sha256", "sha256", "base64"),
-    hashing("filebase64sha512", "sha512", "base64"),
+    fileFunction("filebase64", (bytes) => Buffer.from(bytes).toString("base64")),
+    fileHashFunction("filemd5", "md5", "hex"),
+    fileHashFunction("filesha1", "sha1", "hex"),
+    fileHashFunction("filesha256", "sha256", "hex"),
+    fileHashFunction("filesha512", "sha512", "hex"),
+    fileHashFunction("filebase64sha256", "sha256", "base64"),
+    fileHashFunction("filebase64sha512", "sha512", "base64"),
     {
       name: "fileexists",
       params: [parameter("path", stringType)],
       returnType: boolType,
       call: ([path]) => {
-        const found = withinBoundary(text(path), () => exists(baseDirectory, text(path)));
+        const found = catchBoundaryError(stringArgument(path), () =>
+          exists(baseDirectory, stringArgument(path)),
+        );
         return typeof found === "boolean" ? boolValue(found) : found;
       },
     },
@@ -119,8 +124,11 @@ export function fileFunctions(baseDirectory: string): readonly EagerFunction[] {
       params: [parameter("path", stringType), parameter("pattern", stringType)],
       returnType: setOf(stringType),
       call: ([path, pattern]) =>
-        withinBoundary(text(path), () => {
-          const files = matchingFiles(readablePath(baseDirectory, text(path)), text(pattern));
+        catchBoundaryError(stringArgument(path), () => {
+          const files = findMatchingFiles(
+            resolveReadablePath(baseDirectory, stringArgument(path)),
+            stringArgument(pattern),
+          );
           if (isFunctionError(files)) return { ...files, argument: 1 };
           return setValue(stringType, files.map(stringValue));
         }),

@@ -13,12 +13,12 @@ import { type FunctionError, functionError } from "../function-definition.ts";
  * Returns the slash-separated relative paths of the regular files below `directory` that match a pattern. The result is
  * empty if the directory does not exist.
  */
-export function matchingFiles(directory: string, pattern: string): readonly string[] | FunctionError {
+export function findMatchingFiles(directory: string, pattern: string): readonly string[] | FunctionError {
   const matcher = globRegExp(pattern.replace(/^\.\//, ""));
   if (!isGoRegExp(matcher)) return syntaxError;
   const found: string[] = [];
   const visit = (relative: string): void => {
-    for (const name of names(join(directory, relative))) {
+    for (const name of listDirectory(join(directory, relative))) {
       const path = relative === "" ? name : `${relative}/${name}`;
       if (!isReadable(join(directory, path))) continue;
       const status = statSync(join(directory, path), { throwIfNoEntry: false });
@@ -43,7 +43,7 @@ function isReadable(path: string): boolean {
   }
 }
 
-function names(directory: string): readonly string[] {
+function listDirectory(directory: string): readonly string[] {
   try {
     return readdirSync(directory).sort();
   } catch {

@@ -15,24 +15,24 @@ import {
 import { equalValues } from "../equality.ts";
 import { type EagerFunction, functionError } from "../function-definition.ts";
 import {
-  container,
+  collectionParameter,
   elements,
-  elementTypeOf,
+  getElementType,
   isCollection,
   isSequence,
   parameter,
-  size,
-  text,
+  stringArgument,
+  toIntegerValue,
 } from "./arguments.ts";
 
 const distinct: EagerFunction = {
   name: "distinct",
   params: [parameter("list", listOf(dynamicType))],
-  returnType: sameOf,
+  returnType: firstArgumentType,
   call: ([list]) => ({ type: list!.type, data: distinctValues(elements(list)) }),
 };
 
-function sameOf([value]: readonly Value[]): Type {
+function firstArgumentType([value]: readonly Value[]): Type {
   return value?.type ?? dynamicType;
 }
 
@@ -68,7 +68,7 @@ const index: EagerFunction = {
     for (const [position, element] of elements(list).entries()) {
       const { equal } = equalValues(element, value!);
       if (equal === undefined) return unknownValue(numberType, { notNull: true });
-      if (equal) return size(position);
+      if (equal) return toIntegerValue(position);
     }
     return functionError("item not found");
   },
@@ -92,7 +92,7 @@ const sort: EagerFunction = {
     }
     return listValue(
       stringType,
-      [...elements(list)].sort((a, b) => compareText(text(a), text(b))),
+      [...elements(list)].sort((a, b) => compareText(stringArgument(a), stringArgument(b))),
     );
   },
 };
@@ -110,18 +110,18 @@ const compact: EagerFunction = {
 
 const one: EagerFunction = {
   name: "one",
-  params: [container("list")],
+  params: [collectionParameter("list")],
   returnType: ([list]) => {
     if (list === undefined || list.type.kind === "dynamic") return dynamicType;
     if (!isCollection(list)) return functionError("must be a list, set, or tuple value", 0);
-    return list.type.kind === "tuple" ? (list.type.elements[0] ?? dynamicType) : elementTypeOf(list);
+    return list.type.kind === "tuple" ? (list.type.elements[0] ?? dynamicType) : getElementType(list);
   },
   call: ([list]) => {
-    if (isOpenSet(list!)) return unknownValue(elementTypeOf(list));
+    if (isOpenSet(list!)) return unknownValue(getElementType(list));
     const [first, second] = elements(list);
     if (second !== undefined)
       return functionError("must be a list, set, or tuple value with either zero or one elements", 0);
-    return first ?? nullValue(elementTypeOf(list));
+    return first ?? nullValue(getElementType(list));
   },
 };
 
@@ -152,8 +152,9 @@ const coalescelist: EagerFunction = {
   params: [],
   variadic: parameter("vals", dynamicType, { allowUnknown: true, allowNull: true }),
   returnType: (args) => {
-    const wrong = args.findIndex((value) => !isSequence(value) && value.type.kind !== "dynamic");
-    if (wrong >= 0) return functionError("coalescelist arguments must be lists or tuples", wrong);
+    const invalidIndex = args.findIndex((value) => !isSequence(value) && value.type.kind !== "dynamic");
+    if (invalidIndex >= 0)
+      return functionError("coalescelist arguments must be lists or tuples", invalidIndex);
     return dynamicType;
   },
   call: (args) => {
@@ -168,24 +169,24 @@ const coalescelist: EagerFunction = {
 const matchkeys: EagerFunction = {
   name: "matchkeys",
   params: ["values", "keys", "searchset"].map((name) => parameter(name, listOf(dynamicType))),
-  returnType: sameOf,
+  returnType: firstArgumentType,
   call: ([values, keys, searchset]) => {
     if (elements(values).length !== elements(keys).length) {
       return functionError("length of keys and values should be equal");
     }
     // Both lists are converted to a common type first, so the key 3 matches the search set ["3"].
     const type = unify([keys!.type, searchset!.type]);
-    const [ownKeys, wanted] = [keys!, searchset!].map((list) => type && convert(list, type));
+    const [ownKeys, searchKeys] = [keys!, searchset!].map((list) => type && convert(list, type));
     if (
       ownKeys === undefined ||
-      wanted === undefined ||
+      searchKeys === undefined ||
       isConversionError(ownKeys) ||
-      isConversionError(wanted)
+      isConversionError(searchKeys)
     )
       return functionError("keys and searchset must be of the same type");
-    const isWanted = membership(elements(wanted.value));
-    const kept = elements(values).filter((_, i) => isWanted(elements(ownKeys.value)[i]!));
-    return { type: values!.type, data: kept };
+    const isSearchKey = membership(elements(searchKeys.value));
+    const matchingValues = elements(values).filter((_, i) => isSearchKey(elements(ownKeys.value)[i]!));
+    return { type: values!.type, data: matchingValues };
   },
 };
 

@@ -18,16 +18,16 @@ import {
 import { isElements } from "../../../values/walk.ts";
 import { type EagerFunction, type FunctionError, functionError } from "../function-definition.ts";
 import {
-  container,
+  collectionParameter,
   elements,
-  elementTypeOf,
-  inside,
+  getElementType,
+  integerArgument,
   isCollection,
   isSequence,
-  number,
+  numberArgument,
   parameter,
-  size,
-  wholeNumber,
+  passThroughElements,
+  toIntegerValue,
 } from "./arguments.ts";
 import { characterCount } from "./characters.ts";
 
@@ -41,25 +41,25 @@ const length: EagerFunction = {
   },
   call: ([value]) => {
     const { type, data } = value!;
-    if (type.kind === "tuple") return size(type.elements.length);
-    if (type.kind === "object") return size(Object.keys(type.attributes).length);
+    if (type.kind === "tuple") return toIntegerValue(type.elements.length);
+    if (type.kind === "object") return toIntegerValue(Object.keys(type.attributes).length);
     if (data instanceof Unknown) return unknownValue(numberType, { notNull: true });
-    if (typeof data === "string") return size(characterCount(data));
+    if (typeof data === "string") return toIntegerValue(characterCount(data));
     if (isOpenSet(value!)) return unknownValue(numberType, { notNull: true });
-    return size(isElements(data) ? data.length : data instanceof Map ? data.size : 0);
+    return toIntegerValue(isElements(data) ? data.length : data instanceof Map ? data.size : 0);
   },
 };
 
 const element: EagerFunction = {
   name: "element",
-  params: [container("list"), parameter("index", numberType)],
+  params: [collectionParameter("list"), parameter("index", numberType)],
   returnType: ([list]) => {
     if (list === undefined || list.type.kind === "dynamic") return dynamicType;
     if (!isSequence(list)) return functionError(`cannot read elements from ${list.type.kind}`, 0);
-    return elementTypeOf(list);
+    return getElementType(list);
   },
   call: ([list, indexValue]) => {
-    const index = wholeNumber(indexValue, 1);
+    const index = integerArgument(indexValue, 1);
     if (typeof index === "object") return index;
     const all = elements(list);
     if (all.length === 0) return functionError("cannot use element function with an empty list", 0);
@@ -67,27 +67,27 @@ const element: EagerFunction = {
   },
 };
 
-const sameKind = (value: Value | undefined): Type =>
+const sliceResultType = (value: Value | undefined): Type =>
   value === undefined || value.type.kind === "tuple" ? dynamicType : value.type;
 
 /** Builds a tuple from `values` if `model` is a tuple, and otherwise a list of the same type as `model`. */
-const like = (model: Value, values: readonly Value[]): Value =>
+const rebuildSequence = (model: Value, values: readonly Value[]): Value =>
   model.type.kind === "tuple" ? tupleValue(values) : { type: model.type, data: values };
 
 const concat: EagerFunction = {
   name: "concat",
   params: [],
-  variadic: container("seqs"),
+  variadic: collectionParameter("seqs"),
   returnType: (args) => {
     if (args.length === 0) return functionError("at least one argument is required");
-    const wrong = args.findIndex((value) => !isSequence(value) && value.type.kind !== "dynamic");
-    if (wrong >= 0) return functionError("all arguments must be lists or tuples", wrong);
+    const invalidIndex = args.findIndex((value) => !isSequence(value) && value.type.kind !== "dynamic");
+    if (invalidIndex >= 0) return functionError("all arguments must be lists or tuples", invalidIndex);
     if (args.some(({ type }) => type.kind === "dynamic")) return dynamicType;
     const lists = args.every(({ type }) => type.kind === "list");
     const common = lists ? unify(args.map(({ type }) => type)) : undefined;
     if (common !== undefined) return common;
     const known = args.every((value) => value.type.kind === "tuple" || !isUnknown(value));
-    return known ? tupleOf(args.flatMap(typesOf)) : dynamicType;
+    return known ? tupleOf(args.flatMap(getElementTypes)) : dynamicType;
   },
   call: (args) => {
     const all = args.flatMap(elements);
@@ -100,7 +100,7 @@ const concat: EagerFunction = {
   },
 };
 
-function typesOf(value: Value): readonly Type[] {
+function getElementTypes(value: Value): readonly Type[] {
   return value.type.kind === "tuple" ? value.type.elements : elements(value).map(({ type }) => type);
 }
 
@@ -114,7 +114,7 @@ const flatten: EagerFunction = {
   call: ([list]) => {
     const flat: Value[] = [];
     const marks = new Set<Mark>();
-    if (collect(list!, flat, marks)) return withMarks(tupleValue(flat), marks);
+    if (flattenInto(list!, flat, marks)) return withMarks(tupleValue(flat), marks);
     // The positions of the marked elements are unknown, so the whole result inherits their marks.
     return withMarks(unknownValue(dynamicType), marksDeep(list!));
   },
@@ -124,21 +124,21 @@ const flatten: EagerFunction = {
  * Appends the flattened elements of a value to `flat`, and adds the marks of nested sequences to `marks`. Returns false
  * if the number of elements is unknown.
  */
-function collect(value: Value, flat: Value[], marks: Set<Mark>): boolean {
+function flattenInto(value: Value, flat: Value[], marks: Set<Mark>): boolean {
   if (isOpenSet(value)) return false;
   for (const inner of elements(value)) {
     if (isCollection(inner) && isUnknown(inner)) return false;
     if (inner.type.kind === "dynamic" && isUnknown(inner)) return false;
     if (isCollection(inner)) for (const mark of inner.marks ?? []) marks.add(mark);
     if (!isCollection(inner) || inner.data === null) flat.push(inner);
-    else if (!collect(inner, flat, marks)) return false;
+    else if (!flattenInto(inner, flat, marks)) return false;
   }
   return true;
 }
 
 const reverse: EagerFunction = {
   name: "reverse",
-  params: [container("list")],
+  params: [collectionParameter("list")],
   returnType: ([list]) => {
     if (list === undefined || list.type.kind === "dynamic") return dynamicType;
     if (!isCollection(list))
@@ -148,40 +148,46 @@ const reverse: EagerFunction = {
   },
   call: ([list]) => {
     const reversed = [...elements(list)].reverse();
-    return list!.type.kind === "set" ? listValue(list!.type.element, reversed) : like(list!, reversed);
+    return list!.type.kind === "set"
+      ? listValue(list!.type.element, reversed)
+      : rebuildSequence(list!, reversed);
   },
 };
 
 const slice: EagerFunction = {
   name: "slice",
-  params: [container("list"), parameter("start_index", numberType), parameter("end_index", numberType)],
+  params: [
+    collectionParameter("list"),
+    parameter("start_index", numberType),
+    parameter("end_index", numberType),
+  ],
   returnType: ([list]) =>
     list === undefined || isSequence(list) || list.type.kind === "dynamic"
-      ? sameKind(list)
+      ? sliceResultType(list)
       : functionError(
           "cannot slice a set, because its elements do not have indices; explicitly convert to a list if the ordering of the result is not important",
           0,
         ),
   call: ([list, startValue, endValue]) => {
-    const start = wholeNumber(startValue, 1, 0);
+    const start = integerArgument(startValue, 1, 0);
     if (typeof start === "object") return start;
-    const end = wholeNumber(endValue, 2, 0);
+    const end = integerArgument(endValue, 2, 0);
     if (typeof end === "object") return end;
     const all = elements(list);
     if (end > all.length) {
       return functionError("end index must not be greater than the length of the list", 2);
     }
     if (start > end) return functionError("start index must not be greater than end index", 1);
-    return like(list!, all.slice(start, end));
+    return rebuildSequence(list!, all.slice(start, end));
   },
 };
 
 const chunklist: EagerFunction = {
   name: "chunklist",
-  params: [parameter("list", listOf(dynamicType), inside), parameter("size", numberType)],
+  params: [parameter("list", listOf(dynamicType), passThroughElements), parameter("size", numberType)],
   returnType: ([list]) => listOf(list?.type ?? dynamicType),
   call: ([list, sizeValue]) => {
-    const chunk = wholeNumber(sizeValue, 1, 0);
+    const chunk = integerArgument(sizeValue, 1, 0);
     if (typeof chunk === "object") return functionError("the size argument must be positive", 1);
     const all = elements(list);
     const step = chunk === 0 ? Math.max(1, all.length) : chunk;
@@ -198,7 +204,7 @@ const range: EagerFunction = {
   variadic: parameter("params", numberType),
   returnType: listOf(numberType),
   call: (args) => {
-    const bounds = rangeBounds(args.map(number));
+    const bounds = rangeBounds(args.map(numberArgument));
     if ("error" in bounds) return bounds;
     const { start, limit, step } = bounds;
     const values: Value[] = [];

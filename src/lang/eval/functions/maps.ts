@@ -23,7 +23,14 @@ import {
   type Value,
 } from "../../../values/value.ts";
 import { type EagerFunction, functionError } from "../function-definition.ts";
-import { container, elements, entries, inside, parameter, text } from "./arguments.ts";
+import {
+  collectionParameter,
+  elements,
+  entries,
+  parameter,
+  passThroughElements,
+  stringArgument,
+} from "./arguments.ts";
 
 const isMapping = ({ type }: Value): boolean =>
   type.kind === "map" || type.kind === "object" || type.kind === "dynamic";
@@ -53,7 +60,7 @@ const keys: EagerFunction = {
 
 const values: EagerFunction = {
   name: "values",
-  params: [container("mapping")],
+  params: [collectionParameter("mapping")],
   returnType: ([map]) => {
     if (map === undefined || map.type.kind === "dynamic") return dynamicType;
     if (map.type.kind === "map") return listOf(map.type.element);
@@ -69,7 +76,7 @@ const values: EagerFunction = {
 
 const lookup: EagerFunction = {
   name: "lookup",
-  params: [container("inputMap"), parameter("key", stringType)],
+  params: [collectionParameter("inputMap"), parameter("key", stringType)],
   variadic: parameter("default", dynamicType, { allowNull: true, allowUnknown: true, allowMarked: true }),
   returnType: ([map, key, fallback, ...rest]) => {
     if (rest.length > 0)
@@ -78,14 +85,14 @@ const lookup: EagerFunction = {
       return functionError("lookup() requires a map as the first argument", 0);
     if (map.type.kind === "map") return map.type.element;
     if (map.type.kind !== "object" || key === undefined || isUnknown(key)) return dynamicType;
-    const name = text(key);
+    const name = stringArgument(key);
     if (Object.hasOwn(map.type.attributes, name)) return map.type.attributes[name]!;
     return fallback?.type ?? dynamicType;
   },
   call: ([map, key, fallback]) => {
-    const found = entries(map).get(text(key));
+    const found = entries(map).get(stringArgument(key));
     if (found === undefined && fallback === undefined) {
-      return functionError(`the given object has no attribute ${JSON.stringify(text(key))}`, 0);
+      return functionError(`the given object has no attribute ${JSON.stringify(stringArgument(key))}`, 0);
     }
     if (map!.type.kind !== "map" || fallback === undefined) return found ?? fallback!;
     // The default must be convertible to the element type even if the key exists.
@@ -98,11 +105,14 @@ const lookup: EagerFunction = {
 const merge: EagerFunction = {
   name: "merge",
   params: [],
-  variadic: parameter("maps", dynamicType, { ...inside, allowNull: true }),
+  variadic: parameter("maps", dynamicType, { ...passThroughElements, allowNull: true }),
   returnType: (args) => {
-    const wrong = args.findIndex((value) => !isMapping(value));
-    if (wrong >= 0)
-      return functionError(`arguments must be maps or objects, got "${args[wrong]!.type.kind}"`, wrong);
+    const invalidIndex = args.findIndex((value) => !isMapping(value));
+    if (invalidIndex >= 0)
+      return functionError(
+        `arguments must be maps or objects, got "${args[invalidIndex]!.type.kind}"`,
+        invalidIndex,
+      );
     const [first] = args;
     if (first?.type.kind === "map" && args.every(({ type }) => typeEquals(type, first.type)))
       return first.type;
@@ -124,7 +134,7 @@ const merge: EagerFunction = {
 
 const zipmap: EagerFunction = {
   name: "zipmap",
-  params: [parameter("keys", listOf(stringType)), container("values")],
+  params: [parameter("keys", listOf(stringType)), collectionParameter("values")],
   returnType: ([, list]) => {
     if (list === undefined || list.type.kind === "dynamic" || list.type.kind === "tuple") return dynamicType;
     return list.type.kind === "list"
@@ -138,7 +148,7 @@ const zipmap: EagerFunction = {
         `number of keys (${elements(names).length}) does not match number of values (${all.length})`,
       );
     }
-    const map = new Map(elements(names).map((name, i) => [text(name), all[i]!]));
+    const map = new Map(elements(names).map((name, i) => [stringArgument(name), all[i]!]));
     return list!.type.kind === "list" ? mapValue(list!.type.element, map) : objectValue(map);
   },
 };
@@ -148,13 +158,16 @@ const transpose: EagerFunction = {
   params: [parameter("values", mapOf(listOf(stringType)))],
   returnType: mapOf(listOf(stringType)),
   call: ([map]) => {
-    const turned = new Map<string, Value[]>();
+    const transposed = new Map<string, Value[]>();
     for (const [key, list] of sortedEntries(entries(map))) {
       for (const value of elements(list)) {
-        turned.set(text(value), [...(turned.get(text(value)) ?? []), stringValue(key)]);
+        transposed.set(stringArgument(value), [
+          ...(transposed.get(stringArgument(value)) ?? []),
+          stringValue(key),
+        ]);
       }
     }
-    const data = [...turned].map(([name, list]) => [name, listValue(stringType, list)] as const);
+    const data = [...transposed].map(([name, list]) => [name, listValue(stringType, list)] as const);
     return mapValue(listOf(stringType), new Map(data));
   },
 };
@@ -170,9 +183,9 @@ const coalesce: EagerFunction = {
     const type = unify(args.map(({ type }) => type));
     if (type !== undefined) return type;
     const kinds = args.map(({ type }) => type.kind);
-    const open =
+    const isUndetermined =
       kinds.includes("dynamic") && kinds.every((kind) => kind === "dynamic" || isPrimitiveKind(kind));
-    return open ? dynamicType : functionError("all arguments must have the same type");
+    return isUndetermined ? dynamicType : functionError("all arguments must have the same type");
   },
   call: (args) => {
     const type = unify(args.map((value) => value.type)) ?? dynamicType;

@@ -9,7 +9,7 @@ import {
   functionError,
   isFunctionError,
 } from "../function-definition.ts";
-import { number, parameter, stringFunction, text, wholeNumber } from "./arguments.ts";
+import { integerArgument, numberArgument, parameter, stringArgument, stringFunction } from "./arguments.ts";
 
 /** An IP network, which consists of an address with all host bits cleared and a prefix length in bits. */
 interface Network extends Address {
@@ -23,21 +23,21 @@ function parseNetwork(cidr: string): Network | FunctionError {
   if (address === undefined || length === "" || prefix > address.bits) {
     return functionError(`invalid CIDR expression: invalid CIDR address: ${cidr}`);
   }
-  return unmapped({ ...masked(address, prefix), prefix });
+  return unmapIpv4({ ...clearHostBits(address, prefix), prefix });
 }
 
 /** Converts an IPv4-mapped IPv6 network to the equivalent IPv4 network. Other networks are returned unchanged. */
-function unmapped(network: Network): Network {
+function unmapIpv4(network: Network): Network {
   const isMapped = network.bits === 128 && network.prefix >= 96 && network.value >> 32n === 0xffffn;
   return isMapped ? { bits: 32, value: network.value & 0xffff_ffffn, prefix: network.prefix - 96 } : network;
 }
 
-function masked({ value, bits }: Address, prefix: number): Address {
+function clearHostBits({ value, bits }: Address, prefix: number): Address {
   const hostBits = BigInt(bits - prefix);
   return { bits, value: (value >> hostBits) << hostBits };
 }
 
-const networkText = (network: Network): string => `${addressText(network)}/${network.prefix}`;
+const formatNetwork = (network: Network): string => `${addressText(network)}/${network.prefix}`;
 
 function cidrhost(cidr: string, host: bigint): string | FunctionError {
   const network = parseNetwork(cidr);
@@ -55,7 +55,7 @@ function cidrnetmask(cidr: string): string | FunctionError {
   const network = parseNetwork(cidr);
   if (isFunctionError(network)) return network;
   if (network.bits !== 32) return functionError(`IPv6 addresses cannot have a netmask: ${cidr}`);
-  return addressText(masked({ bits: 32, value: 0xffff_ffffn }, network.prefix));
+  return addressText(clearHostBits({ bits: 32, value: 0xffff_ffffn }, network.prefix));
 }
 
 function cidrsubnet(cidr: string, newBits: number, index: bigint): string | FunctionError {
@@ -69,7 +69,7 @@ function cidrsubnet(cidr: string, newBits: number, index: bigint): string | Func
     return functionError(`prefix extension of ${newBits} does not accommodate a subnet numbered ${index}`);
   }
   const value = network.value + (index << BigInt(network.bits - prefix));
-  return networkText({ bits: network.bits, value, prefix });
+  return formatNetwork({ bits: network.bits, value, prefix });
 }
 
 function cidrsubnets(cidr: string, sizes: readonly Value[]): Value | FunctionError {
@@ -79,7 +79,7 @@ function cidrsubnets(cidr: string, sizes: readonly Value[]): Value | FunctionErr
   const subnets: Network[] = [];
   let free = network.value;
   for (const [i, size] of sizes.entries()) {
-    const newBits = wholeNumber(size, i + 1);
+    const newBits = integerArgument(size, i + 1);
     if (typeof newBits === "object") return newBits;
     if (newBits < 1) return functionError("must extend prefix by at least one bit", i + 1);
     if (newBits > 32) return functionError("may not extend prefix by more than 32 bits", i + 1);
@@ -95,7 +95,7 @@ function cidrsubnets(cidr: string, sizes: readonly Value[]): Value | FunctionErr
     const value = ((free + step - 1n) / step) * step;
     if (value + step > end) {
       const last = subnets.at(-1);
-      const after = last === undefined ? "" : ` after ${networkText(last)}`;
+      const after = last === undefined ? "" : ` after ${formatNetwork(last)}`;
       return functionError(
         `not enough remaining address space for a subnet with a prefix of ${prefix} bits${after}`,
         i + 1,
@@ -106,7 +106,7 @@ function cidrsubnets(cidr: string, sizes: readonly Value[]): Value | FunctionErr
   }
   return listValue(
     stringType,
-    subnets.map((subnet) => stringValue(networkText(subnet))),
+    subnets.map((subnet) => stringValue(formatNetwork(subnet))),
   );
 }
 
@@ -118,7 +118,7 @@ function cidrcontains(containing: string, contained: string): boolean | Function
   if (isFunctionError(inner)) return functionError(`invalid IP address or prefix: ${contained}`);
   if (inner.bits !== outer.bits)
     return functionError(`address family mismatch: ${containing} vs. ${contained}`);
-  return inner.prefix >= outer.prefix && masked(inner, outer.prefix).value === outer.value;
+  return inner.prefix >= outer.prefix && clearHostBits(inner, outer.prefix).value === outer.value;
 }
 
 const prefixParameter = parameter("prefix", stringType);
@@ -130,8 +130,8 @@ export const networkFunctions: readonly EagerFunction[] = [
     params: [prefixParameter, parameter("hostnum", numberType)],
     returnType: stringType,
     call: ([prefix, host]) => {
-      if (!number(host).isInteger) return functionError("a whole number is required", 1);
-      const result = cidrhost(text(prefix), number(host).toBigInt());
+      if (!numberArgument(host).isInteger) return functionError("a whole number is required", 1);
+      const result = cidrhost(stringArgument(prefix), numberArgument(host).toBigInt());
       return typeof result === "string" ? stringValue(result) : result;
     },
   },
@@ -140,10 +140,10 @@ export const networkFunctions: readonly EagerFunction[] = [
     params: [prefixParameter, parameter("newbits", numberType), parameter("netnum", numberType)],
     returnType: stringType,
     call: ([prefix, bits, index]) => {
-      const newBits = wholeNumber(bits, 1, 0);
+      const newBits = integerArgument(bits, 1, 0);
       if (typeof newBits === "object") return newBits;
-      if (!number(index).isInteger) return functionError("a whole number is required", 2);
-      const result = cidrsubnet(text(prefix), newBits, number(index).toBigInt());
+      if (!numberArgument(index).isInteger) return functionError("a whole number is required", 2);
+      const result = cidrsubnet(stringArgument(prefix), newBits, numberArgument(index).toBigInt());
       return typeof result === "string" ? stringValue(result) : result;
     },
   },
@@ -152,14 +152,14 @@ export const networkFunctions: readonly EagerFunction[] = [
     params: [prefixParameter],
     variadic: parameter("newbits", numberType),
     returnType: listOf(stringType),
-    call: ([prefix, ...sizes]) => cidrsubnets(text(prefix), sizes),
+    call: ([prefix, ...sizes]) => cidrsubnets(stringArgument(prefix), sizes),
   },
   {
     name: "cidrcontains",
     params: [parameter("containing_prefix", stringType), parameter("contained_ip_or_prefix", stringType)],
     returnType: boolType,
     call: ([containing, contained]) => {
-      const result = cidrcontains(text(containing), text(contained));
+      const result = cidrcontains(stringArgument(containing), stringArgument(contained));
       return typeof result === "boolean" ? boolValue(result) : result;
     },
   },

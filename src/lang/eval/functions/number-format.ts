@@ -9,7 +9,7 @@ interface Decimal {
   readonly point: number;
 }
 
-function decimalOf(number: BigFloat, exact: boolean): Decimal {
+function toDecimal(number: BigFloat, exact: boolean): Decimal {
   const written = exact ? number.toExactString() : number.toString();
   const [whole = "", fraction = ""] = written.replace("-", "").split(".");
   const all = whole + fraction;
@@ -23,40 +23,40 @@ function roundDigits(decimal: Decimal, count: number): Decimal {
   const { digits, point } = decimal;
   if (count >= digits.length) return decimal;
   if (count < 0) return { ...decimal, digits: "", point: 1 };
-  const kept = digits.slice(0, count);
+  const leadingDigits = digits.slice(0, count);
   const rest = digits.slice(count);
   const half = `5${"0".repeat(rest.length - 1)}`;
-  const odd = Number(kept.at(-1) ?? "0") % 2 === 1;
-  if (rest < half || (rest === half && !odd)) return trimmed({ ...decimal, digits: kept });
-  const up = (BigInt(kept || "0") + 1n).toString().padStart(count, "0");
-  return trimmed({ ...decimal, digits: up, point: point + (up.length > count ? 1 : 0) });
+  const odd = Number(leadingDigits.at(-1) ?? "0") % 2 === 1;
+  if (rest < half || (rest === half && !odd)) return trimTrailingZeros({ ...decimal, digits: leadingDigits });
+  const up = (BigInt(leadingDigits || "0") + 1n).toString().padStart(count, "0");
+  return trimTrailingZeros({ ...decimal, digits: up, point: point + (up.length > count ? 1 : 0) });
 }
 
-function trimmed(decimal: Decimal): Decimal {
+function trimTrailingZeros(decimal: Decimal): Decimal {
   const digits = withoutZeros(decimal.digits);
   return { ...decimal, digits, point: digits === "" ? 1 : decimal.point };
 }
 
 /** Formats a number as `%f` does, with exactly `places` decimal places. */
-export function decimalText(number: BigFloat, places: number): string {
-  const exact = decimalOf(number, true);
+export function formatFixed(number: BigFloat, places: number): string {
+  const exact = toDecimal(number, true);
   const { negative, digits, point } = roundDigits(exact, exact.point + places);
-  return (negative ? "-" : "") + fixed(digits, point, places);
+  return (negative ? "-" : "") + joinFixedDigits(digits, point, places);
 }
 
-function fixed(digits: string, point: number, places: number): string {
+function joinFixedDigits(digits: string, point: number, places: number): string {
   const whole = point > 0 ? digits.slice(0, point).padEnd(point, "0") : "0";
   const fraction = (point < 0 ? "0".repeat(-point) : "") + digits.slice(Math.max(0, point));
   return whole + (places > 0 ? `.${fraction.padEnd(places, "0").slice(0, places)}` : "");
 }
 
 /** Formats a number in scientific notation as `%e` does, with `places` digits after the decimal point. */
-export function exponentText(number: BigFloat, places: number): string {
-  const { negative, digits, point } = roundDigits(decimalOf(number, true), places + 1);
-  return (negative ? "-" : "") + scientific(digits, point, places);
+export function formatScientific(number: BigFloat, places: number): string {
+  const { negative, digits, point } = roundDigits(toDecimal(number, true), places + 1);
+  return (negative ? "-" : "") + joinScientificDigits(digits, point, places);
 }
 
-function scientific(digits: string, point: number, places: number): string {
+function joinScientificDigits(digits: string, point: number, places: number): string {
   const exponent = digits === "" ? 0 : point - 1;
   const fraction = places > 0 ? `.${digits.slice(1).padEnd(places, "0")}` : "";
   const size = String(Math.abs(exponent)).padStart(2, "0");
@@ -67,18 +67,18 @@ function scientific(digits: string, point: number, places: number): string {
  * Formats a number as `%g` does. Scientific notation is used if the exponent is less than -4 or at least the precision,
  * for which the default threshold is 6.
  */
-export function shortestText(number: BigFloat, precision?: number): string {
+export function formatGeneral(number: BigFloat, precision?: number): string {
   if (!number.isFinite) return number.toString();
   const decimal =
     precision === undefined
-      ? decimalOf(number, false)
-      : roundDigits(decimalOf(number, true), Math.max(1, precision));
+      ? toDecimal(number, false)
+      : roundDigits(toDecimal(number, true), Math.max(1, precision));
   const { negative, digits, point } = decimal;
   let limit = precision ?? 6;
   if (precision !== undefined && limit > digits.length && digits.length >= point) limit = digits.length;
   const exponent = point - 1;
   const sign = negative ? "-" : "";
   if (exponent < -4 || exponent >= Math.max(1, limit))
-    return sign + scientific(digits, point, digits.length - 1);
-  return sign + fixed(digits, point, Math.max(0, digits.length - point));
+    return sign + joinScientificDigits(digits, point, digits.length - 1);
+  return sign + joinFixedDigits(digits, point, Math.max(0, digits.length - point));
 }

@@ -4,7 +4,15 @@ import { convert, isConversionError } from "../../../values/convert.ts";
 import { dynamicType, numberType } from "../../../values/type.ts";
 import { numberValue } from "../../../values/value.ts";
 import { type EagerFunction, functionError } from "../function-definition.ts";
-import { elements, isCollection, number, numberFunction, parameter, text, wholeNumber } from "./arguments.ts";
+import {
+  elements,
+  integerArgument,
+  isCollection,
+  numberArgument,
+  numberFunction,
+  parameter,
+  stringArgument,
+} from "./arguments.ts";
 
 /** Rounds a number to an integer, upwards if `direction` is 1 and downwards if it is -1. */
 function round(value: BigFloat, direction: 1 | -1): BigFloat {
@@ -13,21 +21,22 @@ function round(value: BigFloat, direction: 1 | -1): BigFloat {
   return value.sign === direction ? whole.add(BigFloat.of(direction)) : whole;
 }
 
-const machineInteger = "value must be a whole number, between -9223372036854775808 and 9223372036854775807";
+const int64RequiredMessage =
+  "value must be a whole number, between -9223372036854775808 and 9223372036854775807";
 
 /** Checks whether a number is a signed 64-bit integer, which OpenTofu's `signum` requires. */
-function isMachineInteger(value: BigFloat): boolean {
+function isInt64(value: BigFloat): boolean {
   return value.isInteger && BigInt.asIntN(64, value.toBigInt()) === value.toBigInt();
 }
 
-function extreme(name: "min" | "max", order: 1 | -1): EagerFunction {
+function minMaxFunction(name: "min" | "max", order: 1 | -1): EagerFunction {
   return {
     name,
     params: [],
     variadic: parameter("numbers", numberType),
     returnType: numberType,
     call: (args) => {
-      const [first, ...others] = args.map(number);
+      const [first, ...others] = args.map(numberArgument);
       if (first === undefined) return functionError("must pass at least one number");
       return numberValue(
         others.reduce((best, other) => (other.compare(best) === order ? other : best), first),
@@ -40,7 +49,7 @@ function extreme(name: "min" | "max", order: 1 | -1): EagerFunction {
  * Declares a function that calculates in double precision, as OpenTofu's Go implementation does. A NaN result is an
  * error.
  */
-function floating(
+function floatFunction(
   name: string,
   params: readonly string[],
   calculate: (a: number, b: number) => number,
@@ -65,7 +74,7 @@ const sum: EagerFunction = {
       if (isConversionError(conversion) || conversion.value.data === null) {
         return functionError("argument must be list, set, or tuple of number values", 0);
       }
-      total = total.add(number(conversion.value));
+      total = total.add(numberArgument(conversion.value));
     }
     return numberValue(total);
   },
@@ -79,13 +88,16 @@ const parseint: EagerFunction = {
       ? numberType
       : functionError(`first argument must be a string, not ${value.type.kind}`, 0),
   call: ([value, baseValue]) => {
-    const base = wholeNumber(baseValue, 1);
+    const base = integerArgument(baseValue, 1);
     if (typeof base === "object" || base < 2 || base > 62) {
       return functionError("base must be a whole number between 2 and 62 inclusive", 1);
     }
-    const parsed = parseDigits(text(value), base);
+    const parsed = parseDigits(stringArgument(value), base);
     if (parsed !== undefined) return numberValue(parsed);
-    return functionError(`cannot parse ${JSON.stringify(text(value))} as a base ${base} integer`, 0);
+    return functionError(
+      `cannot parse ${JSON.stringify(stringArgument(value))} as a base ${base} integer`,
+      0,
+    );
   },
 };
 
@@ -114,12 +126,12 @@ export const numberFunctions: readonly EagerFunction[] = [
   numberFunction("ceil", ["num"], (value) => round(value!, 1)),
   numberFunction("floor", ["num"], (value) => round(value!, -1)),
   numberFunction("signum", ["num"], (value) =>
-    isMachineInteger(value!) ? BigFloat.of(value!.sign) : functionError(machineInteger, 0),
+    isInt64(value!) ? BigFloat.of(value!.sign) : functionError(int64RequiredMessage, 0),
   ),
-  floating("log", ["num", "base"], (value, base) => Math.log(value) / Math.log(base)),
-  floating("pow", ["num", "power"], (value, power) => value ** power),
-  extreme("max", 1),
-  extreme("min", -1),
+  floatFunction("log", ["num", "base"], (value, base) => Math.log(value) / Math.log(base)),
+  floatFunction("pow", ["num", "power"], (value, power) => value ** power),
+  minMaxFunction("max", 1),
+  minMaxFunction("min", -1),
   sum,
   parseint,
 ];

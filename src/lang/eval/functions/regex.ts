@@ -9,9 +9,9 @@ import {
   tupleValue,
   type Value,
 } from "../../../values/value.ts";
-import { type GoMatch, goRegExp, isGoRegExp } from "../../regexp/go-regexp.ts";
+import { compileGoRegExp, type GoMatch, isGoRegExp } from "../../regexp/go-regexp.ts";
 import { type EagerFunction, type FunctionError, functionError } from "../function-definition.ts";
-import { badPattern, parameter, text } from "./arguments.ts";
+import { invalidPatternError, parameter, stringArgument } from "./arguments.ts";
 
 /**
  * Returns the type of one match of a pattern: a string if it has no capture groups, a tuple for unnamed groups, or an
@@ -19,8 +19,8 @@ import { badPattern, parameter, text } from "./arguments.ts";
  */
 function matchType(pattern: Value | undefined): Type | FunctionError {
   if (pattern === undefined || isUnknown(pattern)) return dynamicType;
-  const regExp = goRegExp(text(pattern));
-  if (!isGoRegExp(regExp)) return badPattern(regExp, 0);
+  const regExp = compileGoRegExp(stringArgument(pattern));
+  if (!isGoRegExp(regExp)) return invalidPatternError(regExp, 0);
   const names = regExp.groupNames.filter((name) => name !== undefined);
   if (regExp.groupNames.length === 0) return stringType;
   if (names.length === 0) return tupleOf(regExp.groupNames.map(() => stringType));
@@ -47,9 +47,9 @@ export const regexFunctions: readonly EagerFunction[] = [
     params,
     returnType: ([pattern]) => matchType(pattern),
     call: ([pattern, string]) => {
-      const regExp = goRegExp(text(pattern));
-      if (!isGoRegExp(regExp)) return badPattern(regExp, 0);
-      const [match] = regExp.matches(text(string));
+      const regExp = compileGoRegExp(stringArgument(pattern));
+      if (!isGoRegExp(regExp)) return invalidPatternError(regExp, 0);
+      const [match] = regExp.matches(stringArgument(string));
       return match === undefined
         ? functionError("pattern did not match any part of the given string")
         : matchValue(match);
@@ -65,9 +65,9 @@ export const regexFunctions: readonly EagerFunction[] = [
     call: ([pattern, string]) => {
       const type = matchType(pattern);
       if ("error" in type) return type;
-      const regExp = goRegExp(text(pattern));
-      if (!isGoRegExp(regExp)) return badPattern(regExp, 0);
-      return { type: listOf(type), data: Array.from(regExp.matches(text(string)), matchValue) };
+      const regExp = compileGoRegExp(stringArgument(pattern));
+      if (!isGoRegExp(regExp)) return invalidPatternError(regExp, 0);
+      return { type: listOf(type), data: Array.from(regExp.matches(stringArgument(string)), matchValue) };
     },
   },
 ];

@@ -12,7 +12,9 @@ import {
 import type { EagerFunction } from "../function-definition.ts";
 import { parameter } from "./arguments.ts";
 
-const asItIs = [parameter("value", dynamicType, { allowNull: true, allowUnknown: true, allowMarked: true })];
+const anyValueParams = [
+  parameter("value", dynamicType, { allowNull: true, allowUnknown: true, allowMarked: true }),
+];
 const sameType = ([value]: readonly Value[]): Type => value?.type ?? dynamicType;
 
 function withoutSensitive(value: Value): Value {
@@ -23,19 +25,19 @@ function withoutSensitive(value: Value): Value {
 export const sensitivityFunctions: readonly EagerFunction[] = [
   {
     name: "sensitive",
-    params: asItIs,
+    params: anyValueParams,
     returnType: sameType,
     call: ([value]) => withMark(value!, "sensitive"),
   },
   {
     name: "nonsensitive",
-    params: asItIs,
+    params: anyValueParams,
     returnType: sameType,
     call: ([value]) => withoutSensitive(value!),
   },
   {
     name: "issensitive",
-    params: asItIs,
+    params: anyValueParams,
     returnType: boolType,
     // The sensitivity of an unknown value can still change when it becomes known.
     call: ([value]) =>
@@ -43,7 +45,7 @@ export const sensitivityFunctions: readonly EagerFunction[] = [
   },
   {
     name: "ephemeralasnull",
-    params: asItIs,
+    params: anyValueParams,
     returnType: sameType,
     call: ([value]) => (isMarked(value!, "ephemeral") ? nullValue(value!.type) : value!),
   },

@@ -6,15 +6,15 @@ import { membership } from "../../../values/set-order.ts";
 import { dynamicType, listOf, setOf, type Type, tupleOf } from "../../../values/type.ts";
 import { unify } from "../../../values/unify.ts";
 import { listValue, setValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
-import { mostItems } from "../evaluator.ts";
+import { maximumItems } from "../evaluator.ts";
 import { type EagerFunction, functionError } from "../function-definition.ts";
-import { elements, type Flags, isCollection, parameter } from "./arguments.ts";
+import { elements, isCollection, type ParameterFlags, parameter } from "./arguments.ts";
 
 /**
  * Declares a function that converts its arguments to sets of a common element type and combines them from left to
  * right.
  */
-function algebra(
+function setOperation(
   name: string,
   params: readonly string[],
   combine: (first: readonly Value[], second: readonly Value[]) => readonly Value[],
@@ -22,7 +22,7 @@ function algebra(
   const returnType = (args: readonly Value[]): Type => setOf(unify(args.map(elementType)) ?? dynamicType);
   // Only a union can accept unknown elements, because the other operations depend on whether an element is in both
   // sets.
-  const flags: Flags = name === "setunion" ? { allowUnknown: "inside" } : {};
+  const flags: ParameterFlags = name === "setunion" ? { allowUnknown: "inside" } : {};
   const sets = params.map((param) => parameter(param, setOf(dynamicType), flags));
   return {
     name,
@@ -56,8 +56,8 @@ const setproduct: EagerFunction = {
   variadic: parameter("sets", dynamicType, { allowMarked: "inside", allowUnknown: "inside" }),
   returnType: (args) => {
     if (args.length < 2) return functionError("at least two arguments are required");
-    const wrong = args.findIndex((value) => !isCollection(value) && value.type.kind !== "dynamic");
-    if (wrong >= 0) return functionError("a set or a list is required", wrong);
+    const invalidIndex = args.findIndex((value) => !isCollection(value) && value.type.kind !== "dynamic");
+    if (invalidIndex >= 0) return functionError("a set or a list is required", invalidIndex);
     const types = args.map(memberType);
     if (types.some((type) => type === undefined))
       return functionError("all elements must be of the same type");
@@ -73,7 +73,7 @@ const setproduct: EagerFunction = {
       );
     }
     const count = args.reduce((product, set) => product * elements(set).length, 1);
-    if (count > mostItems) return functionError(`the product has more than ${mostItems} elements`);
+    if (count > maximumItems) return functionError(`the product has more than ${maximumItems} elements`);
     const types = args.map((value) => memberType(value) ?? dynamicType);
     let rows: readonly (readonly Value[])[] = [[]];
     for (const [i, set] of args.entries()) {
@@ -96,9 +96,9 @@ function memberType(value: Value): Type | undefined {
 }
 
 export const setFunctions: readonly EagerFunction[] = [
-  algebra("setunion", ["first_set"], (first, second) => [...first, ...second]),
-  algebra("setintersection", ["first_set"], (first, second) => first.filter(membership(second))),
-  algebra("setsubtract", ["a", "b"], (first, second) => {
+  setOperation("setunion", ["first_set"], (first, second) => [...first, ...second]),
+  setOperation("setintersection", ["first_set"], (first, second) => first.filter(membership(second))),
+  setOperation("setsubtract", ["a", "b"], (first, second) => {
     const isRemoved = membership(second);
     return first.filter((value) => !isRemoved(value));
   }),

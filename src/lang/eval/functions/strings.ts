@@ -3,10 +3,17 @@
 import { boolType, listOf, numberType, stringType } from "../../../values/type.ts";
 import { boolValue, listValue, stringValue, Unknown, unknownValue } from "../../../values/value.ts";
 import { leadingWhiteSpace, trimEnd } from "../../hcl/scan/characters.ts";
-import { expandReplacement, type GoRegExp, goRegExp, isGoRegExp } from "../../regexp/go-regexp.ts";
+import { compileGoRegExp, expandReplacement, type GoRegExp, isGoRegExp } from "../../regexp/go-regexp.ts";
 import { type EagerFunction, functionError } from "../function-definition.ts";
-import { badPattern, elements, parameter, stringFunction, text, wholeNumber } from "./arguments.ts";
-import { characters } from "./characters.ts";
+import {
+  elements,
+  integerArgument,
+  invalidPatternError,
+  parameter,
+  stringArgument,
+  stringFunction,
+} from "./arguments.ts";
+import { splitCharacters } from "./characters.ts";
 import { lower, title, upper } from "./letter-case.ts";
 
 function trimSet(value: string, cutset: string): string {
@@ -48,15 +55,15 @@ function replaceMatches(value: string, pattern: GoRegExp, replacement: string): 
   return parts.join("") + value.slice(end);
 }
 
-const test = (
+const stringPredicate = (
   name: string,
   param: string,
-  holds: (value: string, part: string) => boolean,
+  predicate: (value: string, part: string) => boolean,
 ): EagerFunction => ({
   name,
   params: [parameter("str", stringType), parameter(param, stringType)],
   returnType: boolType,
-  call: ([value, part]) => boolValue(holds(text(value), text(part))),
+  call: ([value, part]) => boolValue(predicate(stringArgument(value), stringArgument(part))),
 });
 
 /** The `startswith` function. It can return a known result for an unknown string whose prefix is known. */
@@ -65,8 +72,8 @@ const startswith: EagerFunction = {
   params: [parameter("str", stringType, { allowUnknown: true }), parameter("prefix", stringType)],
   returnType: boolType,
   call: ([value, prefixValue]) => {
-    const prefix = text(prefixValue);
-    if (!(value!.data instanceof Unknown)) return boolValue(text(value).startsWith(prefix));
+    const prefix = stringArgument(prefixValue);
+    if (!(value!.data instanceof Unknown)) return boolValue(stringArgument(value).startsWith(prefix));
     const known = value!.data.refinement?.prefix ?? "";
     if (known.startsWith(prefix)) return boolValue(true);
     return prefix.startsWith(known) ? unknownValue(boolType, { notNull: true }) : boolValue(false);
@@ -86,20 +93,20 @@ export const stringFunctions: readonly EagerFunction[] = [
     value.endsWith(suffix) ? value.slice(0, value.length - suffix.length) : value,
   ),
   stringFunction("chomp", ["str"], chomp),
-  stringFunction("strrev", ["str"], (value) => characters(value).reverse().join("")),
+  stringFunction("strrev", ["str"], (value) => splitCharacters(value).reverse().join("")),
   startswith,
-  test("endswith", "suffix", (value, suffix) => value.endsWith(suffix)),
-  test("strcontains", "substr", (value, part) => value.includes(part)),
+  stringPredicate("endswith", "suffix", (value, suffix) => value.endsWith(suffix)),
+  stringPredicate("strcontains", "substr", (value, part) => value.includes(part)),
   {
     name: "substr",
     params: [parameter("str", stringType), parameter("offset", numberType), parameter("length", numberType)],
     returnType: stringType,
     call: ([value, offsetValue, lengthValue]) => {
-      const offset = wholeNumber(offsetValue, 1);
-      const length = wholeNumber(lengthValue, 2);
+      const offset = integerArgument(offsetValue, 1);
+      const length = integerArgument(lengthValue, 2);
       if (typeof offset === "object") return offset;
       if (typeof length === "object") return length;
-      const all = characters(text(value));
+      const all = splitCharacters(stringArgument(value));
       const start = offset < 0 ? Math.max(0, all.length + offset) : offset;
       // With a negative offset and a length of zero, OpenTofu returns the rest of the string.
       const toEnd = length < 0 || (length === 0 && offset < 0);
@@ -111,8 +118,8 @@ export const stringFunctions: readonly EagerFunction[] = [
     params: [parameter("spaces", numberType), parameter("str", stringType)],
     returnType: stringType,
     call: ([spacesValue, value]) => {
-      const spaces = wholeNumber(spacesValue, 0, 0, 10_000);
-      return typeof spaces === "object" ? spaces : stringValue(indent(spaces, text(value)));
+      const spaces = integerArgument(spacesValue, 0, 0, 10_000);
+      return typeof spaces === "object" ? spaces : stringValue(indent(spaces, stringArgument(value)));
     },
   },
   {
@@ -120,7 +127,10 @@ export const stringFunctions: readonly EagerFunction[] = [
     params: [parameter("separator", stringType), parameter("str", stringType)],
     returnType: listOf(stringType),
     call: ([separator, value]) => {
-      const parts = text(separator) === "" ? [...text(value)] : text(value).split(text(separator));
+      const parts =
+        stringArgument(separator) === ""
+          ? [...stringArgument(value)]
+          : stringArgument(value).split(stringArgument(separator));
       return listValue(stringType, parts.map(stringValue));
     },
   },
@@ -137,10 +147,10 @@ export const stringFunctions: readonly EagerFunction[] = [
           if (element.data === null) {
             return functionError(`element ${index} is null; cannot concatenate null values`, position + 1);
           }
-          parts.push(text(element));
+          parts.push(stringArgument(element));
         }
       }
-      return stringValue(parts.join(text(separator)));
+      return stringValue(parts.join(stringArgument(separator)));
     },
   },
   {
@@ -148,14 +158,14 @@ export const stringFunctions: readonly EagerFunction[] = [
     params: ["str", "substr", "replace"].map((name) => parameter(name, stringType)),
     returnType: stringType,
     call: (args) => {
-      const [value = "", part = "", replacement = ""] = args.map(text);
+      const [value = "", part = "", replacement = ""] = args.map(stringArgument);
       if (part.length < 2 || !part.startsWith("/") || !part.endsWith("/")) {
         return stringValue(replacePlain(value, part, replacement));
       }
-      const pattern = goRegExp(part.slice(1, -1));
+      const pattern = compileGoRegExp(part.slice(1, -1));
       return isGoRegExp(pattern)
         ? stringValue(replaceMatches(value, pattern, replacement))
-        : badPattern(pattern, 1);
+        : invalidPatternError(pattern, 1);
     },
   },
 ];

@@ -34,7 +34,7 @@ export interface FunctionTableOptions extends Clock {
  * Creates the table of OpenTofu's built-in functions, keyed by name. If `now` is undefined, as it is during planning,
  * `uuid` and `timestamp` return unknown values.
  */
-export function functionTable(options: FunctionTableOptions): ReadonlyMap<string, FunctionDefinition> {
+export function createFunctionTable(options: FunctionTableOptions): ReadonlyMap<string, FunctionDefinition> {
   const table = new Map<string, FunctionDefinition>();
   const families: readonly (readonly FunctionDefinition[])[] = [
     conversionFunctions,
@@ -56,7 +56,7 @@ export function functionTable(options: FunctionTableOptions): ReadonlyMap<string
     timeFunctions(options),
     yamlFunctions,
     [uuid(options)],
-    unavailable,
+    unsupportedFunctions,
     options.provided ?? [],
   ];
   for (const definition of families.flat()) table.set(definition.name, definition);
@@ -73,13 +73,13 @@ function uuid({ now }: Clock): FunctionDefinition {
 }
 
 /** The OpenTofu functions that Conn3x deliberately does not support, each with the reason that its error gives. */
-const reasons: Readonly<Record<string, string>> = {
+const unsupportedReasons: Readonly<Record<string, string>> = {
   bcrypt:
     "it returns a different result on each call, so every plan would show a change; hash the password once and store the hash in a variable",
   rsadecrypt: "decrypted keys should not be part of a configuration; use a key file or an SSH agent instead",
 };
 
-const unavailable = Object.entries(reasons).map(
+const unsupportedFunctions = Object.entries(unsupportedReasons).map(
   ([name, reason]): FunctionDefinition => ({
     name,
     params: [],

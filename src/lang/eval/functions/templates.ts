@@ -14,14 +14,14 @@ import {
   functionError,
   isFunctionError,
 } from "../function-definition.ts";
-import { entries, inside, parameter, text } from "./arguments.ts";
+import { entries, parameter, passThroughElements, stringArgument } from "./arguments.ts";
 import { readText } from "./files.ts";
 
 /**
  * The maximum nesting depth of templates. A template can render other templates or itself, so recursion must be
  * limited.
  */
-const deepest = 50;
+const maximumTemplateDepth = 50;
 
 /**
  * Creates the `templatefile` and `templatestring` functions.
@@ -44,13 +44,13 @@ export function templateFunctions(
   };
   const render = (file: SourceFile, variables: Value): Value | FunctionError => {
     if (depth === 0) tooDeep = false;
-    if (depth >= deepest) tooDeep = true;
+    if (depth >= maximumTemplateDepth) tooDeep = true;
     else {
-      const result = nested(() => rendered(file, variables, functions()));
+      const result = nested(() => renderTemplate(file, variables, functions()));
       if (!tooDeep || !isFunctionError(result)) return result;
     }
     // Every level returns the same error, so that the message does not accumulate the location of each nested call.
-    return functionError(`templates are nested more than ${deepest} levels deep`, 0);
+    return functionError(`templates are nested more than ${maximumTemplateDepth} levels deep`, 0);
   };
   return [
     {
@@ -60,23 +60,23 @@ export function templateFunctions(
       params: [parameter("path", stringType), parameter("vars", dynamicType, { allowUnknown: "inside" })],
       returnType: dynamicType,
       call: ([path, variables]) => {
-        const content = readText(baseDirectory, text(path));
+        const content = readText(baseDirectory, stringArgument(path));
         return typeof content === "string"
-          ? render(new SourceFile(text(path), content), variables!)
+          ? render(new SourceFile(stringArgument(path), content), variables!)
           : content;
       },
     },
     {
       name: "templatestring",
-      params: [parameter("str", stringType), parameter("vars", dynamicType, inside)],
+      params: [parameter("str", stringType), parameter("vars", dynamicType, passThroughElements)],
       returnType: dynamicType,
       call: ([source, variables]) =>
-        render(new SourceFile("<templatestring argument>", text(source)), variables!),
+        render(new SourceFile("<templatestring argument>", stringArgument(source)), variables!),
     },
   ];
 }
 
-function rendered(
+function renderTemplate(
   file: SourceFile,
   variables: Value,
   functions: ReadonlyMap<string, FunctionDefinition>,
@@ -84,10 +84,10 @@ function rendered(
   const { kind } = variables.type;
   if (kind !== "map" && kind !== "object") return functionError("invalid vars value: must be a map", 1);
   const values = entries(variables);
-  const wrong = [...values.keys()].find((name) => !isIdentifier(name));
-  if (wrong !== undefined) {
+  const invalidName = [...values.keys()].find((name) => !isIdentifier(name));
+  if (invalidName !== undefined) {
     const rule = "must start with a letter, followed by zero or more letters, digits, and underscores";
-    return functionError(`invalid template variable name ${JSON.stringify(wrong)}: ${rule}`, 1);
+    return functionError(`invalid template variable name ${JSON.stringify(invalidName)}: ${rule}`, 1);
   }
   const { parts, diagnostics } = parseTemplate(file);
   if (hasErrors(diagnostics)) return firstError(file, diagnostics);

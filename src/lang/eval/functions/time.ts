@@ -7,7 +7,7 @@ import {
   functionError,
   isFunctionError,
 } from "../function-definition.ts";
-import { parameter, stringFunction, text } from "./arguments.ts";
+import { parameter, stringArgument, stringFunction } from "./arguments.ts";
 
 interface Time {
   /** The number of nanoseconds since the Unix epoch. */
@@ -16,19 +16,20 @@ interface Time {
   readonly offsetMinutes: number;
 }
 
-const timestamp = /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d+))?(Z|([+-])(\d\d):(\d\d))$/;
+const timestampPattern = /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d+))?(Z|([+-])(\d\d):(\d\d))$/;
 
 function parseTime(value: string): Time | FunctionError {
-  const match = timestamp.exec(value);
-  if (match === null) return functionError(`not a valid RFC3339 timestamp: ${complaint(value)}`);
+  const match = timestampPattern.exec(value);
+  if (match === null)
+    return functionError(`not a valid RFC3339 timestamp: ${describeInvalidTimestamp(value)}`);
   const [, year, month, day, hour, minute, second, fraction = "", zone, sign, zoneHour, zoneMinute] = match;
   const date = new Date(0);
   // `Date.UTC` cannot be used here, because it maps the years 0 to 99 to 1900 to 1999.
   date.setUTCFullYear(Number(year), Number(month) - 1, Number(day));
   date.setUTCHours(Number(hour), Number(minute), Number(second));
   const milliseconds = date.getTime();
-  const back = date.toISOString().slice(0, 19);
-  if (back !== value.slice(0, 19))
+  const roundTrip = date.toISOString().slice(0, 19);
+  if (roundTrip !== value.slice(0, 19))
     return functionError("not a valid RFC3339 timestamp: the date or time is out of range");
   const offset = zone === "Z" ? 0 : (Number(zoneHour) * 60 + Number(zoneMinute)) * (sign === "-" ? -1 : 1);
   const nanoseconds =
@@ -36,7 +37,7 @@ function parseTime(value: string): Time | FunctionError {
   return { nanoseconds, offsetMinutes: offset };
 }
 
-function complaint(value: string): string {
+function describeInvalidTimestamp(value: string): string {
   if (!/^\d{4}-/.test(value)) return `cannot use ${JSON.stringify(value.slice(0, 4))} as year`;
   if (/^\d{4}-\d\d-\d\d[^T]/.test(value)) return "missing required time introducer 'T'";
   if (/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?$/.test(value)) return "missing UTC offset";
@@ -44,28 +45,33 @@ function complaint(value: string): string {
 }
 
 /** Returns a `Date` whose UTC fields hold the local date and time of a timestamp. */
-const local = ({ nanoseconds, offsetMinutes }: Time): Date =>
+const toLocalDate = ({ nanoseconds, offsetMinutes }: Time): Date =>
   new Date(Number(nanoseconds / 1_000_000n) + offsetMinutes * 60_000);
 
 /** Formats the year of a date with at least four digits, as Go does. */
-function yearText(date: Date): string {
+function formatYear(date: Date): string {
   const year = date.getUTCFullYear();
   return (year < 0 ? "-" : "") + String(Math.abs(year)).padStart(4, "0");
 }
 
 function formatTime(time: Time): string {
-  const date = local(time);
+  const date = toLocalDate(time);
   const afterYear = date.toISOString().slice(-20, -5);
-  return yearText(date) + afterYear + zone(time.offsetMinutes, ":", "Z");
+  return formatYear(date) + afterYear + formatOffset(time.offsetMinutes, ":", "Z");
 }
 
-function zone(offsetMinutes: number, separator: string, utc: string): string {
+function formatOffset(offsetMinutes: number, separator: string, utc: string): string {
   if (offsetMinutes === 0 && utc !== "") return utc;
   const size = Math.abs(offsetMinutes);
-  return (offsetMinutes < 0 ? "-" : "+") + two(Math.floor(size / 60)) + separator + two(size % 60);
+  return (
+    (offsetMinutes < 0 ? "-" : "+") +
+    padTwoDigits(Math.floor(size / 60)) +
+    separator +
+    padTwoDigits(size % 60)
+  );
 }
 
-const two = (value: number): string => String(value).padStart(2, "0");
+const padTwoDigits = (value: number): string => String(value).padStart(2, "0");
 
 /** The length of each of Go's duration units, in nanoseconds. */
 const units: Readonly<Record<string, bigint>> = {
@@ -132,7 +138,7 @@ function formatdate(format: string, value: string): string | FunctionError {
       }
       result += token === "''" ? "'" : token.slice(1, -1).replaceAll("''", "'");
     } else if (/^[A-Za-z]/.test(token)) {
-      const text = verbText(token, time);
+      const text = formatVerb(token, time);
       if (typeof text === "object") return { ...text, argument: 0 };
       result += text;
     } else result += token;
@@ -145,34 +151,34 @@ function isClosed(token: string): boolean {
   return (token.split("'").length - 1) % 2 === 0;
 }
 
-function verbText(verb: string, time: Time): string | FunctionError {
-  const date = local(time);
+function formatVerb(verb: string, time: Time): string | FunctionError {
+  const date = toLocalDate(time);
   const hour = date.getUTCHours();
   const choices: Readonly<Record<string, string>> = {
-    YY: two(date.getUTCFullYear() % 100),
-    YYYY: yearText(date),
+    YY: padTwoDigits(date.getUTCFullYear() % 100),
+    YYYY: formatYear(date),
     M: String(date.getUTCMonth() + 1),
-    MM: two(date.getUTCMonth() + 1),
+    MM: padTwoDigits(date.getUTCMonth() + 1),
     MMM: months[date.getUTCMonth()]!.slice(0, 3),
     MMMM: months[date.getUTCMonth()]!,
     D: String(date.getUTCDate()),
-    DD: two(date.getUTCDate()),
+    DD: padTwoDigits(date.getUTCDate()),
     EEE: weekdays[date.getUTCDay()]!.slice(0, 3),
     EEEE: weekdays[date.getUTCDay()]!,
     h: String(hour),
-    hh: two(hour),
+    hh: padTwoDigits(hour),
     H: String(hour % 12 || 12),
-    HH: two(hour % 12 || 12),
+    HH: padTwoDigits(hour % 12 || 12),
     AA: hour < 12 ? "AM" : "PM",
     aa: hour < 12 ? "am" : "pm",
     m: String(date.getUTCMinutes()),
-    mm: two(date.getUTCMinutes()),
+    mm: padTwoDigits(date.getUTCMinutes()),
     s: String(date.getUTCSeconds()),
-    ss: two(date.getUTCSeconds()),
-    Z: zone(time.offsetMinutes, ":", "Z"),
-    ZZZ: zone(time.offsetMinutes, "", "UTC"),
-    ZZZZ: zone(time.offsetMinutes, "", ""),
-    ZZZZZ: zone(time.offsetMinutes, ":", ""),
+    ss: padTwoDigits(date.getUTCSeconds()),
+    Z: formatOffset(time.offsetMinutes, ":", "Z"),
+    ZZZ: formatOffset(time.offsetMinutes, "", "UTC"),
+    ZZZZ: formatOffset(time.offsetMinutes, "", ""),
+    ZZZZZ: formatOffset(time.offsetMinutes, ":", ""),
   };
   if (Object.hasOwn(choices, verb)) return choices[verb]!;
   const forms = Object.keys(choices).filter((form) => form[0] === verb[0]);
@@ -190,7 +196,7 @@ export interface Clock {
   readonly now?: Date;
 }
 
-const seconds = (date: Date): string => date.toISOString().replace(/\.\d+Z$/, "Z");
+const formatToSeconds = (date: Date): string => date.toISOString().replace(/\.\d+Z$/, "Z");
 
 export function timeFunctions({ planTime, now }: Clock): readonly EagerFunction[] {
   const current = (name: string, date: Date | undefined): EagerFunction => ({
@@ -198,7 +204,7 @@ export function timeFunctions({ planTime, now }: Clock): readonly EagerFunction[
     params: [],
     returnType: stringType,
     call: () =>
-      date === undefined ? unknownValue(stringType, { notNull: true }) : stringValue(seconds(date)),
+      date === undefined ? unknownValue(stringType, { notNull: true }) : stringValue(formatToSeconds(date)),
   });
   return [
     stringFunction("timeadd", ["timestamp", "duration"], timeadd),
@@ -208,7 +214,7 @@ export function timeFunctions({ planTime, now }: Clock): readonly EagerFunction[
       params: [parameter("timestamp_a", stringType), parameter("timestamp_b", stringType)],
       returnType: numberType,
       call: (args) => {
-        const [a, b] = args.map((value) => parseTime(text(value)));
+        const [a, b] = args.map((value) => parseTime(stringArgument(value)));
         if (isFunctionError(a!)) return { ...a, argument: 0 };
         if (isFunctionError(b!)) return { ...b, argument: 1 };
         return numberValue(a!.nanoseconds < b!.nanoseconds ? -1 : a!.nanoseconds > b!.nanoseconds ? 1 : 0);

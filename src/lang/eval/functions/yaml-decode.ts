@@ -21,18 +21,18 @@ import { isElements, isEntries } from "../../../values/walk.ts";
 import { type FunctionError, functionError } from "../function-definition.ts";
 
 /** Loads the YAML library on demand, so that a plan that uses no YAML does not pay for loading it. */
-const yaml = (): typeof import("yaml") => require("yaml");
+const loadYaml = (): typeof import("yaml") => require("yaml");
 
 /** The error for YAML content that cannot be converted to a value. */
-class Unsupported extends Error {}
+class UnsupportedYamlError extends Error {}
 
 /**
  * Decodes a single YAML document. Returns an error if the source is invalid, is empty or contains several documents.
  */
 export function decodeYaml(source: string): Value | FunctionError {
-  const lines = new (yaml().LineCounter)();
+  const lines = new (loadYaml().LineCounter)();
   // The failsafe schema leaves all scalars as strings, so that this module can apply OpenTofu's rules to them.
-  const parsed = yaml().parseAllDocuments(source, {
+  const parsed = loadYaml().parseAllDocuments(source, {
     schema: "failsafe",
     lineCounter: lines,
     uniqueKeys: false,
@@ -50,7 +50,7 @@ export function decodeYaml(source: string): Value | FunctionError {
     return functionError(`on line ${line}, column ${col}: ${firstLine(problem.message)}`);
   }
   try {
-    return nodeValue(document.contents, {
+    return decodeNode(document.contents, {
       source,
       length: source.endsWith("\n") ? undefined : source.length,
       values: new Map(),
@@ -58,7 +58,7 @@ export function decodeYaml(source: string): Value | FunctionError {
       nodes: 0,
     });
   } catch (error) {
-    if (error instanceof Unsupported) return functionError(error.message);
+    if (error instanceof UnsupportedYamlError) return functionError(error.message);
     throw error;
   }
 }
@@ -70,7 +70,7 @@ const firstLine = (message: string): string =>
     .replace(/[:.]$/, "");
 
 /** The state that is tracked while one document is decoded. */
-interface Reading {
+interface DecodeState {
   readonly source: string;
   /** The length of the source if it does not end with a line feed, and otherwise undefined. */
   readonly length: number | undefined;
@@ -86,19 +86,19 @@ interface Reading {
  * The maximum number of nodes that aliases may expand a document to. Nested aliases are cheap to decode, but ten lines
  * can represent billions of nodes, and any later traversal of the value visits all of them.
  */
-const mostAliased = 1_000_000;
+const maximumExpandedNodes = 1_000_000;
 
-function nodeValue(node: unknown, reading: Reading): Value {
+function decodeNode(node: unknown, state: DecodeState): Value {
   if (node === null || node === undefined) return nullValue(dynamicType);
-  if (yaml().isAlias(node)) return aliasValue(node.source, reading);
-  if (!yaml().isNode(node)) throw new Unsupported("unsupported YAML content");
+  if (loadYaml().isAlias(node)) return resolveAlias(node.source, state);
+  if (!loadYaml().isNode(node)) throw new UnsupportedYamlError("unsupported YAML content");
   const anchor = "anchor" in node ? node.anchor : undefined;
-  if (anchor !== undefined) reading.values.set(anchor, undefined);
-  const before = reading.nodes++;
-  const value = yaml().isScalar(node) ? scalarValue(node, reading) : collectionValue(node, reading);
+  if (anchor !== undefined) state.values.set(anchor, undefined);
+  const before = state.nodes++;
+  const value = loadYaml().isScalar(node) ? decodeScalar(node, state) : decodeCollection(node, state);
   if (anchor !== undefined) {
-    reading.values.set(anchor, value);
-    reading.sizes.set(anchor, reading.nodes - before);
+    state.values.set(anchor, value);
+    state.sizes.set(anchor, state.nodes - before);
   }
   return value;
 }
@@ -106,33 +106,34 @@ function nodeValue(node: unknown, reading: Reading): Value {
 const isMerge = ({ value, tag }: Scalar): boolean =>
   tag === "tag:yaml.org,2002:merge" || tag === "!!merge" || (value === "<<" && tag === undefined);
 
-function collectionValue(node: Node, reading: Reading): Value {
-  const kind = yaml().isSeq(node) ? "seq" : "map";
+function decodeCollection(node: Node, state: DecodeState): Value {
+  const kind = loadYaml().isSeq(node) ? "seq" : "map";
   const tag = node.tag?.replace("!!", "tag:yaml.org,2002:");
   if (tag !== undefined && tag !== `tag:yaml.org,2002:${kind}`)
-    throw new Unsupported(`can't interpret ${kind === "seq" ? "sequence" : "mapping"} as ${tag}`);
-  if (yaml().isSeq(node)) return tupleValue(node.items.map((item) => nodeValue(item, reading)));
-  if (!yaml().isMap(node)) throw new Unsupported("unsupported YAML content");
+    throw new UnsupportedYamlError(`can't interpret ${kind === "seq" ? "sequence" : "mapping"} as ${tag}`);
+  if (loadYaml().isSeq(node)) return tupleValue(node.items.map((item) => decodeNode(item, state)));
+  if (!loadYaml().isMap(node)) throw new UnsupportedYamlError("unsupported YAML content");
   const entries = new Map<string, Value>();
   for (const { key, value } of node.items) {
-    if (yaml().isScalar(key) && isMerge(key)) mergeInto(entries, nodeValue(value, reading));
-    else entries.set(keyText(nodeValue(key, reading)), nodeValue(value, reading));
+    if (loadYaml().isScalar(key) && isMerge(key)) mergeInto(entries, decodeNode(value, state));
+    else entries.set(keyText(decodeNode(key, state)), decodeNode(value, state));
   }
   return objectValue(entries);
 }
 
 /** Resolves an alias to the anchored value, which is shared rather than copied. */
-function aliasValue(name: string, reading: Reading): Value {
-  const value = reading.values.get(name);
+function resolveAlias(name: string, state: DecodeState): Value {
+  const value = state.values.get(name);
   if (value !== undefined) {
-    reading.nodes += reading.sizes.get(name) ?? 1;
-    if (reading.nodes > mostAliased) throw new Unsupported("document contains excessive aliasing");
+    state.nodes += state.sizes.get(name) ?? 1;
+    if (state.nodes > maximumExpandedNodes)
+      throw new UnsupportedYamlError("document contains excessive aliasing");
     return value;
   }
   const shown = JSON.stringify(name);
-  if (reading.values.has(name))
-    throw new Unsupported(`cannot refer to anchor ${shown} from inside its own value`);
-  throw new Unsupported(`reference to undefined anchor ${shown}`);
+  if (state.values.has(name))
+    throw new UnsupportedYamlError(`cannot refer to anchor ${shown} from inside its own value`);
+  throw new UnsupportedYamlError(`reference to undefined anchor ${shown}`);
 }
 
 /**
@@ -143,25 +144,25 @@ function mergeInto(entries: Map<string, Value>, merged: Value): void {
   const maps = isElements(merged.data) ? merged.data : [merged];
   for (const { data } of maps) {
     if (!isEntries(data))
-      throw new Unsupported("the value of a merge key must be a mapping, or a sequence of mappings");
+      throw new UnsupportedYamlError("the value of a merge key must be a mapping, or a sequence of mappings");
     for (const [name, value] of data) entries.set(name, value);
   }
 }
 
 function keyText({ data }: Value): string {
   if (typeof data === "string" || typeof data === "boolean" || data instanceof BigFloat) return String(data);
-  throw new Unsupported("only strings are allowed as mapping keys");
+  throw new UnsupportedYamlError("only strings are allowed as mapping keys");
 }
 
-const truths = new Set(["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"]);
-const falsehoods = new Set(["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"]);
-const nulls = new Set(["", "~", "null", "Null", "NULL"]);
+const trueLiterals = new Set(["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"]);
+const falseLiterals = new Set(["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"]);
+const nullLiterals = new Set(["", "~", "null", "Null", "NULL"]);
 
 /**
  * Returns the text of a scalar. A block scalar at the end of the document keeps its final line feed only if the source
  * ends with one.
  */
-function scalarText({ source = "", type, range }: Scalar, { length }: Reading): string {
+function scalarText({ source = "", type, range }: Scalar, { length }: DecodeState): string {
   const isOpen = type?.startsWith("BLOCK") && range?.[1] === length;
   return isOpen ? source.replace(/\n$/, "") : source;
 }
@@ -169,21 +170,23 @@ function scalarText({ source = "", type, range }: Scalar, { length }: Reading): 
 /**
  * Matches the escape sequence for a UTF-16 surrogate. JSON accepts a pair of these as one character, but YAML does not.
  */
-const halfEscape = /\\(?:\\|(u|U0000)[dD][89a-fA-F][\da-fA-F]{2})/g;
+const surrogateEscape = /\\(?:\\|(u|U0000)[dD][89a-fA-F][\da-fA-F]{2})/g;
 
-function refuseHalves({ type, range }: Scalar, { source }: Reading): void {
+function rejectSurrogateEscapes({ type, range }: Scalar, { source }: DecodeState): void {
   if (type !== "QUOTE_DOUBLE" || range == null) return;
   const written = source.slice(range[0], range[1]);
-  for (const [, half] of written.matchAll(halfEscape))
-    if (half !== undefined) throw new Unsupported("found invalid Unicode character escape code");
+  for (const [, half] of written.matchAll(surrogateEscape))
+    if (half !== undefined) throw new UnsupportedYamlError("found invalid Unicode character escape code");
 }
 
-function scalarValue(scalar: Scalar, reading: Reading): Value {
-  refuseHalves(scalar, reading);
-  const source = scalarText(scalar, reading);
+function decodeScalar(scalar: Scalar, state: DecodeState): Value {
+  rejectSurrogateEscapes(scalar, state);
+  const source = scalarText(scalar, state);
   switch (scalar.tag?.replace("tag:yaml.org,2002:", "!!")) {
     case undefined:
-      return scalar.type === "PLAIN" || scalar.type === undefined ? plainValue(source) : stringValue(source);
+      return scalar.type === "PLAIN" || scalar.type === undefined
+        ? decodePlainScalar(source)
+        : stringValue(source);
     case "!!str":
       return stringValue(source);
     case "!!binary":
@@ -194,9 +197,9 @@ function scalarValue(scalar: Scalar, reading: Reading): Value {
     case "!!int":
     case "!!float":
     case "!!timestamp":
-      return taggedValue(scalar, source);
+      return decodeTaggedScalar(scalar, source);
     default:
-      throw new Unsupported(`unsupported tag ${JSON.stringify(scalar.tag)}`);
+      throw new UnsupportedYamlError(`unsupported tag ${JSON.stringify(scalar.tag)}`);
   }
 }
 
@@ -204,39 +207,39 @@ function scalarValue(scalar: Scalar, reading: Reading): Value {
  * Decodes a scalar that is tagged as a bool, number or timestamp. The content must parse as one of these types or as
  * null, but a quoted scalar remains a string.
  */
-function taggedValue({ tag = "", type }: Scalar, source: string): Value {
+function decodeTaggedScalar({ tag = "", type }: Scalar, source: string): Value {
   const kind = tag.replace("tag:yaml.org,2002:", "!!");
   const isNumber = kind === "!!int" || kind === "!!float";
-  const value = (isNumber && underscored(source)) || plainValue(source);
-  const isTime = kind === "!!timestamp" && timestampText(source) !== undefined;
+  const value = (isNumber && parseTaggedInteger(source)) || decodePlainScalar(source);
+  const isTime = kind === "!!timestamp" && normalizeTimestamp(source) !== undefined;
   if (typeof value.data === "string" && !isTime)
-    throw new Unsupported(
+    throw new UnsupportedYamlError(
       `cannot parse ${JSON.stringify(source)} as ${tag.replace("!!", "tag:yaml.org,2002:")}`,
     );
   return type === "PLAIN" ? value : stringValue(source);
 }
 
 /** Parses the integer forms that are recognised only with an explicit tag, such as `1_000` and `0b11`. */
-function underscored(source: string): Value | undefined {
+function parseTaggedInteger(source: string): Value | undefined {
   if (!/^[-+]?(?:0b[01_]+|\d[\d_]*)$/.test(source)) return undefined;
   const digits = source.replaceAll("_", "");
   const [, sign, bits] = /^([-+]?)0b([01]+)$/.exec(digits) ?? [];
-  if (bits === undefined) return numberValue(plainNumber(digits)!);
+  if (bits === undefined) return numberValue(parsePlainNumber(digits)!);
   const number = BigFloat.of(BigInt(`0b${bits}`));
   return numberValue(sign === "-" ? number.neg() : number);
 }
 
-function plainValue(source: string): Value {
-  if (nulls.has(source)) return nullValue(dynamicType);
-  if (truths.has(source)) return boolValue(true);
-  if (falsehoods.has(source)) return boolValue(false);
-  if (/^[-+]?\.nan$/i.test(source)) throw new Unsupported("floating point NaN is not supported");
+function decodePlainScalar(source: string): Value {
+  if (nullLiterals.has(source)) return nullValue(dynamicType);
+  if (trueLiterals.has(source)) return boolValue(true);
+  if (falseLiterals.has(source)) return boolValue(false);
+  if (/^[-+]?\.nan$/i.test(source)) throw new UnsupportedYamlError("floating point NaN is not supported");
   const infinity = /^([-+]?)\.(?:inf|Inf|INF)$/.exec(source);
   if (infinity !== null)
     return numberValue(infinity[1] === "-" ? BigFloat.negativeInfinity : BigFloat.infinity);
-  const number = plainNumber(source);
+  const number = parsePlainNumber(source);
   if (number !== undefined) return numberValue(number);
-  return stringValue(timestampText(source) ?? source);
+  return stringValue(normalizeTimestamp(source) ?? source);
 }
 
 const timestamp =
@@ -246,7 +249,7 @@ const timestamp =
  * Converts a YAML date or timestamp to RFC 3339 without fractional seconds. Returns undefined if the scalar is not a
  * valid timestamp.
  */
-function timestampText(source: string): string | undefined {
+function normalizeTimestamp(source: string): string | undefined {
   const match = timestamp.exec(source);
   if (match === null) return undefined;
   const [, year, month, day, hour, minute, second, zone = "Z", plainHour, plainMinute, plainSecond] = match;
@@ -258,7 +261,7 @@ function timestampText(source: string): string | undefined {
   return exists ? local + zone : undefined;
 }
 
-function plainNumber(source: string): BigFloat | undefined {
+function parsePlainNumber(source: string): BigFloat | undefined {
   if (/^0[xX][0-9a-fA-F]+$|^0o[0-7]+$/.test(source)) return BigFloat.of(BigInt(source));
   if (!/^[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?$/.test(source)) return undefined;
   return BigFloat.parse(source.replace(/\.(?=$|[eE])/, ""));

@@ -5,7 +5,7 @@ import { dynamicType, stringType } from "../../../values/type.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
 import { isElements, isEntries } from "../../../values/walk.ts";
 import type { EagerFunction } from "../function-definition.ts";
-import { parameter, text } from "./arguments.ts";
+import { parameter, stringArgument } from "./arguments.ts";
 import { decodeYaml } from "./yaml-decode.ts";
 
 /**
@@ -15,41 +15,44 @@ import { decodeYaml } from "./yaml-decode.ts";
 function encode(value: Value): string {
   const { data } = value;
   if (isElements(data) ? data.length > 0 : isEntries(data) && data.size > 0)
-    return `${block(value, "").trimStart()}\n`;
-  const scalar = scalarText(value, "");
+    return `${encodeBlock(value, "").trimStart()}\n`;
+  const scalar = encodeScalar(value, "");
   return `${scalar}\n${data === null || typeof data === "boolean" || data instanceof BigFloat ? "...\n" : ""}`;
 }
 
 /** Encodes a non-empty collection in block style. Each entry starts with a line feed followed by `indent`. */
-function block({ data }: Value, indent: string): string {
+function encodeBlock({ data }: Value, indent: string): string {
   if (isElements(data)) {
-    return data.map((item) => `\n${indent}- ${nested(item, `${indent}  `, true)}`).join("");
+    return data.map((item) => `\n${indent}- ${encodeSequenceItem(item, `${indent}  `, true)}`).join("");
   }
   const entries = isEntries(data) ? sortedEntries(data) : [];
-  return entries.map(([key, item]) => `\n${indent}${quoted(key)}:${mapped(item, indent)}`).join("");
+  return entries
+    .map(([key, item]) => `\n${indent}${encodeQuoted(key)}:${encodeMappingValue(item, indent)}`)
+    .join("");
 }
 
 /** Encodes the item that follows `- ` in a sequence. A nested collection starts on the same line as the dash. */
-function nested(item: Value, indent: string, trim: boolean): string {
-  if (!isFilled(item)) return scalarText(item, indent);
-  const inner = block(item, indent);
+function encodeSequenceItem(item: Value, indent: string, trim: boolean): string {
+  if (!isNonEmptyCollection(item)) return encodeScalar(item, indent);
+  const inner = encodeBlock(item, indent);
   return trim ? inner.trimStart() : inner;
 }
 
 /** Encodes the value that follows `key:` in a mapping. A nested sequence has the same indentation as its key. */
-function mapped(item: Value, indent: string): string {
-  if (!isFilled(item)) return ` ${scalarText(item, `${indent}  `)}`;
-  return block(item, isElements(item.data) ? indent : `${indent}  `);
+function encodeMappingValue(item: Value, indent: string): string {
+  if (!isNonEmptyCollection(item)) return ` ${encodeScalar(item, `${indent}  `)}`;
+  return encodeBlock(item, isElements(item.data) ? indent : `${indent}  `);
 }
 
-function isFilled({ data }: Value): boolean {
+function isNonEmptyCollection({ data }: Value): boolean {
   return isElements(data) ? data.length > 0 : isEntries(data) && data.size > 0;
 }
 
-function scalarText({ data }: Value, indent: string): string {
+function encodeScalar({ data }: Value, indent: string): string {
   if (isElements(data)) return "[]";
   if (isEntries(data)) return "{}";
-  if (typeof data === "string") return canBeLiteral(data) ? literal(data, indent || "  ") : quoted(data);
+  if (typeof data === "string")
+    return canBeLiteral(data) ? encodeLiteralBlock(data, indent || "  ") : encodeQuoted(data);
   return String(data);
 }
 
@@ -64,7 +67,7 @@ function canBeLiteral(value: string): boolean {
   );
 }
 
-function literal(value: string, indent: string): string {
+function encodeLiteralBlock(value: string, indent: string): string {
   const hint = /^[\n ]/.test(value) ? "2" : "";
   const chomping = value.endsWith("\n\n") || value === "\n" ? "+" : value.endsWith("\n") ? "" : "-";
   const lines = value.replace(/\n$/, "").split("\n");
@@ -89,7 +92,7 @@ const escapes: Readonly<Record<string, string>> = {
   "\u2029": "\\P",
 };
 
-function quoted(value: string): string {
+function encodeQuoted(value: string): string {
   const body = value.replace(/["\\\u00a0\u2028\u2029\ufeff]|\p{Cc}/gu, (character) => {
     const known = escapes[character];
     if (known !== undefined) return known;
@@ -110,6 +113,6 @@ export const yamlFunctions: readonly EagerFunction[] = [
     name: "yamldecode",
     params: [parameter("src", stringType)],
     returnType: dynamicType,
-    call: ([source]) => decodeYaml(text(source)),
+    call: ([source]) => decodeYaml(stringArgument(source)),
   },
 ];

@@ -6,7 +6,7 @@
  */
 import { countCharacters } from "../../../diagnostics/characters.ts";
 import { Kind } from "../scan/tokens.ts";
-import { isSpaced } from "./format-spacing.ts";
+import { needsSpace } from "./format-spacing.ts";
 import { bracketChange, endsLine, type FormatToken } from "./format-tokens.ts";
 
 /**
@@ -25,16 +25,16 @@ interface Line {
 export function layOut(tokens: readonly FormatToken[]): void {
   const lines = splitLines(tokens);
   indent(lines);
-  for (const line of lines) space(line);
+  for (const line of lines) setSpacing(line);
   align(
     lines,
     (line) => line.assign[0],
-    (line) => columns(line.lead),
+    (line) => measureTokens(line.lead),
   );
   align(
     lines,
     (line) => line.comment,
-    (line) => columns(line.lead) + columns(line.assign),
+    (line) => measureTokens(line.lead) + measureTokens(line.assign),
   );
 }
 
@@ -56,11 +56,12 @@ function splitCells(tokens: readonly FormatToken[]): Line {
   const comment = isComment && tokens.length > 1 ? last : undefined;
   const rest = comment === undefined ? tokens : tokens.slice(0, -1);
   const assign = rest.findIndex((token, at) => at > 0 && token.kind === Kind.Assign);
-  if (assign === -1 || openBrackets(rest.slice(assign)) !== 0) return { lead: rest, assign: [], comment };
+  if (assign === -1 || countOpenBrackets(rest.slice(assign)) !== 0)
+    return { lead: rest, assign: [], comment };
   return { lead: rest.slice(0, assign), assign: rest.slice(assign), comment };
 }
 
-const openBrackets = (tokens: readonly FormatToken[]): number =>
+const countOpenBrackets = (tokens: readonly FormatToken[]): number =>
   tokens.reduce((sum, token) => sum + bracketChange(token), 0);
 
 /**
@@ -77,7 +78,8 @@ function indent(lines: readonly Line[]): void {
       continue;
     }
     const heredoc = lead.findIndex((token) => token.kind === Kind.OpenHeredoc);
-    const change = openBrackets(heredoc === -1 ? lead : lead.slice(0, heredoc)) + openBrackets(assign);
+    const change =
+      countOpenBrackets(heredoc === -1 ? lead : lead.slice(0, heredoc)) + countOpenBrackets(assign);
     for (let closed = -change; closed > 0 && steps.length > 0; ) {
       const step = steps.pop()!;
       if (closed < step) steps.push(step - closed);
@@ -88,10 +90,10 @@ function indent(lines: readonly Line[]): void {
   }
 }
 
-function space({ lead, assign }: Line): void {
+function setSpacing({ lead, assign }: Line): void {
   for (const cell of [lead, assign]) {
     for (let at = 0; at + 1 < cell.length; at++) {
-      cell[at + 1]!.spaces = isSpaced(cell[at - 1], cell[at]!, cell[at + 1]!) ? 1 : 0;
+      cell[at + 1]!.spaces = needsSpace(cell[at - 1], cell[at]!, cell[at + 1]!) ? 1 : 0;
     }
   }
   if (assign[0] !== undefined) assign[0].spaces = 1;
@@ -120,9 +122,10 @@ function align(
   close();
 }
 
-const columns = (tokens: readonly FormatToken[]): number =>
-  tokens.reduce((sum, token) => sum + token.spaces + widthOf(token.text), 0);
+const measureTokens = (tokens: readonly FormatToken[]): number =>
+  tokens.reduce((sum, token) => sum + token.spaces + measureText(token.text), 0);
 
-const isSimple = /^[\x20-\x7e]*$/;
+const printableAscii = /^[\x20-\x7e]*$/;
 
-const widthOf = (text: string): number => (isSimple.test(text) ? text.length : countCharacters(text));
+const measureText = (text: string): number =>
+  printableAscii.test(text) ? text.length : countCharacters(text);

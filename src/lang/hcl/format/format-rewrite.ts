@@ -48,7 +48,7 @@ function rewriteBody(
       rewriteBody(tokens, item.body, [...blocks, item.type], edits);
     } else {
       const isType = item.name === "type" && blocks.length === 1 && blocks[0] === "variable";
-      rewriteAttribute(tokens, item, isType ? modernType : unwrap, edits);
+      rewriteAttribute(tokens, item, isType ? updateLegacyType : unwrap, edits);
     }
   }
 }
@@ -59,8 +59,8 @@ function rewriteAttribute(
   change: (tokens: readonly FormatToken[]) => readonly FormatToken[],
   edits: Edit[],
 ): void {
-  const start = indexAt(tokens, attribute.expression.start);
-  const end = indexAt(tokens, attribute.expression.end);
+  const start = findTokenIndex(tokens, attribute.expression.start);
+  const end = findTokenIndex(tokens, attribute.expression.end);
   const before = tokens.slice(start, end);
   const after = change(before);
   if (after !== before) edits.push({ start, end, tokens: after });
@@ -69,17 +69,17 @@ function rewriteAttribute(
 function rewriteLabels(tokens: readonly FormatToken[], block: Block, edits: Edit[]): void {
   const [first, last] = [block.labels[0], block.labels[block.labels.length - 1]];
   if (first === undefined || last === undefined) return;
-  const start = indexAt(tokens, first.start);
+  const start = findTokenIndex(tokens, first.start);
   const quoted = block.labels.flatMap((label) => [
     newToken(tokens[start]!, Kind.OpenQuote, '"'),
     newToken(tokens[start]!, Kind.QuotedText, quote(label.value).slice(1, -1)),
     newToken(tokens[start]!, Kind.CloseQuote, '"'),
   ]);
-  edits.push({ start, end: indexAt(tokens, last.end), tokens: quoted });
+  edits.push({ start, end: findTokenIndex(tokens, last.end), tokens: quoted });
 }
 
 /** Returns the index of the first token that starts at or after a source offset. */
-function indexAt(tokens: readonly FormatToken[], offset: number): number {
+function findTokenIndex(tokens: readonly FormatToken[], offset: number): number {
   let low = 0;
   let high = tokens.length;
   while (low < high) {
@@ -110,9 +110,9 @@ function unwrap(tokens: readonly FormatToken[]): readonly FormatToken[] {
   const core = trim(inside, (token) => token.kind === Kind.Newline || isComment(token));
   const [first, last] = [inside[0], inside[inside.length - 1]];
   if (first === undefined || last === undefined) return tokens;
-  const several = inside.some((token) => token.kind === Kind.Newline);
+  const isMultiline = inside.some((token) => token.kind === Kind.Newline);
   const hasParentheses = first.kind === Kind.OpenParenthesis && last.kind === Kind.CloseParenthesis;
-  if ((several && !hasParentheses) || hasBareLineEnd(inside)) {
+  if ((isMultiline && !hasParentheses) || hasBareLineEnd(inside)) {
     // A heredoc's end marker must be alone on its line.
     const lineEnd = last.kind === Kind.CloseHeredoc ? [newToken(last, Kind.Newline, "\n")] : [];
     const closing = [...lineEnd, newToken(last, Kind.CloseParenthesis, ")")];
@@ -126,8 +126,8 @@ function isWrapped(tokens: readonly FormatToken[]): boolean {
   const kinds = [tokens[0], tokens[1], tokens[tokens.length - 2], tokens[tokens.length - 1]].map(
     (t) => t?.kind,
   );
-  const wanted = [Kind.OpenQuote, Kind.OpenInterpolation, Kind.CloseSequence, Kind.CloseQuote];
-  if (tokens.length < 5 || kinds.some((kind, at) => kind !== wanted[at])) return false;
+  const expected = [Kind.OpenQuote, Kind.OpenInterpolation, Kind.CloseSequence, Kind.CloseQuote];
+  if (tokens.length < 5 || kinds.some((kind, at) => kind !== expected[at])) return false;
   let quotes = 0;
   for (const { kind } of tokens.slice(2, -2)) {
     if (kind === Kind.OpenQuote) quotes++;
@@ -154,16 +154,19 @@ function hasBareLineEnd(tokens: readonly FormatToken[]): boolean {
 const isComment = ({ kind }: FormatToken): boolean => kind === Kind.Comment || kind === Kind.LineComment;
 
 /** Removes the leading and trailing tokens that satisfy a predicate. */
-function trim(tokens: readonly FormatToken[], goes: (token: FormatToken) => boolean): readonly FormatToken[] {
-  const start = tokens.findIndex((token) => !goes(token));
-  return start === -1 ? [] : tokens.slice(start, tokens.findLastIndex((token) => !goes(token)) + 1);
+function trim(
+  tokens: readonly FormatToken[],
+  shouldTrim: (token: FormatToken) => boolean,
+): readonly FormatToken[] {
+  const start = tokens.findIndex((token) => !shouldTrim(token));
+  return start === -1 ? [] : tokens.slice(start, tokens.findLastIndex((token) => !shouldTrim(token)) + 1);
 }
 
 /**
  * Updates a legacy type expression. For example, `list` becomes `list(any)`, and the quoted `"list"` becomes
  * `list(string)`.
  */
-function modernType(tokens: readonly FormatToken[]): readonly FormatToken[] {
+function updateLegacyType(tokens: readonly FormatToken[]): readonly FormatToken[] {
   const [first, second] = tokens;
   if (tokens.length === 1 && first?.kind === Kind.Identifier && /^(?:list|map|set)$/.test(first.text)) {
     return typeCall(first, first.text, "any");

@@ -13,7 +13,11 @@ import { bracketChange, type FormatToken } from "./format-tokens.ts";
  * @param before the token before `subject`, or undefined if `subject` starts a line or is an aligned `=`
  * @param after the token that follows `subject` on the same line
  */
-export function isSpaced(before: FormatToken | undefined, subject: FormatToken, after: FormatToken): boolean {
+export function needsSpace(
+  before: FormatToken | undefined,
+  subject: FormatToken,
+  after: FormatToken,
+): boolean {
   const [left, right] = [subject.kind, after.kind];
   if (right === Kind.Newline) return false;
   if (left === Kind.Identifier && (right === Kind.OpenParenthesis || right === Kind.DoubleColon))

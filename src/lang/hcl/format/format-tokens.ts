@@ -17,7 +17,7 @@ const byteOrderMark = 0xfeff;
  * Scans a configuration into tokens with their existing spacing, counting a tab as one space. The last token is
  * `EndOfFile`.
  */
-export function formatTokens(text: string): FormatToken[] {
+export function scanFormatTokens(text: string): FormatToken[] {
   const { kinds, starts, ends, count } = scan(text, "configuration");
   const tokens: FormatToken[] = [];
   let end = text.charCodeAt(0) === byteOrderMark ? 1 : 0;

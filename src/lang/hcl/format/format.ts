@@ -8,7 +8,7 @@ import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseFile } from "../parse/parse.ts";
 import { layOut } from "./format-layout.ts";
 import { rewrite } from "./format-rewrite.ts";
-import { type FormatToken, formatTokens, joinTokens } from "./format-tokens.ts";
+import { type FormatToken, joinTokens, scanFormatTokens } from "./format-tokens.ts";
 
 /**
  * Formats the source of a configuration file in the canonical style. Source with syntax errors is returned unchanged.
@@ -22,7 +22,7 @@ export function formatText(text: string): string {
 export function canonicalTokens(text: string): readonly FormatToken[] | undefined {
   const { body, diagnostics } = parseFile(new SourceFile("", text));
   if (hasErrors(diagnostics)) return undefined;
-  const tokens = rewrite(formatTokens(text), body);
+  const tokens = rewrite(scanFormatTokens(text), body);
   layOut(tokens);
   return tokens;
 }

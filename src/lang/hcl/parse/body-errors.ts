@@ -3,14 +3,14 @@ import type { SourceRange } from "../../../diagnostics/source.ts";
 import { quote } from "../print/quote.ts";
 import { Kind } from "../scan/tokens.ts";
 import type { Attribute, Block, Label } from "../tree.ts";
-import { accept, complain, fail, failHere, lineOf, type Parser, peek } from "./parser.ts";
+import { accept, describeLine, fail, failHere, type Parser, peek, reportSyntaxError } from "./parser.ts";
 import { failUnclosed, indentation } from "./recovery.ts";
 
-export function complainAboutDuplicate(p: Parser, earlier: Attribute, attribute: Attribute): void {
+export function reportDuplicateAttribute(p: Parser, earlier: Attribute, attribute: Attribute): void {
   const { name, nameRange } = attribute;
-  const where = lineOf(p, earlier.start);
+  const where = describeLine(p, earlier.start);
   const detail = `"${name}" is already set on ${where}. Each attribute can be set only once, so remove one of the definitions.`;
-  complain(p, "duplicate-attribute", "Duplicate attribute", detail, nameRange.start, nameRange.end);
+  reportSyntaxError(p, "duplicate-attribute", "Duplicate attribute", detail, nameRange.start, nameRange.end);
 }
 
 /** Checks whether a token can continue an expression but cannot start an attribute or block. */
@@ -52,7 +52,7 @@ export function failAtItem(p: Parser, kind: Kind): void {
  */
 function failStrayCloser(p: Parser, kind: Kind): boolean {
   const isCloser = kind === Kind.CloseBrace || kind === Kind.CloseBracket || kind === Kind.CloseParenthesis;
-  if (!isCloser || p.partners[p.at] !== -1) return false;
+  if (!isCloser || p.matchingBrackets[p.at] !== -1) return false;
   failHere(
     p,
     "unexpected-closing-bracket",
@@ -130,7 +130,7 @@ export function failHeader(p: Parser, type: string, labels: readonly Label[], ra
     const { at } = p;
     while (accept(p, Kind.Newline));
     if (peek(p) === Kind.OpenBrace) {
-      complain(p, "missing-opening-brace", 'Missing "{"', detail, range.start, range.end);
+      reportSyntaxError(p, "missing-opening-brace", 'Missing "{"', detail, range.start, range.end);
       return true;
     }
     p.at = at;
@@ -173,7 +173,7 @@ export function failUnclosedBlock(
     return;
   }
   const name = p.text.slice(header.start, header.end);
-  const where = lineOf(p, header.start);
+  const where = describeLine(p, header.start);
   fail(
     p,
     "unclosed-block",
@@ -195,7 +195,7 @@ function guessFromItems(p: Parser, opener: number, items: readonly (Attribute | 
   const limit = indentation(p, p.tokens.starts[opener]!);
   const item = items.find(({ start }) => indentation(p, start) <= limit);
   if (item === undefined) return undefined;
-  const text = `The indentation suggests that a "}" is missing before ${lineOf(p, item.start)}.`;
+  const text = `The indentation suggests that a "}" is missing before ${describeLine(p, item.start)}.`;
   return { at: item.start, text };
 }
 
@@ -210,13 +210,13 @@ function guessFromBraces(p: Parser, opener: number): Guess | undefined {
   const { kinds, starts, count } = p.tokens;
   if (p.diagnostics.length >= maximumGuesses) return undefined;
   for (let at = opener + 1; at < count; at++) {
-    const partner = p.partners[at]!;
+    const partner = p.matchingBrackets[at]!;
     if (kinds[at] !== Kind.OpenBrace || partner === -1) continue;
     const before = kinds[partner - 1];
     const startsLine = before === Kind.Newline || before === Kind.LineComment;
     const [start, end] = [starts[at]!, starts[partner]!];
     if (!startsLine || indentation(p, start) === indentation(p, end)) continue;
-    const text = `The indentation suggests that the "{" on ${lineOf(p, start)} is missing its "}", and that the "}" on ${lineOf(p, end)} was meant to close an outer block.`;
+    const text = `The indentation suggests that the "{" on ${describeLine(p, start)} is missing its "}", and that the "}" on ${describeLine(p, end)} was meant to close an outer block.`;
     return { at: end, text };
   }
   return undefined;

@@ -6,19 +6,19 @@
 
 import { Kind } from "../scan/tokens.ts";
 import type { Attribute, Block, Body } from "../tree.ts";
-import { brokenAt } from "../tree.ts";
+import { invalidExpressionAt } from "../tree.ts";
 import {
-  complainAboutDuplicate,
   failAtItem,
   failAtName,
   failHeader,
   failItemEnd,
   failSingleLine,
   failUnclosedBlock,
+  reportDuplicateAttribute,
 } from "./body-errors.ts";
 import { parseExpression } from "./expression.ts";
 import { parseLabels } from "./label.ts";
-import { accept, advance, enter, type Parser, peek, tokenStart, tokenText } from "./parser.ts";
+import { accept, advance, enterNesting, type Parser, peek, tokenStart, tokenText } from "./parser.ts";
 import { recoverInBody } from "./recovery.ts";
 
 type Item = Attribute | Block;
@@ -26,7 +26,7 @@ type Item = Attribute | Block;
 /** Parses the top-level body of a file. */
 export function parseRootBody(p: Parser): Body {
   const items = parseItems(p, Kind.EndOfFile, p.tokens.count - 1);
-  return bodyOf(p, items, 0, 0, p.text.length);
+  return createBody(p, items, 0, 0, p.text.length);
 }
 
 /**
@@ -34,7 +34,7 @@ export function parseRootBody(p: Parser): Body {
  *
  * @param before the number of gaps that the parser had recorded before the body started
  */
-function bodyOf(p: Parser, items: Item[], before: number, start: number, end: number): Body {
+function createBody(p: Parser, items: Item[], before: number, start: number, end: number): Body {
   const { file } = p;
   const gaps = p.gaps.splice(before);
   return gaps.length === 0 ? { items, file, start, end } : { items, gaps, file, start, end };
@@ -56,13 +56,13 @@ function parseItems(p: Parser, closer: Kind, end: number): Item[] {
     const first = p.at;
     const item = kind === Kind.Identifier ? parseItem(p) : undefined;
     if (item === undefined && !p.failed) failAtItem(p, kind);
-    const isOfValue = p.failed && item?.kind === "attribute";
-    const isSecond = item?.kind === "attribute" && !isFirst(p, attributes, item);
+    const failedInValue = p.failed && item?.kind === "attribute";
+    const isDuplicate = item?.kind === "attribute" && !registerAttribute(p, attributes, item);
     const ended = item === undefined ? undefined : endItem(p, item);
-    if (ended !== undefined && !isSecond) items.push(ended);
+    if (ended !== undefined && !isDuplicate) items.push(ended);
     if (p.failed) {
       const isConfined = recover(p, first, closer, end);
-      if (!isOfValue || !isConfined) noteGap(p, first);
+      if (!failedInValue || !isConfined) recordGap(p, first);
     }
   }
   return items;
@@ -75,11 +75,11 @@ function parseItems(p: Parser, closer: Kind, end: number): Item[] {
 function endItem(p: Parser, item: Item): Item {
   if (p.failed || peek(p) === Kind.EndOfFile || accept(p, Kind.Newline)) return item;
   failItemEnd(p, item);
-  return item.kind === "attribute" ? { ...item, expression: brokenAt(item.expression) } : item;
+  return item.kind === "attribute" ? { ...item, expression: invalidExpressionAt(item.expression) } : item;
 }
 
 /** Records the source from the token `first` up to the current position as a gap that could not be parsed. */
-function noteGap(p: Parser, first: number): void {
+function recordGap(p: Parser, first: number): void {
   const { file, tokens } = p;
   p.gaps.push({ file, start: tokens.starts[first]!, end: Math.max(p.lastEnd, tokens.starts[p.at]!) });
 }
@@ -102,15 +102,15 @@ function recover(p: Parser, first: number, closer: Kind, end: number): boolean {
 
 /** Checks whether the next tokens are `"name" =` or `"name":`, which should be reported as a separate error. */
 function isQuotedName(p: Parser): boolean {
-  const next = p.tokens.kinds[p.partners[p.at]! + 1];
+  const next = p.tokens.kinds[p.matchingBrackets[p.at]! + 1];
   return peek(p) === Kind.OpenQuote && (next === Kind.Assign || next === Kind.Colon);
 }
 
 /** Records an attribute by name. If the body already sets that name, reports a duplicate and returns false. */
-function isFirst(p: Parser, attributes: Map<string, Attribute>, attribute: Attribute): boolean {
+function registerAttribute(p: Parser, attributes: Map<string, Attribute>, attribute: Attribute): boolean {
   const earlier = attributes.get(attribute.name);
   if (earlier === undefined) attributes.set(attribute.name, attribute);
-  else complainAboutDuplicate(p, earlier, attribute);
+  else reportDuplicateAttribute(p, earlier, attribute);
   return earlier === undefined;
 }
 
@@ -136,7 +136,7 @@ function finishAttribute(p: Parser, name: string, nameRange: Attribute["nameRang
   const errors = p.diagnostics.length;
   const parsed = parseExpression(p);
   // After an error, the expression may be incomplete or misinterpreted, so it must not be evaluated.
-  const expression = p.diagnostics.length > errors ? brokenAt(parsed) : parsed;
+  const expression = p.diagnostics.length > errors ? invalidExpressionAt(parsed) : parsed;
   const { file, lastEnd: end } = p;
   return { kind: "attribute", name, nameRange, expression, file, start: nameRange.start, end };
 }
@@ -151,16 +151,16 @@ function parseBlock(p: Parser, type: string, typeRange: Block["typeRange"]): Blo
   const opener = p.at;
   const bodyStart = tokenStart(p);
   const gaps = p.gaps.length;
-  const items = enter(p) ? parseBlockItems(p, opener, type) : [];
+  const items = enterNesting(p) ? parseBlockItems(p, opener, type) : [];
   p.depth--;
   if (!p.failed && !accept(p, Kind.CloseBrace)) failUnclosedBlock(p, header, opener, items);
-  const body = bodyOf(p, items, gaps, bodyStart, p.lastEnd);
+  const body = createBody(p, items, gaps, bodyStart, p.lastEnd);
   return { kind: "block", type, typeRange, labels, header, body, file, start, end: p.lastEnd };
 }
 
 /** Parses the items of a block, starting at its opening brace. The closing brace is not consumed. */
 function parseBlockItems(p: Parser, opener: number, type: string): Item[] {
-  const partner = p.partners[opener]!;
+  const partner = p.matchingBrackets[opener]!;
   advance(p);
   const next = peek(p);
   return next === Kind.Newline || next === Kind.CloseBrace || next === Kind.EndOfFile
@@ -175,10 +175,10 @@ function parseSingleLine(p: Parser, opener: number, type: string): Item[] {
   const item = isAttribute ? parseItem(p) : undefined;
   const items = item === undefined ? [] : [item];
   if (!p.failed && (!isAttribute || peek(p) !== Kind.CloseBrace)) failSingleLine(p, type);
-  const partner = p.partners[opener]!;
+  const partner = p.matchingBrackets[opener]!;
   if (p.failed && partner !== -1) {
     recoverInBody(p, first, partner);
-    noteGap(p, first);
+    recordGap(p, first);
     if (p.at < partner) items.push(...parseItems(p, Kind.CloseBrace, partner));
   }
   return items;

@@ -9,16 +9,16 @@ import type { Expression, For, ObjectExpression, ObjectItem, Tuple } from "../tr
 import {
   accept,
   advance,
-  complain,
   isKeyword,
   type ParseExpression,
   type Parser,
   peek,
   placeholder,
-  raise,
+  recordHeight,
+  reportSyntaxError,
   tokenStart,
 } from "./parser.ts";
-import { failInBrackets, parseInside, recoverInList } from "./recovery.ts";
+import { failInBrackets, parseInBrackets, recoverInList } from "./recovery.ts";
 import { parseForNames } from "./template-sequence.ts";
 
 /** Parses an expression in square brackets, which is either a tuple or a `for` expression. */
@@ -40,7 +40,7 @@ function parseTuple(p: Parser, opener: number, start: number, parseExpression: P
   let height = 0;
   while (!p.failed && peek(p) !== Kind.CloseBracket) {
     const first = p.at;
-    items.push(parseInside(p, opener, parseExpression));
+    items.push(parseInBrackets(p, opener, parseExpression));
     height = Math.max(height, p.height);
     const kind = p.failed ? undefined : peek(p);
     if (kind === Kind.CloseBracket) break;
@@ -52,12 +52,12 @@ function parseTuple(p: Parser, opener: number, start: number, parseExpression: P
         "Missing comma",
         'The elements of a list must be separated by commas, and the list must end with "]".',
       );
-      recoverInList(p, first, p.partners[opener]!, false);
+      recoverInList(p, first, p.matchingBrackets[opener]!, false);
     }
     if (!p.failed) accept(p, Kind.Comma);
   }
   if (!p.failed) advance(p);
-  raise(p, height, start);
+  recordHeight(p, height, start);
   return { kind: "tuple", items, file: p.file, start, end: p.lastEnd };
 }
 
@@ -108,12 +108,12 @@ function parseObject(
         "Missing comma or newline",
         'The attributes of an object must be separated by commas or newlines, and the object must end with "}".',
       );
-      recoverInList(p, first, p.partners[opener]!, true);
+      recoverInList(p, first, p.matchingBrackets[opener]!, true);
     }
     if (!p.failed && (peek(p) === Kind.Comma || peek(p) === Kind.Newline)) advance(p);
   }
   if (!p.failed) advance(p);
-  raise(p, height, start);
+  recordHeight(p, height, start);
   return { kind: "object", items, file: p.file, start, end: p.lastEnd };
 }
 
@@ -122,7 +122,7 @@ function parseObjectItem(
   opener: number,
   parseExpression: ParseExpression,
 ): ObjectItem | undefined {
-  const key = parseInside(p, opener, parseExpression);
+  const key = parseInBrackets(p, opener, parseExpression);
   const height = p.height;
   if (p.failed) return undefined;
   const kind = peek(p);
@@ -154,7 +154,7 @@ function parseFor(p: Parser, opener: number, start: number, parseExpression: Par
   const names = parseForNames(p, "a for expression", "for NAME in COLLECTION : …");
   const collection = part();
   if (!p.failed && !accept(p, Kind.Colon)) {
-    failInBrackets(p, opener, "invalid-for-expression", 'Missing ":" in a for expression', forms);
+    failInBrackets(p, opener, "invalid-for-expression", 'Missing ":" in a for expression', forSyntaxHint);
   }
   const first = part();
   const arrow = !p.failed && accept(p, Kind.FatArrow);
@@ -166,7 +166,7 @@ function parseFor(p: Parser, opener: number, start: number, parseExpression: Par
   const condition = isConditional ? part() : undefined;
   closeFor(p, opener, object ? Kind.CloseBrace : Kind.CloseBracket);
   if (!p.failed) checkForm(p, object, arrow ? first : undefined, value, grouped ? groupEnd : undefined);
-  raise(p, height, start);
+  recordHeight(p, height, start);
   const key = arrow ? first : undefined;
   return {
     kind: "for",
@@ -182,7 +182,7 @@ function parseFor(p: Parser, opener: number, start: number, parseExpression: Par
   };
 }
 
-const forms =
+const forSyntaxHint =
   "Use [for NAME in COLLECTION : VALUE if CONDITION] to build a list, or {for NAME in COLLECTION : KEY => VALUE if CONDITION} to build an object. The condition is optional.";
 
 function closeFor(p: Parser, opener: number, closer: Kind): void {
@@ -192,9 +192,9 @@ function closeFor(p: Parser, opener: number, closer: Kind): void {
       opener,
       "invalid-for-expression",
       "Unexpected text in a for expression",
-      `The for expression must end here. ${forms}`,
+      `The for expression must end here. ${forSyntaxHint}`,
     );
-    const partner = p.partners[opener]!;
+    const partner = p.matchingBrackets[opener]!;
     if (partner !== -1) recoverInList(p, partner, partner, false);
   }
   if (!p.failed) advance(p);
@@ -208,29 +208,29 @@ function checkForm(
   groupEnd: number | undefined,
 ): void {
   if (object && key === undefined) {
-    complain(
+    reportSyntaxError(
       p,
       "invalid-for-expression",
       "Missing key in a for expression",
-      `A for expression in braces builds an object, so it requires a key. ${forms}`,
+      `A for expression in braces builds an object, so it requires a key. ${forSyntaxHint}`,
       value.start,
       value.end,
     );
   } else if (!object && key !== undefined) {
-    complain(
+    reportSyntaxError(
       p,
       "invalid-for-expression",
       "Unexpected key in a for expression",
-      `A for expression in square brackets builds a list, so it cannot have a key. ${forms}`,
+      `A for expression in square brackets builds a list, so it cannot have a key. ${forSyntaxHint}`,
       key.start,
       key.end,
     );
   } else if (!object && groupEnd !== undefined) {
-    complain(
+    reportSyntaxError(
       p,
       "invalid-for-expression",
       'Unexpected "..." in a for expression',
-      `Values can be grouped only when building an object. ${forms}`,
+      `Values can be grouped only when building an object. ${forSyntaxHint}`,
       groupEnd - 3,
       groupEnd,
     );

@@ -10,24 +10,24 @@ import { parseBraces, parseBrackets } from "./collection.ts";
 import {
   accept,
   advance,
-  complain,
-  enter,
+  enterNesting,
   fail,
   failHere,
   type Parser,
   peek,
   placeholder,
-  raise,
+  recordHeight,
+  reportSyntaxError,
   tokenStart,
   tokenText,
 } from "./parser.ts";
-import { failInBrackets, parseInside, recoverInList } from "./recovery.ts";
+import { failInBrackets, parseInBrackets, recoverInList } from "./recovery.ts";
 import { parseTemplate } from "./template.ts";
 import { parseTraversals } from "./traversal.ts";
 
 /** Parses any expression. On a syntax error, it fails the parser and returns a partial node. */
 export function parseExpression(p: Parser): Expression {
-  if (!enter(p)) {
+  if (!enterNesting(p)) {
     p.depth--;
     return placeholder(p);
   }
@@ -53,7 +53,7 @@ function finishConditional(p: Parser, condition: Expression): Conditional {
   }
   const otherwise = p.failed ? placeholder(p) : parseExpression(p);
   const { start } = condition;
-  raise(p, Math.max(height, p.height), start);
+  recordHeight(p, Math.max(height, p.height), start);
   return { kind: "conditional", condition, then, otherwise, file: p.file, start, end: p.lastEnd };
 }
 
@@ -82,16 +82,16 @@ for (const [kind, operator, precedence] of [
   operators[kind] = operator;
 }
 
-function parseBinary(p: Parser, least: number): Expression {
+function parseBinary(p: Parser, minimumPrecedence: number): Expression {
   let left = parseOperand(p);
   while (!p.failed) {
     const kind = peek(p);
     const precedence = precedences[kind]!;
-    if (precedence < least || precedence === 0) break;
+    if (precedence < minimumPrecedence || precedence === 0) break;
     const height = p.height;
     advance(p);
     const right = parseBinary(p, precedence + 1);
-    raise(p, Math.max(height, p.height), left.start);
+    recordHeight(p, Math.max(height, p.height), left.start);
     left = binary(p, operators[kind]!, left, right);
   }
   return left;
@@ -122,7 +122,7 @@ function parseOperand(p: Parser): Expression {
   }
   let operand = parseTraversals(p, parseTerm(p, kind), parseExpression);
   for (const { operator, start } of signs.reverse()) {
-    raise(p, p.height, start);
+    recordHeight(p, p.height, start);
     // Stop at the depth limit, because traversing a deeper tree would overflow the stack.
     if (p.failed) break;
     operand = { kind: "unary", operator, operand, file: p.file, start, end: p.lastEnd };
@@ -178,7 +178,7 @@ function parseNumber(p: Parser): Expression {
   advance(p);
   p.height = 1;
   if (!/^\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(text)) {
-    complain(
+    reportSyntaxError(
       p,
       "invalid-number",
       "Invalid number",
@@ -244,7 +244,7 @@ function parseArguments(p: Parser, name: string, start: number): Pick<FunctionCa
   let height = 0;
   while (!p.failed && peek(p) !== Kind.CloseParenthesis) {
     const first = p.at;
-    args.push(parseInside(p, opener, parseExpression));
+    args.push(parseInBrackets(p, opener, parseExpression));
     height = Math.max(height, p.height);
     expandFinal = !p.failed && accept(p, Kind.Ellipsis);
     const kind = p.failed ? undefined : peek(p);
@@ -260,13 +260,13 @@ function parseArguments(p: Parser, name: string, start: number): Pick<FunctionCa
         expandFinal ? 'Unexpected argument after "..."' : "Missing comma",
         detail,
       );
-      recoverInList(p, first, p.partners[opener]!, false);
+      recoverInList(p, first, p.matchingBrackets[opener]!, false);
     }
     if (!p.failed) accept(p, Kind.Comma);
   }
   if (!p.failed) advance(p);
   p.newlines = newlines;
-  raise(p, height, start);
+  recordHeight(p, height, start);
   return { args, expandFinal };
 }
 
@@ -276,7 +276,7 @@ function parseParentheses(p: Parser): Parentheses {
   const { newlines } = p;
   p.newlines = false;
   advance(p);
-  const inner = parseInside(p, opener, parseExpression);
+  const inner = parseInBrackets(p, opener, parseExpression);
   if (p.failed || peek(p) !== Kind.CloseParenthesis) {
     failInBrackets(
       p,
@@ -285,10 +285,11 @@ function parseParentheses(p: Parser): Parentheses {
       "Missing closing parenthesis",
       'The expression in parentheses must end with ")" here.',
     );
-    if (p.partners[opener] !== -1) recoverInList(p, p.partners[opener]!, p.partners[opener]!, false);
+    if (p.matchingBrackets[opener] !== -1)
+      recoverInList(p, p.matchingBrackets[opener]!, p.matchingBrackets[opener]!, false);
   }
   if (!p.failed) advance(p);
   p.newlines = newlines;
-  raise(p, p.height, start);
+  recordHeight(p, p.height, start);
   return { kind: "parentheses", inner, file: p.file, start, end: p.lastEnd };
 }

@@ -6,9 +6,9 @@ import { decodeToken } from "./literal.ts";
 import {
   accept,
   advance,
+  describeLine,
   fail,
   failHere,
-  lineOf,
   type Parser,
   peek,
   tokenStart,
@@ -41,7 +41,7 @@ function parseQuotedLabel(p: Parser): Label {
     const kind = peek(p);
     if (kind !== Kind.QuotedText) {
       failLabel(p, kind, start);
-      const closer = p.partners[opener]!;
+      const closer = p.matchingBrackets[opener]!;
       if (closer === -1) break;
       p.failed = false;
       p.at = closer;
@@ -67,7 +67,7 @@ function failLabel(p: Parser, kind: Kind, start: number): void {
       p,
       "unclosed-string",
       "Unterminated string",
-      `The label that starts on ${lineOf(p, start)} has no closing quote ("). Add one at the end of the label.`,
+      `The label that starts on ${describeLine(p, start)} has no closing quote ("). Add one at the end of the label.`,
       start,
       start + 1,
     );

@@ -5,7 +5,7 @@
  */
 
 import { Kind } from "../scan/tokens.ts";
-import { complain, type Parser, tokenStart, tokenText } from "./parser.ts";
+import { type Parser, reportSyntaxError, tokenStart, tokenText } from "./parser.ts";
 
 /** Checks whether source text may contain escape sequences. */
 export const hasEscapes = (text: string): boolean => /\\|\$\$\{|%%\{/.test(text);
@@ -39,24 +39,24 @@ function decodeUnicode(
   start: number,
   length: number,
 ): string {
-  const wrong = (detail: string): string => {
-    complain(p, "invalid-escape-sequence", "Invalid escape sequence", detail, start, start + length);
+  const reportInvalid = (detail: string): string => {
+    reportSyntaxError(p, "invalid-escape-sequence", "Invalid escape sequence", detail, start, start + length);
     return "";
   };
   if (problem !== undefined || digits === undefined) {
-    return wrong(
+    return reportInvalid(
       `${problem}. The valid sequences are \\n, \\r, \\t, \\", \\\\, \\uNNNN and \\UNNNNNNNN. For a literal backslash, use \\\\.`,
     );
   }
-  const wanted = long ? 8 : 4;
-  if (digits.length !== wanted) {
-    return wrong(
-      `\\${long ? "U" : "u"} must be followed by ${wanted} hexadecimal digits. Pad the number with leading zeros.`,
+  const expectedDigits = long ? 8 : 4;
+  if (digits.length !== expectedDigits) {
+    return reportInvalid(
+      `\\${long ? "U" : "u"} must be followed by ${expectedDigits} hexadecimal digits. Pad the number with leading zeros.`,
     );
   }
   const code = Number.parseInt(digits, 16);
   if (code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) {
-    return wrong(
+    return reportInvalid(
       `U+${digits} is not a valid Unicode character. For a character above U+FFFF, use \\U and eight digits instead of a surrogate pair.`,
     );
   }

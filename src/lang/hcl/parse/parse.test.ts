@@ -18,7 +18,7 @@ function body(text: string): string {
   return outlineBody(body);
 }
 
-const written = ({ file: { text }, start, end }: SourceRange): string => text.slice(start, end);
+const sourceText = ({ file: { text }, start, end }: SourceRange): string => text.slice(start, end);
 
 describe("expressions", () => {
   test.each([
@@ -39,8 +39,8 @@ describe("expressions", () => {
     ["!!a", "(! (! a))"],
     ["- -1", "(- (- 1))"],
     ["-46+5", "(+ (- 46) 5)"],
-  ])("parses the term %s", (text, wanted) => {
-    expect(outline(expression(text))).toBe(wanted);
+  ])("parses the term %s", (text, expected) => {
+    expect(outline(expression(text))).toBe(expected);
   });
 
   test.each([
@@ -52,8 +52,8 @@ describe("expressions", () => {
     ["a < b == c > d", "(== (< a b) (> c d))"],
     ["(1 + 2) * 3", "(* (paren (+ 1 2)) 3)"],
     ["a\n+\nb", "(+ a b)"],
-  ])("applies operator precedence to %s", (text, wanted) => {
-    expect(outline(expression(text))).toBe(wanted);
+  ])("applies operator precedence to %s", (text, expected) => {
+    expect(outline(expression(text))).toBe(expected);
   });
 
   test.each([
@@ -61,8 +61,8 @@ describe("expressions", () => {
     ["a ? b : c ? d : e", "(? a b (? c d e))"],
     ["a ? b ? c : d : e", "(? a (? b c d) e)"],
     ["b || c ? d : e", "(? (|| b c) d e)"],
-  ])("parses the conditional %s", (text, wanted) => {
-    expect(outline(expression(text))).toBe(wanted);
+  ])("parses the conditional %s", (text, expected) => {
+    expect(outline(expression(text))).toBe(expected);
   });
 
   test.each([
@@ -79,8 +79,8 @@ describe("expressions", () => {
     ["a[*].b.*.c", "([*] a .b (.* .c))"],
     ["f(a)[0].b", "(. ([] f(a) 0) b)"],
     ["[1][0]", "([] [1] 0)"],
-  ])("parses the traversal %s", (text, wanted) => {
-    expect(outline(expression(text))).toBe(wanted);
+  ])("parses the traversal %s", (text, expected) => {
+    expect(outline(expression(text))).toBe(expected);
   });
 
   test.each([
@@ -91,8 +91,8 @@ describe("expressions", () => {
     ["provider::aws::f(1)", "provider::aws::f(1)"],
     ["f(\n  1,\n  # two\n  2\n)", "f(1 2)"],
     ["true(1)", "true(1)"],
-  ])("parses the function call %s", (text, wanted) => {
-    expect(outline(expression(text))).toBe(wanted);
+  ])("parses the function call %s", (text, expected) => {
+    expect(outline(expression(text))).toBe(expected);
   });
 
   test.each([
@@ -105,8 +105,8 @@ describe("expressions", () => {
     ['{ "a b" = 1, (c) = 2, d.e = 3, 4 = 5 }', '{`"a b"`=1 (paren c)=2 (. d e)=3 4=5}'],
     ["{ true = 1 }", "{true=1}"],
     ['{ "${a}" = 1 }', "{`${a}`=1}"],
-  ])("parses the collection %s", (text, wanted) => {
-    expect(outline(expression(text))).toBe(wanted);
+  ])("parses the collection %s", (text, expected) => {
+    expect(outline(expression(text))).toBe(expected);
   });
 
   test.each([
@@ -116,8 +116,8 @@ describe("expressions", () => {
     ["{\nfor a, b in c :\nd => e... if f\n}", "(for a,b in c: d=>e... if f)"],
     ["[for a in [b] : { c = a }]", "(for a in [b]: {c=a})"],
     ["[for if in in : if]", "(for if in in: if)"],
-  ])("parses the for expression %s", (text, wanted) => {
-    expect(outline(expression(text))).toBe(wanted);
+  ])("parses the for expression %s", (text, expected) => {
+    expect(outline(expression(text))).toBe(expected);
   });
 });
 
@@ -137,8 +137,8 @@ describe("bodies", () => {
     ["a = 1 # c\nb = 2 // d\nc = 3 /* e\n */\nd = 4 # end", "a=1; b=2; c=3; d=4"],
     ["\ufeffa = 1\n", "a=1"],
     ["a = 1\r\nb {\r\n}\r\n", "a=1; b{}"],
-  ])("parses the body %j", (text, wanted) => {
-    expect(body(text)).toBe(wanted);
+  ])("parses the body %j", (text, expected) => {
+    expect(body(text)).toBe(expected);
   });
 });
 
@@ -147,23 +147,23 @@ describe("source ranges", () => {
   const [attribute, block] = parseFile(file(text)).body.items as [Attribute, Block];
 
   test("gives attributes and blocks ranges that cover exactly their source text", () => {
-    expect(written(attribute)).toBe('a = f(x.y, "t${z}") + 1');
-    expect(written(attribute.nameRange)).toBe("a");
-    expect(written(attribute.expression)).toBe('f(x.y, "t${z}") + 1');
-    expect(written(block)).toBe('blk "l" m {\n  k = [1]\n}');
-    expect(written(block.header)).toBe('blk "l" m');
-    expect(block.labels.map(written)).toEqual(['"l"', "m"]);
-    expect(written(block.body)).toBe("{\n  k = [1]\n}");
+    expect(sourceText(attribute)).toBe('a = f(x.y, "t${z}") + 1');
+    expect(sourceText(attribute.nameRange)).toBe("a");
+    expect(sourceText(attribute.expression)).toBe('f(x.y, "t${z}") + 1');
+    expect(sourceText(block)).toBe('blk "l" m {\n  k = [1]\n}');
+    expect(sourceText(block.header)).toBe('blk "l" m');
+    expect(block.labels.map(sourceText)).toEqual(['"l"', "m"]);
+    expect(sourceText(block.body)).toBe("{\n  k = [1]\n}");
   });
 
   test("gives nested nodes ranges that cover exactly their source text", () => {
     const sum = attribute.expression;
     if (sum.kind !== "binary" || sum.left.kind !== "call") throw new Error("not a sum with a call");
-    expect(written(sum.left.nameRange)).toBe("f");
-    expect(sum.left.args.map(written)).toEqual(["x.y", '"t${z}"']);
+    expect(sourceText(sum.left.nameRange)).toBe("f");
+    expect(sum.left.args.map(sourceText)).toEqual(["x.y", '"t${z}"']);
     const template = sum.left.args[1];
     if (template?.kind !== "template") throw new Error("not a template");
-    expect(template.parts.map(written)).toEqual(["t", "${z}"]);
+    expect(template.parts.map(sourceText)).toEqual(["t", "${z}"]);
   });
 });
 
@@ -171,7 +171,7 @@ test("returns each comment with its text and source range", () => {
   const text = '# a\nx = [ // b\r\n  1, /* c\n d */ 2\n]\ny = "# no"\nz = <<E\n# no\nE\n# end';
   const { comments } = parseFile(file(text));
   expect(comments.map((comment) => comment.text)).toEqual(["# a", "// b", "/* c\n d */", "# end"]);
-  expect(comments.map(written)).toEqual(comments.map((comment) => comment.text));
+  expect(comments.map(sourceText)).toEqual(comments.map((comment) => comment.text));
 });
 
 test.each(["!", "-"])(

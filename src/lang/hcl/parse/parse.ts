@@ -28,7 +28,12 @@ export function parseFile(file: SourceFile): {
 } {
   const p = createParser(file, "configuration");
   const body = parseRootBody(p);
-  return { body, unclear: p.stopped || hasUnmatched(p), diagnostics: sorted(p), comments: commentsOf(p) };
+  return {
+    body,
+    unclear: p.stopped || hasUnmatchedDelimiter(p),
+    diagnostics: sortDiagnostics(p),
+    comments: collectComments(p),
+  };
 }
 
 /** Parses a standalone expression. Newlines are ignored, as they are inside parentheses. */
@@ -47,7 +52,7 @@ export function parseExpression(file: SourceFile): {
       "Unexpected text follows the end of the expression. Remove it.",
     );
   }
-  return { expression: parsed, diagnostics: sorted(p) };
+  return { expression: parsed, diagnostics: sortDiagnostics(p) };
 }
 
 /** Parses a template file, whose entire content is template text without surrounding quotes. */
@@ -57,14 +62,14 @@ export function parseTemplate(file: SourceFile): {
 } {
   const p = createParser(file, "template");
   const parts = parseParts(p, Kind.EndOfFile, -1, false, expression);
-  return { parts, diagnostics: sorted(p) };
+  return { parts, diagnostics: sortDiagnostics(p) };
 }
 
 /**
  * Checks whether the file has an unmatched brace, heredoc or block comment. Other unclosed brackets affect only the
  * item that contains them.
  */
-function hasUnmatched({ partners, tokens: { kinds, count } }: Parser): boolean {
+function hasUnmatchedDelimiter({ matchingBrackets: partners, tokens: { kinds, count } }: Parser): boolean {
   for (let at = 0; at < count; at++) {
     const kind = kinds[at]!;
     if (kind === Kind.UnclosedComment || (spansItems[kind] === 1 && partners[at] === -1)) return true;
@@ -75,10 +80,10 @@ function hasUnmatched({ partners, tokens: { kinds, count } }: Parser): boolean {
 const spansItems = new Uint8Array(64);
 for (const kind of [Kind.OpenBrace, Kind.CloseBrace, Kind.OpenHeredoc]) spansItems[kind] = 1;
 
-const sorted = (p: Parser): readonly Diagnostic[] =>
+const sortDiagnostics = (p: Parser): readonly Diagnostic[] =>
   p.diagnostics.sort((a, b) => (a.range?.start ?? 0) - (b.range?.start ?? 0));
 
-function commentsOf({ file, text, tokens: { kinds, starts, ends, count } }: Parser): Comment[] {
+function collectComments({ file, text, tokens: { kinds, starts, ends, count } }: Parser): Comment[] {
   const comments: Comment[] = [];
   for (let at = 0; at < count; at++) {
     const kind = kinds[at];

@@ -8,7 +8,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../../../diagnostics/source.ts";
 import { matchBrackets } from "../scan/brackets.ts";
-import { explainInvalid } from "../scan/invalid.ts";
+import { explainInvalidToken } from "../scan/invalid.ts";
 import { scan } from "../scan/scan.ts";
 import type { ScanMode } from "../scan/scanner.ts";
 import { Kind, type Tokens } from "../scan/tokens.ts";
@@ -26,7 +26,7 @@ export interface Parser {
   readonly text: string;
   readonly tokens: Tokens;
   /** The index of the matching bracket for each token, or -1. See `brackets.ts`. */
-  readonly partners: Int32Array;
+  readonly matchingBrackets: Int32Array;
   readonly diagnostics: Diagnostic[];
   /** The index of the next token, which may be a comment or a newline that {@link peek} will skip. */
   at: number;
@@ -63,7 +63,7 @@ export function createParser(file: SourceFile, mode: ScanMode): Parser {
     file,
     text: file.text,
     tokens,
-    partners: matchBrackets(tokens),
+    matchingBrackets: matchBrackets(tokens),
     diagnostics: [],
     at: 0,
     lastEnd: 0,
@@ -127,11 +127,11 @@ export function fail(
 ): void {
   if (p.failed) return;
   p.failed = true;
-  complain(p, code, summary, detail, start, end);
+  reportSyntaxError(p, code, summary, detail, start, end);
 }
 
 /** Reports an error without marking the parser as failed, so parsing continues normally. */
-export function complain(
+export function reportSyntaxError(
   p: Parser,
   code: string,
   summary: string,
@@ -153,7 +153,7 @@ export function failHere(p: Parser, code: string, summary: string, detail: strin
   const atLineEnd = kind === Kind.Newline || kind === Kind.EndOfFile;
   const start = atLineEnd ? Math.max(0, p.lastEnd - 1) : tokenStart(p);
   const end = atLineEnd ? p.lastEnd : p.tokens.ends[p.at]!;
-  const known = explainInvalid(p.tokens, p.at, p.text);
+  const known = explainInvalidToken(p.tokens, p.at, p.text);
   if (known === undefined) fail(p, code, summary, detail, start, end);
   else fail(p, known.code, known.summary, known.detail, known.start ?? start, known.end ?? end);
 }
@@ -162,7 +162,7 @@ export function failHere(p: Parser, code: string, summary: string, detail: strin
  * Increments the nesting depth. Fails the parser and returns false if the limit is exceeded. The caller must decrement
  * `p.depth` in either case.
  */
-export function enter(p: Parser): boolean {
+export function enterNesting(p: Parser): boolean {
   if (++p.depth <= maximumDepth) return true;
   failTooDeep(p, tokenStart(p), tokenStart(p) + 1);
   return false;
@@ -181,7 +181,7 @@ export function checkDepth(p: Parser, levels: number, start: number, end: number
  * Records the height of a new node, which is one more than that of its tallest child. Fails the parser if the limit is
  * exceeded.
  */
-export function raise(p: Parser, childHeight: number, start: number): void {
+export function recordHeight(p: Parser, childHeight: number, start: number): void {
   p.height = childHeight + 1;
   if (p.height > maximumDepth) failTooDeep(p, start, p.lastEnd);
 }
@@ -214,4 +214,4 @@ export function placeholder(p: Parser): KeywordLiteral {
 }
 
 /** Formats the line number of a source offset for an error message, as in "line 3". */
-export const lineOf = (p: Parser, offset: number): string => `line ${p.file.lineOf(offset)}`;
+export const describeLine = (p: Parser, offset: number): string => `line ${p.file.lineOf(offset)}`;

@@ -1,10 +1,18 @@
 /**
  * @module Finds the position at which parsing can resume after an error, so that one run reports all errors in a file.
  */
-import { closerOf } from "../scan/brackets.ts";
+import { closingKinds } from "../scan/brackets.ts";
 import { Kind } from "../scan/tokens.ts";
 import type { Expression } from "../tree.ts";
-import { fail, failHere, lineOf, type ParseExpression, type Parser, peek, placeholder } from "./parser.ts";
+import {
+  describeLine,
+  fail,
+  failHere,
+  type ParseExpression,
+  type Parser,
+  peek,
+  placeholder,
+} from "./parser.ts";
 
 /**
  * Recovers from an error in an item of a bracketed list by skipping to the next separator or the end of the list.
@@ -21,9 +29,9 @@ export function recoverInList(p: Parser, first: number, end: number, newlines: b
   let at = first;
   for (; at < end; at++) {
     const kind = kinds[at]!;
-    if (closerOf[kind] !== 0) {
-      if (p.partners[at] === -1) return;
-      at = p.partners[at]!;
+    if (closingKinds[kind] !== 0) {
+      if (p.matchingBrackets[at] === -1) return;
+      at = p.matchingBrackets[at]!;
     } else if (at >= p.at) {
       if (kind === Kind.Comma) break;
       if (newlines && (kind === Kind.Newline || kind === Kind.LineComment)) break;
@@ -49,12 +57,12 @@ export function recoverInBody(p: Parser, first: number, end: number): boolean {
   const { kinds } = p.tokens;
   for (let at = first; at < end; at++) {
     const kind = kinds[at]!;
-    if (closerOf[kind] !== 0) {
-      if (p.partners[at] === -1) {
+    if (closingKinds[kind] !== 0) {
+      if (p.matchingBrackets[at] === -1) {
         recoverByIndentation(p, first, end);
         return false;
       }
-      at = p.partners[at]!;
+      at = p.matchingBrackets[at]!;
     } else if (at >= p.at && isLineEnd(kind)) {
       p.at = at;
       return true;
@@ -94,7 +102,7 @@ function looksLikeItem(p: Parser, start: number): boolean {
   if (kinds[start + 1] === Kind.Assign) return true;
   for (let at = start + 1; ; at++) {
     if (kinds[at] === Kind.OpenBrace) return true;
-    if (kinds[at] === Kind.OpenQuote && p.partners[at] !== -1) at = p.partners[at]!;
+    if (kinds[at] === Kind.OpenQuote && p.matchingBrackets[at] !== -1) at = p.matchingBrackets[at]!;
     else if (kinds[at] !== Kind.Identifier) return false;
   }
 }
@@ -107,7 +115,7 @@ export function indentation(p: Parser, offset: number): number {
   return at - lineStart;
 }
 
-const names: Readonly<Record<number, readonly [name: string, closer: string]>> = {
+const bracketNames: Readonly<Record<number, readonly [name: string, closer: string]>> = {
   [Kind.OpenBrace]: ["brace", "}"],
   [Kind.OpenBracket]: ["bracket", "]"],
   [Kind.OpenParenthesis]: ["parenthesis", ")"],
@@ -125,7 +133,7 @@ export function failInBrackets(
   detail: string,
 ): void {
   peek(p);
-  if (p.partners[opener] === -1) failUnclosed(p, opener);
+  if (p.matchingBrackets[opener] === -1) failUnclosed(p, opener);
   else failHere(p, code, summary, detail);
 }
 
@@ -133,7 +141,7 @@ export function failInBrackets(
  * Parses an expression inside brackets. At the end of the file, reports the bracket as unclosed rather than the
  * expression as missing.
  */
-export function parseInside(p: Parser, opener: number, parseExpression: ParseExpression): Expression {
+export function parseInBrackets(p: Parser, opener: number, parseExpression: ParseExpression): Expression {
   if (peek(p) !== Kind.EndOfFile) return parseExpression(p);
   failUnclosed(p, opener);
   return placeholder(p);
@@ -141,13 +149,13 @@ export function parseInside(p: Parser, opener: number, parseExpression: ParseExp
 
 /** Fails the parser with an error that points to an unclosed opening bracket. */
 export function failUnclosed(p: Parser, opener: number): void {
-  const [name, closer] = names[p.tokens.kinds[opener]!]!;
+  const [name, closer] = bracketNames[p.tokens.kinds[opener]!]!;
   const start = p.tokens.starts[opener]!;
   fail(
     p,
     "unclosed-bracket",
     `Unclosed ${name}`,
-    `The "${p.text[start]}" on ${lineOf(p, start)} is never closed. Add the matching "${closer}".`,
+    `The "${p.text[start]}" on ${describeLine(p, start)} is never closed. Add the matching "${closer}".`,
     start,
     start + 1,
   );

@@ -1,7 +1,7 @@
 /** @module Removes the common indentation from the lines of a `<<-` heredoc. */
 import { charactersOf, countCharacters } from "../../../diagnostics/characters.ts";
 import { leadingWhiteSpace } from "../scan/characters.ts";
-import type { Piece } from "./template-tree.ts";
+import type { TemplatePiece } from "./template-tree.ts";
 
 /**
  * Removes the indentation of the least indented line from every line of a heredoc.
@@ -11,7 +11,7 @@ import type { Piece } from "./template-tree.ts";
  *
  * @param pieces the pieces of the heredoc, which are modified in place
  */
-export function flushIndentation(pieces: Piece[]): void {
+export function removeCommonIndentation(pieces: TemplatePiece[]): void {
   const lineStarts: number[] = [];
   let least = Number.POSITIVE_INFINITY;
   let atLineStart = true;
@@ -21,7 +21,7 @@ export function flushIndentation(pieces: Piece[]): void {
       atLineStart = false;
       const indentation = value === undefined ? 0 : leadingWhiteSpace(value);
       if (!(value?.endsWith("\n") && indentation === value.length)) {
-        least = Math.min(least, widthOf(value?.slice(0, indentation) ?? ""));
+        least = Math.min(least, measureText(value?.slice(0, indentation) ?? ""));
         if (value !== undefined) lineStarts.push(index);
       }
     }
@@ -35,15 +35,15 @@ export function flushIndentation(pieces: Piece[]): void {
   }
 }
 
-const isAscii = /^[\0-\x7f]*$/;
+const asciiOnly = /^[\0-\x7f]*$/;
 
 // A carriage return followed by a line feed counts as one character, so it cannot use the ASCII shortcut.
-const widthOf = (text: string): number =>
-  isAscii.test(text) && !text.includes("\r") ? text.length : countCharacters(text);
+const measureText = (text: string): number =>
+  asciiOnly.test(text) && !text.includes("\r") ? text.length : countCharacters(text);
 
 function lengthOfCharacters(text: string, count: number): number {
   const start = text.slice(0, count);
-  if (isAscii.test(start) && !start.includes("\r")) return start.length;
+  if (asciiOnly.test(start) && !start.includes("\r")) return start.length;
   let length = 0;
   let characters = 0;
   for (const character of charactersOf(text)) {

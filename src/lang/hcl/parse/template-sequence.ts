@@ -5,10 +5,10 @@ import type { TemplateInterpolation } from "../tree.ts";
 import {
   accept,
   advance,
+  describeLine,
   fail,
   failHere,
   isKeyword,
-  lineOf,
   type ParseExpression,
   type Parser,
   peek,
@@ -55,7 +55,7 @@ export function parseSequence(
 function closeSequence(p: Parser, opener: number, templateCloser: Kind): boolean {
   const kind = p.failed ? undefined : peek(p);
   if (kind !== Kind.CloseSequence) {
-    const partner = p.partners[opener]!;
+    const partner = p.matchingBrackets[opener]!;
     const start = p.tokens.starts[opener]!;
     const unclosed =
       partner === -1 ||
@@ -67,7 +67,7 @@ function closeSequence(p: Parser, opener: number, templateCloser: Kind): boolean
         p,
         "unclosed-template-sequence",
         "Unclosed template sequence",
-        `The "${sign}" on ${lineOf(p, start)} has no closing "}". To include these characters literally, for example in a shell script, use "${sign[0]}${sign}".`,
+        `The "${sign}" on ${describeLine(p, start)} has no closing "}". To include these characters literally, for example in a shell script, use "${sign[0]}${sign}".`,
         start,
         p.tokens.ends[opener]!,
       );
@@ -89,13 +89,13 @@ function closeSequence(p: Parser, opener: number, templateCloser: Kind): boolean
 }
 
 /** A directive without its source range and strip markers. */
-type Content = Directive extends infer D
+type DirectiveContent = Directive extends infer D
   ? D extends Directive
     ? Omit<D, "strip" | keyof SourceRange>
     : never
   : never;
 
-function parseDirective(p: Parser, parseExpression: ParseExpression): Content | undefined {
+function parseDirective(p: Parser, parseExpression: ParseExpression): DirectiveContent | undefined {
   const keyword = peek(p) === Kind.Identifier ? tokenText(p) : "";
   switch (keyword) {
     case "if":
@@ -119,7 +119,7 @@ function parseDirective(p: Parser, parseExpression: ParseExpression): Content | 
   return undefined;
 }
 
-function parseFor(p: Parser, parseExpression: ParseExpression): Content {
+function parseFor(p: Parser, parseExpression: ParseExpression): DirectiveContent {
   const names = parseForNames(p, "a for directive", "%{ for NAME in COLLECTION }");
   const collection = p.failed ? placeholder(p) : parseExpression(p);
   return { kind: "for", ...names, collection };
@@ -128,7 +128,7 @@ function parseFor(p: Parser, parseExpression: ParseExpression): Content {
 /** Parses the variable names and the `in` keyword of a `for` directive or expression, as in `k, v in`. */
 export function parseForNames(
   p: Parser,
-  what: string,
+  construct: string,
   syntax: string,
 ): { readonly keyName: string | undefined; readonly valueName: string } {
   const explanation = `The syntax is ${syntax}. Use "KEY, NAME" to access both the key and the value.`;
@@ -138,7 +138,7 @@ export function parseForNames(
         p,
         "missing-loop-variable",
         "Missing variable name",
-        `${what[0]!.toUpperCase()}${what.slice(1)} requires a variable name here. ${explanation}`,
+        `${construct[0]!.toUpperCase()}${construct.slice(1)} requires a variable name here. ${explanation}`,
       );
       return "";
     }
@@ -155,7 +155,7 @@ export function parseForNames(
         p,
         "missing-in-keyword",
         'Missing "in"',
-        `The keyword "in" must follow the variable names in ${what}. ${explanation}`,
+        `The keyword "in" must follow the variable names in ${construct}. ${explanation}`,
       );
   }
   return second === undefined

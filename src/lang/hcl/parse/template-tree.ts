@@ -10,10 +10,10 @@ import type {
   TemplateLiteral,
   TemplatePart,
 } from "../tree.ts";
-import { checkDepth, fail, lineOf, type Parser } from "./parser.ts";
+import { checkDepth, describeLine, fail, type Parser } from "./parser.ts";
 
 /** An element of a template before its directives are nested. */
-export type Piece = TemplateLiteral | TemplateInterpolation | Directive;
+export type TemplatePiece = TemplateLiteral | TemplateInterpolation | Directive;
 
 /** A single `%{ … }` sequence: `if`, `else`, `endif`, `for` or `endfor`. */
 export type Directive = SourceRange & { readonly strip: Strip } & (
@@ -27,11 +27,11 @@ export type Directive = SourceRange & { readonly strip: Strip } & (
     | { readonly kind: "else" | "endif" | "endfor" }
   );
 
-type Opening = Directive & { kind: "if" | "for" };
+type OpeningDirective = Directive & { kind: "if" | "for" };
 
 /** An `if` or `for` directive whose end has not been reached yet. */
-interface Open {
-  readonly opening: Opening;
+interface UnclosedDirective {
+  readonly opening: OpeningDirective;
   /** The parts collected so far for the current branch. */
   parts: TemplatePart[];
   then: TemplatePart[] | undefined;
@@ -42,9 +42,9 @@ interface Open {
  * Nests a flat list of pieces into template parts. If directives are mismatched, reports an error and returns the parts
  * built so far.
  */
-export function buildTemplate(p: Parser, pieces: readonly Piece[], opener: number): TemplatePart[] {
+export function buildTemplate(p: Parser, pieces: readonly TemplatePiece[], opener: number): TemplatePart[] {
   const root: TemplatePart[] = [];
-  const open: Open[] = [];
+  const open: UnclosedDirective[] = [];
   const parts = (): TemplatePart[] => open[open.length - 1]?.parts ?? root;
   for (const piece of pieces) {
     const { start, end } = piece;
@@ -55,7 +55,7 @@ export function buildTemplate(p: Parser, pieces: readonly Piece[], opener: numbe
         break;
       case "if":
       case "for":
-        open.push({ opening: piece as Opening, parts: [], then: undefined, elseStrip: undefined });
+        open.push({ opening: piece as OpeningDirective, parts: [], then: undefined, elseStrip: undefined });
         if (!checkDepth(p, open.length, start, end)) return root;
         break;
       case "else":
@@ -64,8 +64,8 @@ export function buildTemplate(p: Parser, pieces: readonly Piece[], opener: numbe
       case "endif":
       case "endfor": {
         const directive = open.pop();
-        const wanted = piece.kind === "endif" ? "if" : "for";
-        if (directive?.opening.kind !== wanted) {
+        const expected = piece.kind === "endif" ? "if" : "for";
+        if (directive?.opening.kind !== expected) {
           failAtEnd(p, piece, directive);
           return root;
         }
@@ -78,7 +78,7 @@ export function buildTemplate(p: Parser, pieces: readonly Piece[], opener: numbe
   return root;
 }
 
-function startElse(p: Parser, piece: Directive, open: Open | undefined): boolean {
+function startElse(p: Parser, piece: Directive, open: UnclosedDirective | undefined): boolean {
   if (open?.opening.kind === "if" && open.then === undefined) {
     open.then = open.parts;
     open.parts = [];
@@ -89,8 +89,8 @@ function startElse(p: Parser, piece: Directive, open: Open | undefined): boolean
     open === undefined
       ? 'This else has no matching "%{ if … }".'
       : open.opening.kind === "for"
-        ? `The innermost open directive is the for directive on ${lineOf(p, open.opening.start)}, which cannot have an else.`
-        : `The if directive on ${lineOf(p, open.opening.start)} already has an else.`;
+        ? `The innermost open directive is the for directive on ${describeLine(p, open.opening.start)}, which cannot have an else.`
+        : `The if directive on ${describeLine(p, open.opening.start)} already has an else.`;
   fail(
     p,
     "unexpected-template-directive",
@@ -102,7 +102,11 @@ function startElse(p: Parser, piece: Directive, open: Open | undefined): boolean
   return false;
 }
 
-function closeDirective(p: Parser, { opening, ...open }: Open, end: Directive): TemplateIf | TemplateFor {
+function closeDirective(
+  p: Parser,
+  { opening, ...open }: UnclosedDirective,
+  end: Directive,
+): TemplateIf | TemplateFor {
   const range = { file: p.file, start: opening.start, end: end.end };
   if (opening.kind === "for") {
     const { keyName, valueName, collection, strip } = opening;
@@ -125,11 +129,11 @@ function closeDirective(p: Parser, { opening, ...open }: Open, end: Directive): 
   };
 }
 
-function failAtEnd(p: Parser, piece: Directive, open: Open | undefined): void {
+function failAtEnd(p: Parser, piece: Directive, open: UnclosedDirective | undefined): void {
   const detail =
     open === undefined
       ? "This directive has no matching opening directive."
-      : `The innermost open directive is the ${open.opening.kind} directive on ${lineOf(p, open.opening.start)}, which must end with "%{ end${open.opening.kind} }".`;
+      : `The innermost open directive is the ${open.opening.kind} directive on ${describeLine(p, open.opening.start)}, which must end with "%{ end${open.opening.kind} }".`;
   fail(
     p,
     "unexpected-template-directive",
@@ -140,13 +144,13 @@ function failAtEnd(p: Parser, piece: Directive, open: Open | undefined): void {
   );
 }
 
-function failUnclosed(p: Parser, { opening }: Open, opener: number): void {
-  const what = opener === -1 ? "template" : "enclosing string";
+function failUnclosed(p: Parser, { opening }: UnclosedDirective, opener: number): void {
+  const container = opener === -1 ? "template" : "enclosing string";
   fail(
     p,
     "unclosed-template-directive",
     `Unclosed ${opening.kind} directive`,
-    `The ${opening.kind} directive on ${lineOf(p, opening.start)} needs a "%{ end${opening.kind} }" before the ${what} ends.`,
+    `The ${opening.kind} directive on ${describeLine(p, opening.start)} needs a "%{ end${opening.kind} }" before the ${container} ends.`,
     opening.start,
     opening.end,
   );

@@ -34,8 +34,8 @@ describe("quoted templates", () => {
     ['"e\u0301"', '`"\u00e9"`'],
     ['"# no // comment"', '`"# no // comment"`'],
     ['"${\na\n}"', "`${a}`"],
-  ])("parses %s", (text, wanted) => {
-    expect(attribute(`x = ${text}\n`)).toBe(wanted);
+  ])("parses %s", (text, expected) => {
+    expect(attribute(`x = ${text}\n`)).toBe(expected);
   });
 
   test("keeps a stripped literal next to a single interpolation, so that the result is a string", () => {
@@ -65,8 +65,8 @@ describe("heredocs", () => {
     ['<<EOT\n\\n "$${x} $x\nEOT\n', '<<EOT "\\\\n \\"${x} $x\\n">>'],
     ["<<EOT\n${<<IN\nb\nIN\n}c\nEOT\n", '<<EOT ${<<IN "b\\n">>} "c\\n">>'],
     ["<<a-b\nx\na-b\n", '<<a-b "x\\n">>'],
-  ])("parses %j", (text, wanted) => {
-    expect(attribute(`x = ${text}`)).toBe(wanted);
+  ])("parses %j", (text, expected) => {
+    expect(attribute(`x = ${text}`)).toBe(expected);
   });
 
   test.each([
@@ -76,8 +76,8 @@ describe("heredocs", () => {
     ["<<-EOT\n    a\n${b}\nEOT\n", '<<-EOT "    a\\n" ${b} "\\n">>'],
     ["<<-EOT\n\ta\n\t\tb\nEOT\n", '<<-EOT "a\\n\\tb\\n">>'],
     ["<<-EOT\n  \u00a0a\n   b\nEOT\n", '<<-EOT "a\\nb\\n">>'],
-  ])("removes the common indentation from %j", (text, wanted) => {
-    expect(attribute(`x = ${text}`)).toBe(wanted);
+  ])("removes the common indentation from %j", (text, expected) => {
+    expect(attribute(`x = ${text}`)).toBe(expected);
   });
 
   test.each([
@@ -85,8 +85,8 @@ describe("heredocs", () => {
     ["<<EOT\na\n  ${~ b}\nEOT\n", '<<EOT "a\\n" ${~b} "\\n">>'],
     ["<<EOT\n%{ for x in y ~}\n${x}\n%{ endfor ~}\nEOT\n", '<<EOT (for^ x in y ${x} "\\n" end^)>>'],
     ["<<-EOT\n  ${a ~}\n    b\n  c\nEOT\n", '<<-EOT ${^a} "    b\\nc\\n">>'],
-  ])("strips at most one line for each strip marker in %j", (text, wanted) => {
-    expect(attribute(`x = ${text}`)).toBe(wanted);
+  ])("strips at most one line for each strip marker in %j", (text, expected) => {
+    expect(attribute(`x = ${text}`)).toBe(expected);
   });
 
   test.each([
@@ -94,8 +94,8 @@ describe("heredocs", () => {
     ["x = <<EOT\na\r\nb\nEOT\n", '<<EOT "a\\r\\nb\\n">>'],
     ["x = <<EOT\na\nEOT\r\n", '<<EOT "a\\n">>'],
     ["x = <<-EOT\r\n  a\r\n\r\n  b\r\n  EOT\r\n", '<<-EOT "a\\r\\n\\r\\nb\\r\\n">>'],
-  ])("handles the CRLF line endings in %j", (text, wanted) => {
-    expect(attribute(text)).toBe(wanted);
+  ])("handles the CRLF line endings in %j", (text, expected) => {
+    expect(attribute(text)).toBe(expected);
   });
 });
 
@@ -109,7 +109,7 @@ describe("template files", () => {
     ["cost 5$", '"cost 5$"'],
     ["a\r\n${b}\r\n", '"a\\r\\n" ${b} "\\r\\n"'],
     ["a\r${b}", '"a\\r${b}"'],
-  ])("parses %j", (text, wanted) => {
-    expect(template(text)).toBe(wanted);
+  ])("parses %j", (text, expected) => {
+    expect(template(text)).toBe(expected);
   });
 });

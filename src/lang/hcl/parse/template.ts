@@ -11,19 +11,19 @@ import type { Template, TemplatePart } from "../tree.ts";
 import { decodeToken, hasEscapes, normalizeText } from "./literal.ts";
 import {
   advance,
-  complain,
   fail,
   failHere,
   type ParseExpression,
   type Parser,
   peek,
-  raise,
+  recordHeight,
+  reportSyntaxError,
   tokenStart,
   tokenText,
 } from "./parser.ts";
-import { flushIndentation } from "./template-indentation.ts";
+import { removeCommonIndentation } from "./template-indentation.ts";
 import { parseSequence } from "./template-sequence.ts";
-import { buildTemplate, type Piece } from "./template-tree.ts";
+import { buildTemplate, type TemplatePiece } from "./template-tree.ts";
 
 /** Parses the quoted template or heredoc at the current position. */
 export function parseTemplate(p: Parser, parseExpression: ParseExpression): Template {
@@ -36,28 +36,28 @@ export function parseTemplate(p: Parser, parseExpression: ParseExpression): Temp
   const closer = quoted ? Kind.CloseQuote : Kind.CloseHeredoc;
   const parts = parseParts(p, closer, opener, indented, parseExpression);
   if (peek(p) === closer) advance(p);
-  raise(p, p.height, start);
+  recordHeight(p, p.height, start);
   const range = { file: p.file, start, end: p.lastEnd };
   if (quoted) return { kind: "template", form: "quoted", parts, ...range };
   const marker = readMarker(p, introducer, start);
   return { kind: "template", form: "heredoc", heredoc: { marker, indented }, parts, ...range };
 }
 
-const introducerForm = new RegExp(String.raw`^<<-?(["']?)(${identifierPattern})\1(.*)`, "su");
+const introducerPattern = new RegExp(String.raw`^<<-?(["']?)(${identifierPattern})\1(.*)`, "su");
 
 /**
  * Extracts the marker from the opening line of a heredoc. Reports quotes around the marker and text after it, which the
  * scanner tolerates.
  */
 function readMarker(p: Parser, introducer: string, start: number): string {
-  const [, quotes = "", marker = "", rest = ""] = introducerForm.exec(introducer) ?? [];
+  const [, quotes = "", marker = "", rest = ""] = introducerPattern.exec(introducer) ?? [];
   const end = start + introducer.trimEnd().length;
   if (quotes !== "") {
     const detail = `A heredoc marker must not be quoted. Use <<${marker}. Template sequences are always evaluated in a heredoc, so escape a literal "\${" as "$\${".`;
-    complain(p, "quoted-heredoc-marker", "Quoted heredoc marker", detail, start, end);
+    reportSyntaxError(p, "quoted-heredoc-marker", "Quoted heredoc marker", detail, start, end);
   } else if (!/^\r?\n$/.test(rest)) {
     const detail = `The line must end immediately after ${marker}, without trailing spaces or a comment.`;
-    complain(
+    reportSyntaxError(
       p,
       "text-after-heredoc-marker",
       "Unexpected text after heredoc marker",
@@ -82,7 +82,7 @@ export function parseParts(
   indented: boolean,
   parseExpression: ParseExpression,
 ): TemplatePart[] {
-  const pieces: Piece[] = [];
+  const pieces: TemplatePiece[] = [];
   let height = 0;
   let stripNext = false;
   let brokenLines = 0;
@@ -100,15 +100,15 @@ export function parseParts(
       if (piece !== undefined) pieces.push(piece);
       if (p.failed) break;
     } else if (kind === Kind.BrokenLine && p.tokens.ends[p.at]! > tokenStart(p)) {
-      if (brokenLines++ === 0) complainAboutLines(p, opener);
+      if (brokenLines++ === 0) reportMultilineString(p, opener);
       advance(p);
     } else {
       if (failAtEnd(p, kind, opener)) break;
     }
   }
-  if (indented) flushIndentation(pieces);
+  if (indented) removeCommonIndentation(pieces);
   p.height = height;
-  return buildTemplate(p, withoutEmpty(meld(pieces)), opener);
+  return buildTemplate(p, withoutEmpty(mergeLiterals(pieces)), opener);
 }
 
 /**
@@ -117,7 +117,7 @@ export function parseParts(
  *
  * @param strip whether the preceding sequence ended with a `~` marker
  */
-function parseText(p: Parser, kind: Kind, pieces: Piece[], strip: boolean, indented: boolean): void {
+function parseText(p: Parser, kind: Kind, pieces: TemplatePiece[], strip: boolean, indented: boolean): void {
   const { kinds, starts, ends } = p.tokens;
   let last = p.at;
   while (kinds[last + 1] === kind) last++;
@@ -135,8 +135,8 @@ function parseText(p: Parser, kind: Kind, pieces: Piece[], strip: boolean, inden
     const start = tokenStart(p);
     const text = decodeToken(p, kind);
     advance(p);
-    const kept = strip && isFirst ? text.slice(leadingWhiteSpace(text)) : text;
-    pieces.push({ kind: "literal", value: kept, file: p.file, start, end: p.lastEnd });
+    const stripped = strip && isFirst ? text.slice(leadingWhiteSpace(text)) : text;
+    pieces.push({ kind: "literal", value: stripped, file: p.file, start, end: p.lastEnd });
   }
 }
 
@@ -144,7 +144,7 @@ function parseText(p: Parser, kind: Kind, pieces: Piece[], strip: boolean, inden
  * Strips trailing whitespace from the literal before a `${~` or `%{~`. This affects at most one line, because HCL's
  * scanner splits text at newlines.
  */
-function stripLast(pieces: Piece[]): void {
+function stripLast(pieces: TemplatePiece[]): void {
   const last = pieces[pieces.length - 1];
   if (last?.kind === "literal") pieces[pieces.length - 1] = { ...last, value: trimEnd(last.value) };
 }
@@ -153,8 +153,8 @@ function stripLast(pieces: Piece[]): void {
  * Merges adjacent literals. This must run after strip markers and indentation have been applied to the individual
  * literals.
  */
-function meld(pieces: readonly Piece[]): Piece[] {
-  const melded: Piece[] = [];
+function mergeLiterals(pieces: readonly TemplatePiece[]): TemplatePiece[] {
+  const melded: TemplatePiece[] = [];
   for (let at = 0; at < pieces.length; at++) {
     const piece = pieces[at]!;
     if (piece.kind !== "literal") {
@@ -176,8 +176,8 @@ function meld(pieces: readonly Piece[]): Piece[] {
  * Removes empty literals. One is kept next to a single interpolation, because it makes the template evaluate to a
  * string rather than to the interpolated value.
  */
-function withoutEmpty(pieces: readonly Piece[]): readonly Piece[] {
-  const isEmpty = (piece: Piece): boolean => piece.kind === "literal" && piece.value === "";
+function withoutEmpty(pieces: readonly TemplatePiece[]): readonly TemplatePiece[] {
+  const isEmpty = (piece: TemplatePiece): boolean => piece.kind === "literal" && piece.value === "";
   if (!pieces.some(isEmpty)) return pieces;
   const rest = pieces.filter((piece) => !isEmpty(piece));
   if (rest.length !== 1 || rest[0]!.kind !== "interpolation") return rest;
@@ -185,9 +185,9 @@ function withoutEmpty(pieces: readonly Piece[]): readonly Piece[] {
   return pieces.filter((piece, index) => index === empty || !isEmpty(piece));
 }
 
-function complainAboutLines(p: Parser, opener: number): void {
+function reportMultilineString(p: Parser, opener: number): void {
   const start = p.tokens.starts[opener]!;
-  complain(
+  reportSyntaxError(
     p,
     "newline-in-string",
     "Invalid multi-line string",

@@ -9,17 +9,17 @@ import type { Expression, NumberLiteral, Splat, SplatStep } from "../tree.ts";
 import {
   accept,
   advance,
-  complain,
-  enter,
+  enterNesting,
   failHere,
   type ParseExpression,
   type Parser,
   peek,
-  raise,
+  recordHeight,
+  reportSyntaxError,
   tokenStart,
   tokenText,
 } from "./parser.ts";
-import { failInBrackets, parseInside, recoverInList } from "./recovery.ts";
+import { failInBrackets, parseInBrackets, recoverInList } from "./recovery.ts";
 
 /** Parses all attribute, index and splat accesses that follow an operand, and returns the combined expression. */
 export function parseTraversals(
@@ -34,7 +34,7 @@ export function parseTraversals(
     const height = p.height;
     const step = parseStep(p, parseExpression, false);
     if (step === undefined) break;
-    raise(p, Math.max(height, p.height), expression.start);
+    recordHeight(p, Math.max(height, p.height), expression.start);
     expression = apply(p, expression, step);
   }
   return expression;
@@ -95,7 +95,7 @@ function parseLegacyIndex(p: Parser, start: number): SplatStep {
   advance(p);
   if (text.includes(".")) {
     const indexes = text.split(".").map((index) => `[${index}]`);
-    complain(
+    reportSyntaxError(
       p,
       "invalid-index",
       "Invalid index",
@@ -127,7 +127,7 @@ function parseIndex(p: Parser, parseExpression: ParseExpression, start: number):
   }
   const { newlines } = p;
   p.newlines = false;
-  const key = parseInside(p, opener, parseExpression);
+  const key = parseInBrackets(p, opener, parseExpression);
   if (p.failed || peek(p) !== Kind.CloseBracket) {
     failInBrackets(
       p,
@@ -136,7 +136,8 @@ function parseIndex(p: Parser, parseExpression: ParseExpression, start: number):
       "Missing closing bracket",
       'The index must end with "]" here.',
     );
-    if (p.partners[opener] !== -1) recoverInList(p, p.partners[opener]!, p.partners[opener]!, false);
+    if (p.matchingBrackets[opener] !== -1)
+      recoverInList(p, p.matchingBrackets[opener]!, p.matchingBrackets[opener]!, false);
   }
   if (!p.failed) advance(p);
   p.newlines = newlines;
@@ -151,7 +152,7 @@ function finishSplat(
 ): SplatStep {
   const steps: SplatStep[] = [];
   let height = 0;
-  if (!enter(p)) return { kind: "splat", form, steps, file: p.file, start, end: p.lastEnd };
+  if (!enterNesting(p)) return { kind: "splat", form, steps, file: p.file, start, end: p.lastEnd };
   while (!p.failed) {
     const kind = peek(p);
     if (kind !== Kind.Dot && (kind !== Kind.OpenBracket || form === "attribute")) break;
@@ -160,6 +161,6 @@ function finishSplat(
     height = Math.max(height, p.height);
   }
   p.depth--;
-  raise(p, height, start);
+  recordHeight(p, height, start);
   return { kind: "splat", form, steps, file: p.file, start, end: p.lastEnd };
 }

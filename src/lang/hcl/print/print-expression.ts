@@ -21,9 +21,9 @@ const maximumWidth = 100;
  * The precedence of the non-binary operators. An expression is parenthesised if its precedence is lower than its
  * context requires.
  */
-const tightness = { conditional: 0, unary: 7, postfix: 8 } as const;
+const precedence = { conditional: 0, unary: 7, postfix: 8 } as const;
 
-const binaryTightness: Readonly<Record<BinaryOperator, number>> = {
+const binaryPrecedence: Readonly<Record<BinaryOperator, number>> = {
   "||": 1,
   "&&": 2,
   "==": 3,
@@ -39,16 +39,16 @@ const binaryTightness: Readonly<Record<BinaryOperator, number>> = {
   "%": 6,
 };
 
-function tightnessOf(expression: Expression): number {
+function getPrecedence(expression: Expression): number {
   switch (expression.kind) {
     case "conditional":
-      return tightness.conditional;
+      return precedence.conditional;
     case "binary":
-      return binaryTightness[expression.operator];
+      return binaryPrecedence[expression.operator];
     case "unary":
-      return tightness.unary;
+      return precedence.unary;
     default:
-      return tightness.postfix;
+      return precedence.postfix;
   }
 }
 
@@ -72,14 +72,14 @@ export function print(expression: Expression): Fragment {
     case "call":
       return printCall(expression);
     case "unary":
-      return concatenate(expression.operator, printTight(expression.operand, tightness.unary));
+      return concatenate(expression.operator, printOperand(expression.operand, precedence.unary));
     case "binary": {
-      const own = binaryTightness[expression.operator];
-      const right = printTight(expression.right, own + 1);
-      return concatenate(printTight(expression.left, own), ` ${expression.operator} `, right);
+      const own = binaryPrecedence[expression.operator];
+      const right = printOperand(expression.right, own + 1);
+      return concatenate(printOperand(expression.left, own), ` ${expression.operator} `, right);
     }
     case "conditional": {
-      const condition = printTight(expression.condition, 1);
+      const condition = printOperand(expression.condition, 1);
       return concatenate(condition, " ? ", print(expression.then), " : ", print(expression.otherwise));
     }
     case "parentheses":
@@ -101,13 +101,13 @@ export function print(expression: Expression): Fragment {
  */
 export function printValue(expression: Expression): Fragment {
   const printed = expression.kind === "object" ? printObject(expression, true) : print(expression);
-  return printed.broken ? parenthesize(printed) : printed;
+  return printed.needsParentheses ? parenthesize(printed) : printed;
 }
 
 const parenthesize = (inner: Fragment): Fragment => enclose("(", [inner], ")");
 
-const printTight = (expression: Expression, least: number): Fragment =>
-  tightnessOf(expression) < least ? parenthesize(print(expression)) : print(expression);
+const printOperand = (expression: Expression, minimumPrecedence: number): Fragment =>
+  getPrecedence(expression) < minimumPrecedence ? parenthesize(print(expression)) : print(expression);
 
 /**
  * Prints the operand of an attribute, index or splat access, with parentheses if they are needed.
@@ -121,7 +121,7 @@ function printSource(source: Expression, byDot: boolean): Fragment {
   const isHeredoc = source.kind === "template" && source.form === "heredoc";
   return absorbs || isNumber || isHeredoc
     ? parenthesize(print(source))
-    : printTight(source, tightness.postfix);
+    : printOperand(source, precedence.postfix);
 }
 
 /**
@@ -173,15 +173,15 @@ function printCall({ name, args, expandFinal }: FunctionCall): Fragment {
   const printed = args.map(print);
   const end = expandFinal ? "...)" : ")";
   const width = printed.reduce((sum, arg) => sum + arg.text.length + 2, name.length);
-  const several = printed.filter(isMultiline).length > 1 || (width > maximumWidth && printed.length > 1);
-  if (!several || expandFinal) return enclose(`${name}(`, separate(printed, ", "), end);
+  const multiline = printed.filter(isMultiline).length > 1 || (width > maximumWidth && printed.length > 1);
+  if (!multiline || expandFinal) return enclose(`${name}(`, separate(printed, ", "), end);
   return enclose(`${name}(\n`, separate(printed, ",\n"), `\n${end}`);
 }
 
 function printList(open: string, items: readonly Fragment[], close: string): Fragment {
   const width = items.reduce((sum, item) => sum + item.text.length + 2, 0);
-  const several = width > maximumWidth || (items.length > 1 && items.some(isMultiline));
-  if (!several) return enclose(open, separate(items, ", "), close);
+  const multiline = width > maximumWidth || (items.length > 1 && items.some(isMultiline));
+  if (!multiline) return enclose(open, separate(items, ", "), close);
   return enclose(`${open}\n`, [...separate(items, ",\n"), ","], `\n${close}`);
 }
 
@@ -190,13 +190,13 @@ function printList(open: string, items: readonly Fragment[], close: string): Fra
  *
  * @param multiline whether to put each item on its own line even if the object would fit on one
  */
-function printObject({ items }: ObjectExpression, several: boolean): Fragment {
+function printObject({ items }: ObjectExpression, multiline: boolean): Fragment {
   if (items.length === 0) return fragment("{}");
   const printed = items.map((item, index) =>
     concatenate(printKey(item, index), " = ", printValue(item.value)),
   );
   const width = printed.reduce((sum, item) => sum + item.text.length + 2, 0);
-  if (several || width > maximumWidth || printed.some(isMultiline)) {
+  if (multiline || width > maximumWidth || printed.some(isMultiline)) {
     return enclose("{\n", separate(printed, "\n"), "\n}");
   }
   return enclose("{ ", separate(printed, ", "), " }");
@@ -209,7 +209,7 @@ function printKey({ key }: ObjectItem, index: number): Fragment {
     return fragment(isBare ? key.name : quote(key.name));
   }
   const printed = print(key);
-  return printed.broken || printed.endsInHeredoc ? parenthesize(printed) : printed;
+  return printed.needsParentheses || printed.endsInHeredoc ? parenthesize(printed) : printed;
 }
 
 function printFor(expression: For): Fragment {

@@ -14,37 +14,37 @@ export interface Fragment {
    * Whether text follows a heredoc outside all brackets, so that the fragment needs parentheses to be an attribute
    * value.
    */
-  readonly broken: boolean;
+  readonly needsParentheses: boolean;
 }
 
-export const fragment = (text: string): Fragment => ({ text, endsInHeredoc: false, broken: false });
+export const fragment = (text: string): Fragment => ({ text, endsInHeredoc: false, needsParentheses: false });
 
 /** Concatenates the fragments and strings that are passed as arguments. */
-export const concatenate = (...pieces: readonly (Fragment | string)[]): Fragment => joined(pieces);
+export const concatenate = (...pieces: readonly (Fragment | string)[]): Fragment => joinFragments(pieces);
 
 /**
  * Concatenates an array of fragments and strings. It accepts an array because a template can have more parts than
  * JavaScript allows as call arguments.
  */
-export function joined(pieces: readonly (Fragment | string)[]): Fragment {
+export function joinFragments(pieces: readonly (Fragment | string)[]): Fragment {
   let text = "";
   let endsInHeredoc = false;
-  let broken = false;
+  let needsParentheses = false;
   for (const piece of pieces) {
     const next = typeof piece === "string" ? fragment(piece) : piece;
     if (next.text === "") continue;
     if (endsInHeredoc && !next.text.startsWith("\n")) text += "\n";
-    broken ||= endsInHeredoc || next.broken;
+    needsParentheses ||= endsInHeredoc || next.needsParentheses;
     text += next.text;
     endsInHeredoc = next.endsInHeredoc;
   }
-  return { text, endsInHeredoc, broken };
+  return { text, endsInHeredoc, needsParentheses };
 }
 
 /** Encloses content in brackets or quotes, inside which a newline cannot end the attribute. */
 export const enclose = (open: string, content: readonly (Fragment | string)[], close: string): Fragment => ({
-  ...joined([open, ...content, close]),
-  broken: false,
+  ...joinFragments([open, ...content, close]),
+  needsParentheses: false,
 });
 
 /** Inserts a separator between adjacent fragments. */

@@ -6,7 +6,7 @@ import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseExpression } from "../parse/parse.ts";
 import { isWhiteSpace } from "../scan/characters.ts";
 import type { Expression, Strip, Template, TemplatePart } from "../tree.ts";
-import { enclose, type Fragment, joined } from "./print-fragment.ts";
+import { enclose, type Fragment, joinFragments } from "./print-fragment.ts";
 import { escapeQuoted } from "./quote.ts";
 
 type PrintExpression = (expression: Expression) => Fragment;
@@ -58,7 +58,7 @@ function flattenPart(part: TemplatePart, print: PrintExpression): Piece[] {
 const directive = (strip: Strip, ...content: (Fragment | string)[]): Piece => ({
   kind: "sequence",
   sign: "%",
-  content: joined(content),
+  content: joinFragments(content),
   strip,
 });
 
@@ -74,8 +74,8 @@ function printQuoted(pieces: readonly Piece[]): Fragment {
   const printed = pieces.map((piece, at) => {
     const [before, after] = [pieces[at - 1], pieces[at + 1]];
     if (piece.kind === "text") return piece.value === "" ? " " : escapeBefore(piece.value, after);
-    const left = piece.strip.left && !(before?.kind === "text" && endsBlank(before.value));
-    const right = piece.strip.right && !(after?.kind === "text" && startsBlank(after.value));
+    const left = piece.strip.left && !(before?.kind === "text" && endsWithWhiteSpace(before.value));
+    const right = piece.strip.right && !(after?.kind === "text" && startsWithWhiteSpace(after.value));
     return printSequence(piece.sign, piece.content, { left, right });
   });
   return enclose('"', printed, '"');
@@ -91,8 +91,9 @@ function escapeBefore(value: string, after: Piece | undefined): string {
   return `${text.slice(0, -1)}${after.sign === "$" ? "\\u0024" : "\\u0025"}`;
 }
 
-const startsBlank = (text: string): boolean => text !== "" && isWhiteSpace(text.charCodeAt(0));
-const endsBlank = (text: string): boolean => text !== "" && isWhiteSpace(text.charCodeAt(text.length - 1));
+const startsWithWhiteSpace = (text: string): boolean => text !== "" && isWhiteSpace(text.charCodeAt(0));
+const endsWithWhiteSpace = (text: string): boolean =>
+  text !== "" && isWhiteSpace(text.charCodeAt(text.length - 1));
 
 const printSequence = (sign: string, content: Fragment, { left, right }: Strip): Fragment =>
   enclose(`${sign}{${left ? "~ " : ""}`, [content], `${right ? " ~" : ""}}`);
@@ -112,8 +113,8 @@ function printHeredoc(
   const text = `<<${indented ? "-" : ""}${marker}\n${content.join("")}${lineEnd}${marker}`;
   const { expression, diagnostics } = parseExpression(new SourceFile("", `${text}\n`));
   if (diagnostics.length > 0 || expression.kind !== "template") return undefined;
-  if (!sameParts(expression.parts, template.parts)) return undefined;
-  return { text, endsInHeredoc: true, broken: false };
+  if (!hasSameParts(expression.parts, template.parts)) return undefined;
+  return { text, endsInHeredoc: true, needsParentheses: false };
 }
 
 /**
@@ -127,8 +128,8 @@ function heredocText(value: string, before: Piece | undefined, after: Piece | un
   const strippedLeft = before?.kind === "sequence" && before.strip.right;
   const strippedRight = after?.kind === "sequence" && after.strip.left;
   if (value === "") return after === undefined ? "\n" : " ";
-  const blank = strippedRight && (endsBlank(value) || value.endsWith(after.sign)) ? " " : "";
-  return `${strippedLeft && startsBlank(value) ? "\n" : ""}${text}${blank}`;
+  const blank = strippedRight && (endsWithWhiteSpace(value) || value.endsWith(after.sign)) ? " " : "";
+  return `${strippedLeft && startsWithWhiteSpace(value) ? "\n" : ""}${text}${blank}`;
 }
 
 const isLocation = (key: string): boolean =>
@@ -139,17 +140,17 @@ const isLocation = (key: string): boolean =>
   key === "typeRange" ||
   key === "header";
 
-function sameTree(a: unknown, b: unknown): boolean {
+function isSameTree(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   if (Array.isArray(a)) {
-    return Array.isArray(b) && a.length === b.length && a.every((item, index) => sameTree(item, b[index]));
+    return Array.isArray(b) && a.length === b.length && a.every((item, index) => isSameTree(item, b[index]));
   }
   const [left, right] = [a as Record<string, unknown>, b as Record<string, unknown>];
   const keys = new Set([...Object.keys(left), ...Object.keys(right)]);
-  for (const key of keys) if (!isLocation(key) && !sameTree(left[key], right[key])) return false;
+  for (const key of keys) if (!isLocation(key) && !isSameTree(left[key], right[key])) return false;
   return true;
 }
 
 /** Returns whether two templates are equal apart from their source ranges. */
-const sameParts = (a: readonly TemplatePart[], b: readonly TemplatePart[]): boolean => sameTree(a, b);
+const hasSameParts = (a: readonly TemplatePart[], b: readonly TemplatePart[]): boolean => isSameTree(a, b);

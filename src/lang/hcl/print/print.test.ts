@@ -20,8 +20,8 @@ const reprint = (text: string): string => {
   return printExpression(expression);
 };
 
-const place = { file: new SourceFile("", ""), start: 0, end: 0 };
-const name = (text: string): Expression => ({ kind: "variable", name: text, ...place });
+const emptyRange = { file: new SourceFile("", ""), start: 0, end: 0 };
+const name = (text: string): Expression => ({ kind: "variable", name: text, ...emptyRange });
 
 describe("expressions", () => {
   test.each([
@@ -40,45 +40,51 @@ describe("expressions", () => {
     ['{ "for" = 1 }', '{ "for" = 1 }'],
     ['"\\u0024${a}"', '"\\u0024${a}"'],
     ['" ${~ a}"', '" ${~a}"'],
-  ])("prints %s in the canonical style", (text, wanted) => {
-    expect(reprint(text)).toBe(wanted);
+  ])("prints %s in the canonical style", (text, expected) => {
+    expect(reprint(text)).toBe(expected);
   });
 
   test("parenthesises an operand whose precedence is lower than its context requires", () => {
-    const sum: Expression = { kind: "binary", operator: "+", left: name("a"), right: name("b"), ...place };
+    const sum: Expression = {
+      kind: "binary",
+      operator: "+",
+      left: name("a"),
+      right: name("b"),
+      ...emptyRange,
+    };
     const choice: Expression = {
       kind: "conditional",
       condition: name("c"),
       then: sum,
       otherwise: sum,
-      ...place,
+      ...emptyRange,
     };
-    expect(printExpression({ kind: "binary", operator: "*", left: sum, right: sum, ...place })).toBe(
+    expect(printExpression({ kind: "binary", operator: "*", left: sum, right: sum, ...emptyRange })).toBe(
       "(a + b) * (a + b)",
     );
-    expect(printExpression({ kind: "binary", operator: "-", left: sum, right: sum, ...place })).toBe(
+    expect(printExpression({ kind: "binary", operator: "-", left: sum, right: sum, ...emptyRange })).toBe(
       "a + b - (a + b)",
     );
-    expect(printExpression({ kind: "unary", operator: "-", operand: sum, ...place })).toBe("-(a + b)");
-    expect(printExpression({ kind: "index", collection: sum, key: sum, legacy: false, ...place })).toBe(
+    expect(printExpression({ kind: "unary", operator: "-", operand: sum, ...emptyRange })).toBe("-(a + b)");
+    expect(printExpression({ kind: "index", collection: sum, key: sum, legacy: false, ...emptyRange })).toBe(
       "(a + b)[a + b]",
     );
     expect(printExpression({ ...choice, condition: choice })).toBe("(c ? a + b : a + b) ? a + b : a + b");
   });
 
   test("parenthesises a splat or number that would absorb the following access", () => {
-    const splat: Expression = { kind: "splat", form: "full", source: name("a"), steps: [], ...place };
+    const splat: Expression = { kind: "splat", form: "full", source: name("a"), steps: [], ...emptyRange };
     const access = (object: Expression): string =>
-      printExpression({ kind: "attributeAccess", object, name: "b", nameRange: place, ...place });
+      printExpression({ kind: "attributeAccess", object, name: "b", nameRange: emptyRange, ...emptyRange });
     expect(access(splat)).toBe("(a[*]).b");
     expect(access({ ...splat, form: "attribute" })).toBe("(a.*).b");
-    expect(access({ kind: "number", text: "1", ...place })).toBe("(1).b");
+    expect(access({ kind: "number", text: "1", ...emptyRange })).toBe("(1).b");
   });
 });
 
 test("quotes keys and attribute names that are not valid identifiers", () => {
   const key = (text: string): string =>
-    printExpression({ kind: "object", items: [{ key: name(text), value: name("v") }], ...place });
+    printExpression({ kind: "object", items: [{ key: name(text), value: name("v") }], ...emptyRange });
   expect(key("a-b")).toBe("{ a-b = v }");
   expect(key("a b")).toBe('{ "a b" = v }');
   expect(key("${a}")).toBe('{ "$${a}" = v }');
@@ -88,8 +94,8 @@ test("quotes keys and attribute names that are not valid identifiers", () => {
     kind: "attributeAccess",
     object: name("a"),
     name: "b c",
-    nameRange: place,
-    ...place,
+    nameRange: emptyRange,
+    ...emptyRange,
   } as const;
   expect(printExpression(access)).toBe('a["b c"]');
 });
@@ -132,8 +138,8 @@ describe("bodies", () => {
       kind: "template",
       form: "heredoc",
       heredoc: { marker: "EOT", indented: true },
-      parts: [{ kind: "literal", value, ...place }],
-      ...place,
+      parts: [{ kind: "literal", value, ...emptyRange }],
+      ...emptyRange,
     });
     expect(printExpression(heredoc("a\n"))).toBe("<<-EOT\n  a\nEOT");
     expect(printExpression(heredoc("no line end"))).toBe('"no line end"');
@@ -154,16 +160,17 @@ describe("bodies", () => {
 });
 
 /** Removes the details of a tree that do not affect its value: parentheses, and whether a template is a heredoc. */
-function meaning(node: unknown): unknown {
+function normalizeTree(node: unknown): unknown {
   if (typeof node !== "object" || node === null || node instanceof SourceFile) return node;
-  if (Array.isArray(node)) return node.map(meaning);
-  const fields = Object.entries(node).map(([key, value]) => [key, meaning(value)]);
+  if (Array.isArray(node)) return node.map(normalizeTree);
+  const fields = Object.entries(node).map(([key, value]) => [key, normalizeTree(value)]);
   const { kind, inner, heredoc: _, ...rest } = Object.fromEntries(fields);
   if (kind === "parentheses") return inner;
   return kind === "template" ? { ...rest, kind, form: "quoted" } : { ...rest, kind };
 }
-const meaningOfExpression = (expression: Expression): string => outline(meaning(expression) as Expression);
-const meaningOfBody = (body: Body): string => outlineBody(meaning(body) as Body);
+const outlineNormalizedExpression = (expression: Expression): string =>
+  outline(normalizeTree(expression) as Expression);
+const outlineNormalizedBody = (body: Body): string => outlineBody(normalizeTree(body) as Body);
 
 describe("properties", () => {
   test("parses a printed expression back to an equivalent tree", () => {
@@ -173,7 +180,7 @@ describe("properties", () => {
           new SourceFile("test.hcl", `${printExpression(expression)}\n`),
         );
         expect(diagnostics).toEqual([]);
-        expect(meaningOfExpression(parsed)).toBe(meaningOfExpression(expression));
+        expect(outlineNormalizedExpression(parsed)).toBe(outlineNormalizedExpression(expression));
       }),
       { numRuns: 500 },
     );
@@ -185,7 +192,7 @@ describe("properties", () => {
         const text = printBody(body);
         const { body: parsed, diagnostics } = parseFile(new SourceFile("test.hcl", text));
         expect(diagnostics).toEqual([]);
-        expect(meaningOfBody(parsed)).toBe(meaningOfBody(body));
+        expect(outlineNormalizedBody(parsed)).toBe(outlineNormalizedBody(body));
         expect(formatText(text)).toBe(text);
       }),
       { numRuns: 300 },

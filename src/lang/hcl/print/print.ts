@@ -1,7 +1,7 @@
 /** @module Prints a syntax tree as source text in the canonical style of `tofu fmt`. */
 import { canonicalTokens } from "../format/format.ts";
 import { layOut } from "../format/format-layout.ts";
-import { type FormatToken, formatTokens, joinTokens } from "../format/format-tokens.ts";
+import { type FormatToken, joinTokens, scanFormatTokens } from "../format/format-tokens.ts";
 import type { Body, Expression } from "../tree.ts";
 import { print, printValue } from "./print-expression.ts";
 import { indentHeredocs } from "./print-heredoc.ts";
@@ -15,7 +15,7 @@ import { quote } from "./quote.ts";
  */
 export function printBody(body: Body): string {
   const text = printItems(body);
-  return finish(canonicalTokens(text) ?? laidOut(text));
+  return finish(canonicalTokens(text) ?? scanAndLayOut(text));
 }
 
 /**
@@ -24,11 +24,11 @@ export function printBody(body: Body): string {
 export function printExpression(expression: Expression): string {
   const { text, endsInHeredoc } = print(expression);
   // The scanner recognises a heredoc's end marker only if a newline follows it.
-  return endsInHeredoc ? finish(laidOut(`${text}\n`)).slice(0, -1) : finish(laidOut(text));
+  return endsInHeredoc ? finish(scanAndLayOut(`${text}\n`)).slice(0, -1) : finish(scanAndLayOut(text));
 }
 
-function laidOut(text: string): readonly FormatToken[] {
-  const tokens = formatTokens(text);
+function scanAndLayOut(text: string): readonly FormatToken[] {
+  const tokens = scanFormatTokens(text);
   layOut(tokens);
   return tokens;
 }

@@ -13,6 +13,6 @@ test.each([
   ["\u00a0\u2028\ufeff", '"\\u00a0\\u2028\\ufeff"'],
   ["\u{e0001}", '"\\U000e0001"'],
   ["\ud800", '"\ufffd"'],
-])("quotes %j as an HCL string literal", (value, wanted) => {
-  expect(quote(value)).toBe(wanted);
+])("quotes %j as an HCL string literal", (value, expected) => {
+  expect(quote(value)).toBe(expected);
 });

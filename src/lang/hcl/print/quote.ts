@@ -12,7 +12,7 @@ const simpleEscapes: Readonly<Record<string, string>> = {
  * Matches the characters that must be escaped: quotes, backslashes, the start of a template sequence, and non-printable
  * characters.
  */
-const special = /[\n\r\t"\\]|[$%](?=\{)|(?! )[^\p{L}\p{M}\p{N}\p{P}\p{S}]/gu;
+const needsEscape = /[\n\r\t"\\]|[$%](?=\{)|(?! )[^\p{L}\p{M}\p{N}\p{P}\p{S}]/gu;
 
 /**
  * Returns the quoted HCL literal for a string. Unpaired surrogates cannot be encoded in a file, so they become U+FFFD.
@@ -20,7 +20,7 @@ const special = /[\n\r\t"\\]|[$%](?=\{)|(?! )[^\p{L}\p{M}\p{N}\p{P}\p{S}]/gu;
 export const quote = (value: string): string => `"${escapeQuoted(value)}"`;
 
 /** Escapes a string for use inside a quoted template, without adding the quotes. */
-export const escapeQuoted = (value: string): string => value.replace(special, escapeCharacter);
+export const escapeQuoted = (value: string): string => value.replace(needsEscape, escapeCharacter);
 
 function escapeCharacter(character: string): string {
   if (character === "$" || character === "%") return character + character;

@@ -7,17 +7,17 @@
 import { Kind, type Tokens } from "./tokens.ts";
 
 /** The kind of closing token for each kind of opening token. The value is 0 for all other kinds. */
-export const closerOf = new Uint8Array(64);
-closerOf[Kind.OpenBrace] = Kind.CloseBrace;
-closerOf[Kind.OpenBracket] = Kind.CloseBracket;
-closerOf[Kind.OpenParenthesis] = Kind.CloseParenthesis;
-closerOf[Kind.OpenQuote] = Kind.CloseQuote;
-closerOf[Kind.OpenHeredoc] = Kind.CloseHeredoc;
-closerOf[Kind.OpenInterpolation] = Kind.CloseSequence;
-closerOf[Kind.OpenDirective] = Kind.CloseSequence;
+export const closingKinds = new Uint8Array(64);
+closingKinds[Kind.OpenBrace] = Kind.CloseBrace;
+closingKinds[Kind.OpenBracket] = Kind.CloseBracket;
+closingKinds[Kind.OpenParenthesis] = Kind.CloseParenthesis;
+closingKinds[Kind.OpenQuote] = Kind.CloseQuote;
+closingKinds[Kind.OpenHeredoc] = Kind.CloseHeredoc;
+closingKinds[Kind.OpenInterpolation] = Kind.CloseSequence;
+closingKinds[Kind.OpenDirective] = Kind.CloseSequence;
 
 const isCloser = new Uint8Array(64);
-for (const closer of closerOf) if (closer !== 0) isCloser[closer] = 1;
+for (const closer of closingKinds) if (closer !== 0) isCloser[closer] = 1;
 
 /**
  * Returns the index of the matching bracket for each token, or -1 if the token is unmatched or is not a bracket.
@@ -28,19 +28,19 @@ export function matchBrackets({ kinds, count }: Tokens): Int32Array {
   const partners = new Int32Array(count).fill(-1);
   const open: number[] = [];
   /** The number of open brackets for each closing kind. It avoids searching the stack for a stray closing bracket. */
-  const waiting = new Int32Array(64);
+  const openCounts = new Int32Array(64);
   for (let at = 0; at < count; at++) {
     const kind = kinds[at]!;
-    if (closerOf[kind] !== 0) {
+    if (closingKinds[kind] !== 0) {
       open.push(at);
-      waiting[closerOf[kind]!]!++;
-    } else if (isCloser[kind] === 1 && waiting[kind]! > 0) {
+      openCounts[closingKinds[kind]!]!++;
+    } else if (isCloser[kind] === 1 && openCounts[kind]! > 0) {
       let opener = open.pop()!;
-      while (closerOf[kinds[opener]!] !== kind) {
-        waiting[closerOf[kinds[opener]!]!]!--;
+      while (closingKinds[kinds[opener]!] !== kind) {
+        openCounts[closingKinds[kinds[opener]!]!]!--;
         opener = open.pop()!;
       }
-      waiting[kind]!--;
+      openCounts[kind]!--;
       partners[opener] = at;
       partners[at] = opener;
     }

@@ -6,7 +6,7 @@ import { identifierPattern } from "../../../values/strings.ts";
 import { Kind, type Tokens } from "./tokens.ts";
 
 /** The diagnostic for an invalid token. */
-export interface Explanation {
+export interface InvalidTokenError {
   readonly code: string;
   readonly summary: string;
   readonly detail: string;
@@ -15,13 +15,13 @@ export interface Explanation {
   readonly end?: number;
 }
 
-const typographic: Explanation = {
+const typographicQuoteError: InvalidTokenError = {
   code: "typographic-quotes",
   summary: "Invalid typographic quotes",
   detail: 'Strings must be enclosed in straight double quotes: "text".',
 };
 
-const characters: Readonly<Record<string, Explanation>> = {
+const characterErrors: Readonly<Record<string, InvalidTokenError>> = {
   "'": {
     code: "single-quotes",
     summary: "Invalid single quotes",
@@ -33,11 +33,11 @@ const characters: Readonly<Record<string, Explanation>> = {
     detail:
       'Strings must be enclosed in double quotes. For a multi-line string, use a heredoc that starts with "<<EOT" and ends with "EOT" on its own line.',
   },
-  "“": typographic,
-  "”": typographic,
-  "„": typographic,
-  "‘": typographic,
-  "’": typographic,
+  "“": typographicQuoteError,
+  "”": typographicQuoteError,
+  "„": typographicQuoteError,
+  "‘": typographicQuoteError,
+  "’": typographicQuoteError,
   $: {
     code: "template-sequence-outside-string",
     summary: "Template sequence outside a string",
@@ -94,20 +94,20 @@ const characters: Readonly<Record<string, Explanation>> = {
 const heredocIntroducer = new RegExp(`<<-?${identifierPattern}`, "uy");
 
 /** Returns the specific error for the token at index `at` if it is invalid in any context, and undefined otherwise. */
-export function explainInvalid(
+export function explainInvalidToken(
   { kinds, starts, ends }: Tokens,
   at: number,
   text: string,
-): Explanation | undefined {
+): InvalidTokenError | undefined {
   const start = starts[at]!;
   switch (kinds[at]) {
     case Kind.Invalid: {
       const character = text.slice(start, ends[at]);
       return (
-        characters[character] ?? {
+        characterErrors[character] ?? {
           code: "invalid-character",
           summary: "Invalid character",
-          detail: `The character ${describe(character)} is not allowed here. Remove it, or put it in quotes if it is part of a string.`,
+          detail: `The character ${describeCharacter(character)} is not allowed here. Remove it, or put it in quotes if it is part of a string.`,
         }
       );
     }
@@ -132,7 +132,7 @@ export function explainInvalid(
   return undefined;
 }
 
-function explainHeredoc(text: string, start: number): Explanation | undefined {
+function explainHeredoc(text: string, start: number): InvalidTokenError | undefined {
   for (const from of [start, start - 1]) {
     heredocIntroducer.lastIndex = Math.max(from, 0);
     const introducer = heredocIntroducer.exec(text)?.[0];
@@ -148,7 +148,7 @@ function explainHeredoc(text: string, start: number): Explanation | undefined {
   return undefined;
 }
 
-function describe(character: string): string {
+function describeCharacter(character: string): string {
   const code = character.codePointAt(0)!;
   const name = `U+${code.toString(16).toUpperCase().padStart(4, "0")}`;
   return /[\p{L}\p{N}\p{P}\p{S}]/u.test(character) ? `"${character}" (${name})` : name;

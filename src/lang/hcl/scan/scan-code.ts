@@ -5,16 +5,18 @@
  */
 import { identifierPattern } from "../../../values/strings.ts";
 import { isDigit, isIdentifierPart, isIdentifierStart } from "./characters.ts";
-import { type CodeLevel, code, emit, pop, push, type Scanner } from "./scanner.ts";
+import { type CodeLevel, charCodes, emit, pop, push, type Scanner } from "./scanner.ts";
 import { Kind } from "./tokens.ts";
 
 /**
  * The token kind of each single-character operator or bracket, indexed by character code. Other characters have the
  * value 0.
  */
-const single = new Uint8Array(128);
+const singleCharacterKinds = new Uint8Array(128);
 /** The second character code and the token kind of each two-character operator, indexed by its first character code. */
-const double: (readonly [second: number, kind: Kind] | undefined)[] = Array.from({ length: 128 });
+const twoCharacterOperators: (readonly [second: number, kind: Kind] | undefined)[] = Array.from({
+  length: 128,
+});
 for (const [operator, kind] of [
   ["[", Kind.OpenBracket],
   ["]", Kind.CloseBracket],
@@ -34,7 +36,7 @@ for (const [operator, kind] of [
   ["%", Kind.Percent],
   ["!", Kind.Not],
 ] as const) {
-  single[operator.charCodeAt(0)] = kind;
+  singleCharacterKinds[operator.charCodeAt(0)] = kind;
 }
 for (const [operator, kind] of [
   ["::", Kind.DoubleColon],
@@ -44,14 +46,14 @@ for (const [operator, kind] of [
   ["&&", Kind.And],
   ["||", Kind.Or],
 ] as const) {
-  double[operator.charCodeAt(0)] = [operator.charCodeAt(1), kind];
+  twoCharacterOperators[operator.charCodeAt(0)] = [operator.charCodeAt(1), kind];
 }
 
 /** Skips spaces and tabs, and emits the next code token. */
 export function scanCode(s: Scanner, level: CodeLevel): void {
   const { text } = s;
   let char = text.charCodeAt(s.at);
-  while (char === code.space || char === code.tab) char = text.charCodeAt(++s.at);
+  while (char === charCodes.space || char === charCodes.tab) char = text.charCodeAt(++s.at);
   if (s.at >= text.length) return;
   if (isIdentifierStart(char < 128 ? char : text.codePointAt(s.at)!)) {
     emit(s, Kind.Identifier, identifierLength(text, s.at));
@@ -65,52 +67,56 @@ export function scanCode(s: Scanner, level: CodeLevel): void {
 /** Scans a newline, comment, brace or the start of a template. Returns false if the next token is of any other kind. */
 function scanSpecial(s: Scanner, level: CodeLevel, char: number, next: number): boolean {
   switch (char) {
-    case code.lineFeed:
+    case charCodes.lineFeed:
       emit(s, Kind.Newline, 1);
       return true;
-    case code.carriageReturn:
-      if (next !== code.lineFeed) return false;
+    case charCodes.carriageReturn:
+      if (next !== charCodes.lineFeed) return false;
       emit(s, Kind.Newline, 2);
       return true;
-    case code.quote:
+    case charCodes.quote:
       emit(s, Kind.OpenQuote, 1);
       push(s, { kind: "quoted" });
       return true;
-    case code.openBrace:
+    case charCodes.openBrace:
       level.braces++;
       emit(s, Kind.OpenBrace, 1);
       return true;
-    case code.closeBrace:
+    case charCodes.closeBrace:
       scanCloseBrace(s, level);
       return true;
-    case code.tilde:
-      if (next !== code.closeBrace) return false;
+    case charCodes.tilde:
+      if (next !== charCodes.closeBrace) return false;
       closeSequence(s, level, 2);
       return true;
-    case code.hash:
+    case charCodes.hash:
       scanLineComment(s);
       return true;
-    case code.slash:
-      if (next === code.slash) scanLineComment(s);
-      else if (next === code.star) scanBlockComment(s);
-      return next === code.slash || next === code.star;
-    case code.less:
-      return next === code.less && openHeredoc(s);
+    case charCodes.slash:
+      if (next === charCodes.slash) scanLineComment(s);
+      else if (next === charCodes.star) scanBlockComment(s);
+      return next === charCodes.slash || next === charCodes.star;
+    case charCodes.less:
+      return next === charCodes.less && openHeredoc(s);
     default:
       return false;
   }
 }
 
 function scanOperator(s: Scanner, char: number, next: number): void {
-  const [second, kind] = double[char] ?? [];
-  if (char === code.equal && (next === code.equal || next === code.greater)) {
-    emit(s, next === code.equal ? Kind.Equal : Kind.FatArrow, 2);
-  } else if (char === code.dot && next === code.dot && s.text.charCodeAt(s.at + 2) === code.dot) {
+  const [second, kind] = twoCharacterOperators[char] ?? [];
+  if (char === charCodes.equal && (next === charCodes.equal || next === charCodes.greater)) {
+    emit(s, next === charCodes.equal ? Kind.Equal : Kind.FatArrow, 2);
+  } else if (
+    char === charCodes.dot &&
+    next === charCodes.dot &&
+    s.text.charCodeAt(s.at + 2) === charCodes.dot
+  ) {
     emit(s, Kind.Ellipsis, 3);
   } else if (kind !== undefined && second === next) {
     emit(s, kind, 2);
-  } else if (single[char]) {
-    emit(s, single[char] as Kind, 1);
+  } else if (singleCharacterKinds[char]) {
+    emit(s, singleCharacterKinds[char] as Kind, 1);
   } else {
     emit(s, Kind.Invalid, s.text.codePointAt(s.at)! > 0xffff ? 2 : 1);
   }
@@ -157,10 +163,10 @@ function numberLength(text: string, start: number): number {
   for (;;) {
     const char = text.charCodeAt(at);
     if (isDigit(char)) end = ++at;
-    else if (char === code.dot) at++;
+    else if (char === charCodes.dot) at++;
     else if (char === 101 || char === 69) {
       const sign = text.charCodeAt(at + 1);
-      const digit = sign === code.plus || sign === code.minus ? at + 2 : at + 1;
+      const digit = sign === charCodes.plus || sign === charCodes.minus ? at + 2 : at + 1;
       if (!isDigit(text.charCodeAt(digit))) break;
       at = digit + 1;
       end = at;

@@ -6,7 +6,7 @@
  */
 import { isWhiteSpace } from "./characters.ts";
 import { continuesQuote } from "./scan-broken-quote.ts";
-import { code, emit, type HeredocLevel, pop, push, type Scanner } from "./scanner.ts";
+import { charCodes, emit, type HeredocLevel, pop, push, type Scanner } from "./scanner.ts";
 import { Kind } from "./tokens.ts";
 
 /**
@@ -16,33 +16,34 @@ import { Kind } from "./tokens.ts";
 function scanMarkerCharacter(s: Scanner, char: number, textKind: Kind): void {
   const { text, at } = s;
   const next = text.charCodeAt(at + 1);
-  if (next === code.openBrace) {
-    const length = text.charCodeAt(at + 2) === code.tilde ? 3 : 2;
-    emit(s, char === code.dollar ? Kind.OpenInterpolation : Kind.OpenDirective, length);
+  if (next === charCodes.openBrace) {
+    const length = text.charCodeAt(at + 2) === charCodes.tilde ? 3 : 2;
+    emit(s, char === charCodes.dollar ? Kind.OpenInterpolation : Kind.OpenDirective, length);
     push(s, { kind: "code", sequence: true, braces: 0 });
     return;
   }
-  if (next === char && text.charCodeAt(at + 2) === code.openBrace) {
+  if (next === char && text.charCodeAt(at + 2) === charCodes.openBrace) {
     emit(s, textKind, 3);
     return;
   }
-  emit(s, textKind, textKind === Kind.PlainText && takesNext(text, at + 1) ? 2 : 1);
+  emit(s, textKind, textKind === Kind.PlainText && isLastByteOfLine(text, at + 1) ? 2 : 1);
 }
 
 /**
  * Checks whether the character after a literal `$` or `%` is the last byte of its line. HCL's scanner then puts both in
  * one token, which affects how much a following `~` strips.
  */
-const takesNext = (text: string, at: number): boolean => /^[\0-\x7f]\r?\n/.test(text.slice(at, at + 3));
+const isLastByteOfLine = (text: string, at: number): boolean =>
+  /^[\0-\x7f]\r?\n/.test(text.slice(at, at + 3));
 
 export function scanQuoted(s: Scanner): void {
   const { text } = s;
   const first = text.charCodeAt(s.at);
-  if (first === code.dollar || first === code.percent) {
+  if (first === charCodes.dollar || first === charCodes.percent) {
     scanMarkerCharacter(s, first, Kind.QuotedText);
     return;
   }
-  if (first === code.quote) {
+  if (first === charCodes.quote) {
     emit(s, Kind.CloseQuote, 1);
     pop(s);
     return;
@@ -57,11 +58,11 @@ function quotedTextEnd(text: string, start: number): number {
   let end = start;
   for (; end < text.length; end++) {
     const char = text.charCodeAt(end);
-    if (char === code.quote || char === code.dollar || char === code.percent) break;
-    if (char === code.lineFeed || char === code.carriageReturn) break;
-    if (char === code.backslash) {
+    if (char === charCodes.quote || char === charCodes.dollar || char === charCodes.percent) break;
+    if (char === charCodes.lineFeed || char === charCodes.carriageReturn) break;
+    if (char === charCodes.backslash) {
       const escaped = text.charCodeAt(end + 1);
-      if (!(escaped === code.lineFeed || escaped === code.carriageReturn)) end++;
+      if (!(escaped === charCodes.lineFeed || escaped === charCodes.carriageReturn)) end++;
     }
   }
   return Math.min(end, text.length);
@@ -73,7 +74,10 @@ function quotedTextEnd(text: string, start: number): number {
  */
 function scanBrokenLine(s: Scanner): void {
   let end = s.at;
-  for (let char = s.text.charCodeAt(end); char === code.lineFeed || char === code.carriageReturn; ) {
+  for (
+    let char = s.text.charCodeAt(end);
+    char === charCodes.lineFeed || char === charCodes.carriageReturn;
+  ) {
     char = s.text.charCodeAt(++end);
   }
   if (continuesQuote(s.text, end)) {
@@ -87,7 +91,7 @@ function scanBrokenLine(s: Scanner): void {
 export function scanHeredoc(s: Scanner, level: HeredocLevel): void {
   const { text } = s;
   const first = text.charCodeAt(s.at);
-  if (first === code.dollar || first === code.percent) {
+  if (first === charCodes.dollar || first === charCodes.percent) {
     level.lineStart = false;
     scanMarkerCharacter(s, first, Kind.PlainText);
     return;
@@ -95,15 +99,15 @@ export function scanHeredoc(s: Scanner, level: HeredocLevel): void {
   const end = plainTextEnd(text, s.at);
   const char = text.charCodeAt(end);
   const lineEnd =
-    char === code.lineFeed
+    char === charCodes.lineFeed
       ? 1
-      : char === code.carriageReturn && text.charCodeAt(end + 1) === code.lineFeed
+      : char === charCodes.carriageReturn && text.charCodeAt(end + 1) === charCodes.lineFeed
         ? 2
         : 0;
   if (lineEnd === 0) {
     level.lineStart = false;
     if (end > s.at) emit(s, Kind.PlainText, end - s.at);
-    if (char === code.carriageReturn) emit(s, Kind.Invalid, 1);
+    if (char === charCodes.carriageReturn) emit(s, Kind.Invalid, 1);
     return;
   }
   if (level.lineStart && isMarker(text, s.at, end, level.marker)) {
@@ -121,8 +125,8 @@ function plainTextEnd(text: string, start: number): number {
   let end = start;
   for (; end < text.length; end++) {
     const char = text.charCodeAt(end);
-    if (char === code.lineFeed || char === code.carriageReturn) break;
-    if (char === code.dollar || char === code.percent) break;
+    if (char === charCodes.lineFeed || char === charCodes.carriageReturn) break;
+    if (char === charCodes.dollar || char === charCodes.percent) break;
   }
   return end;
 }
@@ -145,15 +149,15 @@ function isMarker(text: string, start: number, end: number, marker: string): boo
 export function scanTemplate(s: Scanner): void {
   const { text } = s;
   const first = text.charCodeAt(s.at);
-  if (first === code.dollar || first === code.percent) {
+  if (first === charCodes.dollar || first === charCodes.percent) {
     scanMarkerCharacter(s, first, Kind.PlainText);
     return;
   }
   let end = plainTextEnd(text, s.at);
-  if (text.charCodeAt(end) === code.carriageReturn) {
-    if (text.charCodeAt(end + 1) === code.lineFeed) end++;
+  if (text.charCodeAt(end) === charCodes.carriageReturn) {
+    if (text.charCodeAt(end + 1) === charCodes.lineFeed) end++;
     else if (end === s.at) end = text.length;
   }
-  if (text.charCodeAt(end) === code.lineFeed) end++;
+  if (text.charCodeAt(end) === charCodes.lineFeed) end++;
   emit(s, Kind.PlainText, end - s.at);
 }

@@ -5,12 +5,12 @@
  */
 import { scanCode } from "./scan-code.ts";
 import { scanHeredoc, scanQuoted, scanTemplate } from "./scan-text.ts";
-import { code, createScanner, type ScanMode } from "./scanner.ts";
+import { charCodes, createScanner, type ScanMode } from "./scanner.ts";
 import { Kind, type Tokens } from "./tokens.ts";
 
 export function scan(text: string, mode: ScanMode): Tokens {
   const s = createScanner(text, mode);
-  if (text.charCodeAt(0) === code.byteOrderMark) s.at = 1;
+  if (text.charCodeAt(0) === charCodes.byteOrderMark) s.at = 1;
   while (s.at < text.length) {
     switch (s.level.kind) {
       case "code":

@@ -60,7 +60,7 @@ export function emit(s: Scanner, kind: Kind, length: number): void {
 }
 
 /** The character codes that the scanner tests for, by name. */
-export const code = {
+export const charCodes = {
   tab: 9,
   lineFeed: 10,
   carriageReturn: 13,
