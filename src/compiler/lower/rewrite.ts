@@ -1,7 +1,12 @@
 /**
  * @module Replaces or visits the nodes of an expression, with the names that enclosing `for` expressions bind.
  */
-import { addBoundNames, type BoundNames, forEachSubexpression, noBoundNames } from "../../lang/hcl/parts.ts";
+import {
+  addBoundNames,
+  type BoundNames,
+  forEachSubexpression,
+  noBoundNames,
+} from "../../lang/hcl/subexpressions.ts";
 import type {
   Block,
   Body,

@@ -1,7 +1,7 @@
 /** @module Finds the references in an expression without evaluating it. */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { PathStep } from "../../values/path.ts";
-import { type BoundNames, forEachSubexpression, noBoundNames } from "../hcl/parts.ts";
+import { type BoundNames, forEachSubexpression, noBoundNames } from "../hcl/subexpressions.ts";
 import type { Expression } from "../hcl/tree.ts";
 
 /**

@@ -8,7 +8,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../../../diagnostics/source.ts";
 import { matchBrackets } from "../scan/brackets.ts";
-import { explainInvalidToken } from "../scan/invalid.ts";
+import { explainInvalidToken } from "../scan/invalid-tokens.ts";
 import { scan } from "../scan/scan.ts";
 import type { ScanMode } from "../scan/scanner.ts";
 import { Kind, type Tokens } from "../scan/tokens.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "./parse/parse.ts";
-import { forEachSubexpression, noBoundNames } from "./parts.ts";
+import { forEachSubexpression, noBoundNames } from "./subexpressions.ts";
 
 /** Returns the source text of each direct subexpression, followed by the names that are bound in it. */
 function parts(text: string): readonly string[] {
