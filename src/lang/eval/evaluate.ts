@@ -104,13 +104,13 @@ function isSameDiagnostic(a: Diagnostic, b: Diagnostic): boolean {
   );
 }
 
-function evaluateNode(expression: Expression, at: Evaluator): Value {
+function evaluateNode(expression: Expression, evaluator: Evaluator): Value {
   switch (expression.kind) {
     case "number": {
       const number = BigFloat.parse(expression.text);
       if (number !== undefined) return numberValue(number);
       return reportFailure(
-        at,
+        evaluator,
         expression,
         "invalid-number",
         "Invalid number",
@@ -120,30 +120,30 @@ function evaluateNode(expression: Expression, at: Evaluator): Value {
     case "keyword":
       return expression.value === null ? nullValue(dynamicType) : boolValue(expression.value);
     case "template":
-      return evaluateTemplate(expression.parts, at);
+      return evaluateTemplate(expression.parts, evaluator);
     case "variable":
     case "attributeAccess":
     case "index":
-      return evaluateTraversal(expression, at);
+      return evaluateTraversal(expression, evaluator);
     case "splat":
-      return evaluateSplat(expression, at);
+      return evaluateSplat(expression, evaluator);
     case "call":
-      return evaluateCall(expression, at);
+      return evaluateCall(expression, evaluator);
     case "unary":
-      return evaluateUnary(expression, at);
+      return evaluateUnary(expression, evaluator);
     case "binary":
-      return evaluateBinary(expression, at);
+      return evaluateBinary(expression, evaluator);
     case "conditional":
-      return evaluateConditional(expression, at);
+      return evaluateConditional(expression, evaluator);
     case "parentheses":
-      return at.evaluate(expression.inner);
+      return evaluator.evaluate(expression.inner);
     case "meant":
-      return at.evaluate(expression.written);
+      return evaluator.evaluate(expression.written);
     case "tuple":
-      return tupleValue(expression.items.map(at.evaluate));
+      return tupleValue(expression.items.map(evaluator.evaluate));
     case "object":
-      return evaluateObject(expression, at);
+      return evaluateObject(expression, evaluator);
     case "for":
-      return evaluateFor(expression, at);
+      return evaluateFor(expression, evaluator);
   }
 }

@@ -44,10 +44,10 @@ export function parseTypeConstraint(expression: Expression): TypeConstraint & {
   readonly diagnostics: readonly Diagnostic[];
 } {
   const diagnostics: Diagnostic[] = [];
-  const refuse: ReportError = (code, summary, detail, { file, start, end }) => {
+  const addError: ReportError = (code, summary, detail, { file, start, end }) => {
     diagnostics.push(errorDiagnostic(code, summary, detail, { range: { file, start, end } }));
   };
-  const constraint = readQuoted(expression, refuse) ?? readType(expression, refuse);
+  const constraint = readQuoted(expression, addError) ?? readType(expression, addError);
   return { ...constraint, diagnostics };
 }
 
@@ -63,14 +63,14 @@ const constructors = ["list", "set", "map", "object", "tuple"];
 const anyType: TypeConstraint = { type: dynamicType, defaults: undefined };
 const invalidTypeSummary = "Invalid type specification";
 
-function readType(expression: Expression, refuse: ReportError): TypeConstraint {
+function readType(expression: Expression, addError: ReportError): TypeConstraint {
   switch (expression.kind) {
     case "variable":
-      return readName(expression.name, expression, refuse);
+      return readName(expression.name, expression, addError);
     case "call":
-      return readConstructor(expression, refuse);
+      return readConstructor(expression, addError);
   }
-  refuse(
+  addError(
     "invalid-type-constraint",
     invalidTypeSummary,
     "A type specification is either a primitive type keyword (bool, number, string), the keyword any, or a complex type constructor call, like list(string).",
@@ -79,7 +79,7 @@ function readType(expression: Expression, refuse: ReportError): TypeConstraint {
   return anyType;
 }
 
-function readName(name: string, range: SourceRange, refuse: ReportError): TypeConstraint {
+function readName(name: string, range: SourceRange, addError: ReportError): TypeConstraint {
   if (Object.hasOwn(primitives, name)) return { type: primitives[name]!, defaults: undefined };
   if (constructors.includes(name)) {
     const example =
@@ -88,7 +88,7 @@ function readName(name: string, range: SourceRange, refuse: ReportError): TypeCo
         : name === "tuple"
           ? "tuple([string, number])"
           : `${name}(string)`;
-    refuse(
+    addError(
       "invalid-type-constraint",
       invalidTypeSummary,
       `The ${name} type constructor requires one argument, for example ${example}.`,
@@ -96,7 +96,7 @@ function readName(name: string, range: SourceRange, refuse: ReportError): TypeCo
     );
   } else {
     const hint = didYouMean(name, [...Object.keys(primitives), ...constructors]);
-    refuse(
+    addError(
       "invalid-type-constraint",
       invalidTypeSummary,
       `The keyword ${JSON.stringify(name)} is not a valid type specification.${hint}`,
@@ -110,14 +110,14 @@ function readName(name: string, range: SourceRange, refuse: ReportError): TypeCo
  * Parses the legacy quoted types "string", "list" and "map", which are valid only at the top level. Returns undefined
  * if the expression is not a literal string.
  */
-function readQuoted(expression: Expression, refuse: ReportError): TypeConstraint | undefined {
+function readQuoted(expression: Expression, addError: ReportError): TypeConstraint | undefined {
   const [part] = expression.kind === "template" ? expression.parts : [];
   if (expression.kind !== "template" || part?.kind !== "literal" || expression.parts.length !== 1)
     return undefined;
   if (part.value === "string") return { type: stringType, defaults: undefined };
   if (part.value === "list") return { type: listOf(dynamicType), defaults: undefined };
   if (part.value === "map") return { type: mapOf(dynamicType), defaults: undefined };
-  refuse(
+  addError(
     "invalid-type-constraint",
     invalidTypeSummary,
     "A type must not be in quotes. Remove the quotes.",
@@ -126,10 +126,10 @@ function readQuoted(expression: Expression, refuse: ReportError): TypeConstraint
   return anyType;
 }
 
-function readConstructor(call: FunctionCall, refuse: ReportError): TypeConstraint {
+function readConstructor(call: FunctionCall, addError: ReportError): TypeConstraint {
   const { name } = call;
   if (name === "optional") {
-    refuse(
+    addError(
       "invalid-type-constraint",
       invalidTypeSummary,
       "The optional() modifier is allowed only for the attributes of an object() type.",
@@ -139,7 +139,7 @@ function readConstructor(call: FunctionCall, refuse: ReportError): TypeConstrain
   }
   if (!constructors.includes(name)) {
     const hint = didYouMean(name, constructors);
-    refuse(
+    addError(
       "invalid-type-constraint",
       invalidTypeSummary,
       `The keyword ${JSON.stringify(name)} is not a valid type constructor.${hint}`,
@@ -149,7 +149,7 @@ function readConstructor(call: FunctionCall, refuse: ReportError): TypeConstrain
   }
   const [argument, extra] = call.args;
   if (argument === undefined || extra !== undefined) {
-    refuse(
+    addError(
       "invalid-type-constraint",
       invalidTypeSummary,
       `The ${name} type constructor requires one argument.`,
@@ -157,17 +157,17 @@ function readConstructor(call: FunctionCall, refuse: ReportError): TypeConstrain
     );
     return anyType;
   }
-  if (name === "object") return readObject(argument, refuse);
-  if (name === "tuple") return readTuple(argument, refuse);
-  const element = readType(argument, refuse);
+  if (name === "object") return readObject(argument, addError);
+  if (name === "tuple") return readTuple(argument, addError);
+  const element = readType(argument, addError);
   const type =
     name === "list" ? listOf(element.type) : name === "set" ? setOf(element.type) : mapOf(element.type);
   return { type, defaults: element.defaults && { element: element.defaults } };
 }
 
-function readTuple(argument: Expression, refuse: ReportError): TypeConstraint {
+function readTuple(argument: Expression, addError: ReportError): TypeConstraint {
   if (argument.kind !== "tuple") {
-    refuse(
+    addError(
       "invalid-type-constraint",
       invalidTypeSummary,
       "The tuple type constructor requires a list of element types: tuple([string, number]).",
@@ -175,7 +175,7 @@ function readTuple(argument: Expression, refuse: ReportError): TypeConstraint {
     );
     return anyType;
   }
-  const elements = (argument satisfies Tuple).items.map((item) => readType(item, refuse));
+  const elements = (argument satisfies Tuple).items.map((item) => readType(item, addError));
   const defaults = new Map<number, Defaults>();
   for (const [i, element] of elements.entries())
     if (element.defaults !== undefined) defaults.set(i, element.defaults);
@@ -185,9 +185,9 @@ function readTuple(argument: Expression, refuse: ReportError): TypeConstraint {
   };
 }
 
-function readObject(argument: Expression, refuse: ReportError): TypeConstraint {
+function readObject(argument: Expression, addError: ReportError): TypeConstraint {
   if (argument.kind !== "object") {
-    refuse(
+    addError(
       "invalid-type-constraint",
       invalidTypeSummary,
       "The object type constructor requires a map of attribute types: object({ name = string }).",
@@ -200,11 +200,11 @@ function readObject(argument: Expression, refuse: ReportError): TypeConstraint {
   const values = new Map<string, Value>();
   const inner = new Map<string, Defaults>();
   for (const { key, value } of (argument satisfies ObjectExpression).items) {
-    const name = attributeName(key, refuse);
+    const name = attributeName(key, addError);
     if (name === undefined) continue;
-    const attribute = readAttribute(value, refuse);
+    const attribute = readAttribute(value, addError);
     if (types.some(([other]) => other === name))
-      refuse(
+      addError(
         "invalid-type-constraint",
         invalidTypeSummary,
         `The attribute ${JSON.stringify(name)} is already declared. Attribute names must be unique.`,
@@ -220,10 +220,10 @@ function readObject(argument: Expression, refuse: ReportError): TypeConstraint {
   return { type, defaults: { values, attributes: inner } };
 }
 
-function attributeName(key: Expression, refuse: ReportError): string | undefined {
+function attributeName(key: Expression, addError: ReportError): string | undefined {
   if (key.kind === "variable") return key.name;
   if (key.kind === "keyword") return String(key.value);
-  refuse(
+  addError(
     "invalid-type-constraint",
     invalidTypeSummary,
     "Object constructor map keys must be attribute names, written without quotes.",
@@ -238,12 +238,12 @@ interface AttributeConstraint extends TypeConstraint {
   readonly value?: Value;
 }
 
-function readAttribute(expression: Expression, refuse: ReportError): AttributeConstraint {
+function readAttribute(expression: Expression, addError: ReportError): AttributeConstraint {
   if (expression.kind !== "call" || expression.name !== "optional")
-    return { ...readType(expression, refuse), optional: false };
+    return { ...readType(expression, addError), optional: false };
   const [typeExpression, defaultExpression, extra] = expression.args;
   if (typeExpression === undefined || extra !== undefined) {
-    refuse(
+    addError(
       "invalid-type-constraint",
       invalidTypeSummary,
       "The optional() modifier requires the attribute type, and accepts a default value as its second argument.",
@@ -251,9 +251,9 @@ function readAttribute(expression: Expression, refuse: ReportError): AttributeCo
     );
     return { ...anyType, optional: true };
   }
-  const constraint = { ...readType(typeExpression, refuse), optional: true };
+  const constraint = { ...readType(typeExpression, addError), optional: true };
   if (defaultExpression === undefined) return constraint;
-  const value = readDefault(defaultExpression, constraint.type, refuse);
+  const value = readDefault(defaultExpression, constraint.type, addError);
   return value === undefined ? constraint : { ...constraint, value };
 }
 
@@ -261,11 +261,11 @@ function readAttribute(expression: Expression, refuse: ReportError): AttributeCo
  * Evaluates the default of an optional attribute, which must be a constant, and converts it to `type`. Reports an error
  * and returns undefined if either step fails.
  */
-function readDefault(expression: Expression, type: Type, refuse: ReportError): Value | undefined {
+function readDefault(expression: Expression, type: Type, addError: ReportError): Value | undefined {
   const { value, diagnostics } = evaluate(expression, createScope({}));
   if (hasErrors(diagnostics)) {
     const reason = diagnostics.map(({ detail }) => detail).join(" ");
-    refuse(
+    addError(
       "invalid-optional-default",
       "Invalid default value for optional attribute",
       `The default must be a constant. ${reason}`,
@@ -276,6 +276,6 @@ function readDefault(expression: Expression, type: Type, refuse: ReportError): V
   const converted = convert(value, type);
   if (!isConversionError(converted)) return converted.value;
   const detail = `This default value is not compatible with the attribute's type constraint: ${converted.error}.`;
-  refuse("invalid-optional-default", "Invalid default value for optional attribute", detail, expression);
+  addError("invalid-optional-default", "Invalid default value for optional attribute", detail, expression);
   return undefined;
 }
