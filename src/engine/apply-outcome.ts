@@ -1,32 +1,33 @@
-/**
- * @module The result of an apply, as data.
- */
+/** @module Types that describe the result of an apply. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Value } from "../values/value.ts";
 
+/** The result of an apply: instance counts by action, failures, outputs and diagnostics. */
 export interface ApplyOutcome {
   readonly created: number;
   readonly updated: number;
   readonly replaced: number;
-  /** Old halves of replacements that failed, too. */
+  /** The number of deleted instances, including those whose replacement failed after the old object was deleted. */
   readonly deleted: number;
-  /** Instances that ended while what they stand for stays on its host. Absent: none is known. */
+  /** The number of instances that were removed from the state while their objects stayed on the host, if known. */
   readonly kept?: number;
-  /** Instances that were taken over. Absent: none is known. */
+  /** The number of imported instances, if known. */
   readonly imported?: number;
   readonly failed: readonly FailedInstance[];
-  /** Addresses of instances that were not reached because something before them failed or the run was stopped. */
+  /** The addresses of instances that were skipped because an earlier instance failed or the run was stopped. */
   readonly notDone: readonly string[];
-  /** Handlers that had been notified and had not run yet when a step failed on their host. Absent: none. */
+  /** The handlers that had been notified but had not yet run when a step failed on their host, if any. */
   readonly dueHandlers?: readonly DueHandler[];
-  /** Addresses of what could not be read for the plan, and was found to be as stored after the apply. Absent: none. */
+  /**
+   * The addresses of instances that were unreadable during planning, but matched the state when read after the apply.
+   */
   readonly confirmed?: ReadonlySet<string>;
-  /** The outputs as stored after the apply. Sensitive ones are marked. */
+  /** The output values in the state after the apply. Sensitive values are marked. */
   readonly outputs: ReadonlyMap<string, Value>;
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** Whether everything that was planned is done. */
+/** Checks whether an apply completed every planned change. */
 export const isComplete = ({ failed, notDone }: ApplyOutcome): boolean =>
   failed.length === 0 && notDone.length === 0;
 
@@ -34,11 +35,11 @@ export interface FailedInstance {
   readonly address: string;
   readonly host: string | undefined;
   readonly member: string | undefined;
-  /** One line. */
+  /** A one-line description of the failure. */
   readonly reason: string;
 }
 
-/** Addresses of instances on one host. */
+/** The instance addresses of a failed step and of a handler that is still pending on the same host. */
 export interface DueHandler {
   readonly step: string;
   readonly handler: string;

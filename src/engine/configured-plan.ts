@@ -1,6 +1,4 @@
-/**
- * @module What a configuration says by itself, without a state and without hosts: for analyzers.
- */
+/** @module Evaluates a configuration for analyzers, without reading the state or contacting hosts. */
 
 import type { Configuration } from "../compiler/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
@@ -37,8 +35,9 @@ const creation: Decision = {
 };
 
 /**
- * Every instance as a create of its configured object, unknown where that depends on hosts or on variables without a value.
- * One instance without a key stands for those that are not known. It cannot be applied.
+ * Builds a plan that creates every configured instance. The plan is for analysis only and cannot be applied. Values
+ * that depend on hosts or on unset variables are unknown. A resource with unknown keys is represented by one instance
+ * without a key.
  */
 export function configuredPlan(options: ValidateOptions): {
   readonly plan: Plan;
@@ -68,13 +67,17 @@ export function configuredPlan(options: ValidateOptions): {
   };
 }
 
-/** Evaluates an expression of the root module. What comes from resources is unknown. */
+/** A function that evaluates an expression in the root module. Resource attributes evaluate to unknown values. */
 export type EvaluateInRoot = (expression: Expression) => {
   readonly value: Value;
   readonly diagnostics: readonly Diagnostic[];
 };
 
-/** @param plan its variables count before those of the options: a saved plan brings its own */
+/**
+ * Creates an evaluator for expressions in the root module.
+ *
+ * @param plan a plan whose variables take precedence over `options.variables`, because a saved plan has its own values
+ */
 export function rootEvaluator(options: HostsOptions, plan: Pick<Plan, "variables">): EvaluateInRoot {
   const { surroundings } = loadTolerantly(options, new Problems());
   const variables = new Map(surroundings.variables);

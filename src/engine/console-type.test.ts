@@ -8,15 +8,15 @@ const asked = (text: string) => {
   return { text: file.text.slice(start, end), depth, problems: problems.map(({ summary }) => summary) };
 };
 
-// As OpenTofu 1.12's console has it.
-describe("type in the console", () => {
+// The expected results match the console of OpenTofu 1.12.
+describe("the console's type function", () => {
   it.each<[string, string, number]>([
     ["1", "1", 0],
     ["type(1)", "1", 1],
     ["(type([1]))", "[1]", 1],
     [`"\${type(1)}"`, "1", 1],
     ["type(type(1))", "1", 2],
-  ])("%s asks about %s", (text, about, depth) => {
+  ])("unwraps %s to %s", (text, about, depth) => {
     expect(asked(text)).toEqual({ text: about, depth, problems: [] });
   });
 
@@ -26,9 +26,11 @@ describe("type in the console", () => {
     ['type(1) == "number"'],
     ["upper(type(1))"],
     ["type([type(1)])"],
-  ])("%s is refused", (text) => expect(asked(text).problems).toEqual(["Invalid use of type function"]));
+  ])("rejects the nested call in %s", (text) =>
+    expect(asked(text).problems).toEqual(["Invalid use of type function"]),
+  );
 
-  it.each([["type()"], ["type(1, 2)"]])("%s has another number of arguments", (text) =>
+  it.each([["type()"], ["type(1, 2)"]])("rejects the wrong number of arguments in %s", (text) =>
     expect(asked(text).problems).toEqual(["Invalid number of arguments for type function"]),
   );
 });

@@ -1,18 +1,20 @@
 /**
- * @module The console's `type`: it has an answer where it is the whole expression, as in OpenTofu, and none inside of one.
+ * @module Implements the console's `type` function. As in OpenTofu, it is valid only as the outermost call of an
+ * expression.
  */
 import { visitExpression } from "../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import type { Expression, FunctionCall } from "../lang/hcl/tree.ts";
 
 export interface TypeQuestion {
-  /** What is evaluated. */
+  /** The expression to evaluate, without the enclosing `type` calls. */
   readonly asked: Expression;
-  /** How many calls of `type` stand around it; 0 for an expression without any. */
+  /** The number of `type` calls that enclose the expression, which may be 0. */
   readonly depth: number;
   readonly problems: readonly Diagnostic[];
 }
 
+/** Removes the outer `type` calls from a console expression, and reports any other call of `type` as an error. */
 export function typeQuestion(expression: Expression): TypeQuestion {
   let asked = bare(expression);
   let depth = 0;
@@ -27,7 +29,7 @@ export function typeQuestion(expression: Expression): TypeQuestion {
   return { asked: depth === 0 ? expression : asked, depth, problems };
 }
 
-/** Without parentheses, and without a template that is one value and nothing else. */
+/** Removes enclosing parentheses, and unwraps templates that consist of a single interpolation. */
 function bare(expression: Expression): Expression {
   if (expression.kind === "parentheses") return bare(expression.inner);
   const [part, more] = expression.kind === "template" ? expression.parts : [];

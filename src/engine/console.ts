@@ -1,6 +1,4 @@
-/**
- * @module Evaluates expressions for the console, one at a time, with the stored resources.
- */
+/** @module Evaluates console expressions against the resources in the state. */
 
 import type { Configuration } from "../compiler/index.ts";
 import type { ProviderSchema } from "../core/index.ts";
@@ -29,22 +27,22 @@ import type { StateFile, StateResource } from "./state/state.ts";
 export interface ConsoleOptions {
   readonly configuration: Configuration;
   readonly schema: ProviderSchema;
-  /** Lowest precedence first. */
+  /** The values of input variables, lowest precedence first. */
   readonly variables: readonly VariableInput[];
   readonly state: StateFile;
 }
 
 export interface Console {
   evaluate(text: string): {
-    /** Undefined where it has no value. */
+    /** The value of the expression, or undefined after an error. */
     readonly value: Value | undefined;
-    /** What `type` says, where the whole expression is a call of it. */
+    /** The result of the `type` function, if the whole expression is a call to it. */
     readonly type?: string;
     readonly diagnostics: readonly Diagnostic[];
   };
 }
 
-/** @returns no console when the configuration has errors */
+/** Creates a console for a configuration and its state. The console is undefined if the configuration has errors. */
 export function openConsole(options: ConsoleOptions): {
   readonly console: Console | undefined;
   readonly diagnostics: readonly Diagnostic[];
@@ -95,7 +93,7 @@ function storedValues({ resources }: StateFile, types: ReadonlyMap<string, Loade
   return values;
 }
 
-/** The kind of expansion, from the stored keys. */
+/** Infers from the instance keys in the state whether a resource uses `count`, `for_each` or neither. */
 function expansionOf({ instances }: StateResource): Expansion {
   const keys = [...instances.keys()];
   const numbers = keys.filter((key): key is number => typeof key === "number");

@@ -139,7 +139,10 @@ async function init(request: InitRequest): Promise<InitResult> {
   return { diagnostics, backend };
 }
 
-/** Errors about blocks that the embedded engine does not support, once for a module that is called twice. */
+/**
+ * Returns errors for blocks that the embedded engine does not support. A block is reported once even if its module is
+ * called twice.
+ */
 function unsupportedBlockErrors(configuration: Configuration): readonly Diagnostic[] {
   const found = [...configurationsOf(configuration)].flatMap((one) =>
     foreignProblems(one.configuration, one.path.length > 0),

@@ -1,6 +1,4 @@
-/**
- * @module The id of an instance's object in events.
- */
+/** @module Determines the object ID to show in an event. */
 
 import type { MarkedPath } from "../values/marks.ts";
 import { at, within } from "../values/path.ts";
@@ -9,7 +7,10 @@ import type { Value } from "../values/value.ts";
 import { isEntries } from "../values/walk.ts";
 import type { LoadedType } from "./evaluate/load.ts";
 
-/** The `id` of an object; undefined where it has none, where that is not known yet, and where it gives away something. */
+/**
+ * Returns the `id` attribute of an object, or undefined if the ID is missing, unknown or derived from a sensitive
+ * value.
+ */
 export function eventId(
   { schema }: Pick<LoadedType, "schema">,
   object: Value | undefined,

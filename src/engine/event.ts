@@ -1,6 +1,4 @@
-/**
- * @module The events of a run, as one ordered stream. Everything that is shown comes from it.
- */
+/** @module The events of a run. They form one ordered stream from which all progress output is rendered. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Action } from "../revision/decision.ts";
 
@@ -8,14 +6,17 @@ import type { Action } from "../revision/decision.ts";
 export interface EventSubject {
   readonly address: string;
   readonly host: string | undefined;
-  /** With its module, if it is in one: `web`, `module.a["x"].web`. */
+  /** The name of the circuit, prefixed with its module address if it has one: `web` or `module.a["x"].web`. */
   readonly circuit: string | undefined;
   readonly member: string | undefined;
   /** The key in the step's own `for_each`, if it has one. */
   readonly ownKey?: string | undefined;
 }
 
-/** Times are milliseconds of the process's monotonic clock. `id` is the object's, where it has one that may be shown. */
+/**
+ * A progress event or diagnostic of a run. Times are in milliseconds on the process's monotonic clock. `id` is the
+ * object's ID, if it has one that is safe to show.
+ */
 export type Event =
   | {
       readonly kind: "refresh_start" | "refresh_complete";
@@ -28,14 +29,13 @@ export type Event =
       readonly subject: EventSubject;
       readonly id?: string | undefined;
       readonly action: Exclude<Action, "none" | "replace">;
-      /** Of an old object that a replacement left: which one of the instance. Absent: the instance itself. */
+      /** The deposed key, if the event applies to a deposed object instead of the current one. */
       readonly deposed?: string;
       /**
-       * Of a delete: whether what the instance stands for is to stay on its host; `perhaps` where the plan was made by
-       * somebody who did not say. Absent: no.
+       * Whether a delete will leave the object on the host. The value is `perhaps` if the plan lacks this information.
        */
       readonly kept?: true | "perhaps";
-      /** For a handler: whether it runs. Absent: only if it is made. */
+      /** Whether a handler will run. If this field is absent, the handler runs only on create. */
       readonly runs?: boolean;
       readonly at: number;
     }
@@ -44,13 +44,16 @@ export type Event =
       readonly subject: EventSubject;
       readonly id?: string | undefined;
       readonly action: Exclude<Action, "none" | "replace">;
-      /** Of an old object that a replacement left: which one of the instance. Absent: the instance itself. */
+      /** The deposed key, if the event applies to a deposed object instead of the current one. */
       readonly deposed?: string;
-      /** Of a delete: whether what the instance stands for stays on its host. Absent: no. */
+      /** Whether a delete left the object on the host. The default is false. */
       readonly kept?: boolean;
-      /** Of an update: whether nothing was left to be done once everything was known. Absent: no. */
+      /** Whether an update turned out to be unnecessary once all values were known. The default is false. */
       readonly unchanged?: boolean;
-      /** Whether a handler ran (absent: only if it was made); false for a step that its guards kept from running. */
+      /**
+       * Whether a handler ran. If this field is absent, it ran only on create. The field is also false for a step whose
+       * guards prevented it from running.
+       */
       readonly runs?: boolean;
       readonly at: number;
       readonly elapsed: number;
@@ -59,12 +62,14 @@ export type Event =
       readonly kind: "apply_errored";
       readonly subject: EventSubject;
       readonly action: Exclude<Action, "none" | "replace">;
-      /** Of an old object that a replacement left: which one of the instance. Absent: the instance itself. */
+      /** The deposed key, if the event applies to a deposed object instead of the current one. */
       readonly deposed?: string;
       readonly at: number;
       readonly elapsed: number;
     }
-  /** Not done because something before it on this host, or something it refers to, failed. */
+  /**
+   * An instance was skipped, for example because an earlier step on its host or an instance that it refers to failed.
+   */
   | {
       readonly kind: "apply_skipped";
       readonly subject: EventSubject;

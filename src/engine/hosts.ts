@@ -1,5 +1,6 @@
 /**
- * @module The hosts of a configuration's circuits with their logins, without a state; and which of them a run skips.
+ * @module Lists the hosts of a configuration and their logins without reading the state, and determines which
+ * unreachable hosts a run skips.
  */
 
 import type { Configuration } from "../compiler/index.ts";
@@ -35,7 +36,7 @@ import { patternsIn, type SelectionNames, selectionNames } from "./select/names.
 import { selectionOf } from "./select/selection.ts";
 import { limitProblems } from "./select/unknown-names.ts";
 
-/** As the session pool takes it. */
+/** A login in the form that the session pool accepts. */
 type Login = Exclude<ReturnType<typeof configuredLogin>, NoLogin>;
 
 interface HostName {
@@ -45,7 +46,7 @@ interface HostName {
 
 interface CircuitHost extends HostName {
   readonly login: Login;
-  /** Whether its circuit has `on_unreachable = "skip"`. */
+  /** Whether the host's circuit has `on_unreachable = "skip"`. */
   readonly isOptional: boolean;
 }
 
@@ -55,15 +56,16 @@ export type TargetHost = CircuitHost | HostName;
 export interface HostsOptions {
   readonly configuration: Configuration;
   readonly provider: Provider;
-  /** Lowest precedence first. */
+  /** The values of input variables, lowest precedence first. */
   readonly variables: readonly VariableInput[];
 }
 
 /**
- * Every host once for each circuit that has it, in the configuration's order, with the login of the first step on it
- * whose login is known. None is connected to.
+ * Lists the hosts of every circuit in configuration order, without connecting to them. Each host has the login of its
+ * first step whose login is known.
  *
- * @param names only hosts that these choose, of a configuration for any engine
+ * @param names restricts the result to the selected hosts. If it is set, blocks that require an external engine are
+ *   tolerated.
  */
 function circuitHosts(
   options: HostsOptions,
@@ -147,7 +149,7 @@ export function selectHosts(
   return { hosts: selected, diagnostics: problem === undefined ? diagnostics : [...diagnostics, problem] };
 }
 
-/** A host that several circuits have is one host. */
+/** Filters hosts by `-circuit` and `-limit`. A host that belongs to several circuits is returned once. */
 function filterHosts(
   hosts: readonly TargetHost[],
   inventory: Inventory,
@@ -212,8 +214,8 @@ export async function skipUnreachableHosts(
 }
 
 /**
- * The hosts that a run leaves out: they do not answer, and each chosen circuit that has them says `on_unreachable = "skip"`.
- * Costs nothing where no circuit does. What is wrong with the configuration is left for the run to report.
+ * Returns the unreachable hosts for which every selected circuit sets `on_unreachable = "skip"`. No host is contacted
+ * if no circuit has that setting. Configuration errors are ignored here, because the run reports them.
  */
 async function skippedHosts(
   options: HostsOptions,
@@ -236,13 +238,13 @@ async function skippedHosts(
   return (await Promise.all(skipped)).flat();
 }
 
-/** A step with `run_on` logs in to another host than its own. */
+/** Sorts steps with `run_on` last, because they use the login of a different host. */
 const ownLoginsFirst = (all: readonly LoadedResource[]): readonly LoadedResource[] =>
   all.toSorted((a, b) => Number(isDelegated(a)) - Number(isDelegated(b)));
 
 const isDelegated = ({ resource }: LoadedResource): boolean => resource.origin?.runOn !== undefined;
 
-/** The resources in the order of the configuration, module after module. */
+/** Returns the resources in configuration order, grouped by module. */
 const inSourceOrder = ({ modules, resources }: Loaded): readonly LoadedResource[] =>
   modules.flatMap(({ address, configuration }) =>
     configuration.resources.flatMap((resource) => resources.get(inModule(address, resource.address)) ?? []),

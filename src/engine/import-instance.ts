@@ -25,22 +25,22 @@ import type { StateLocation } from "./state/state-backend.ts";
 export interface ImportOptions {
   readonly configuration: Configuration;
   readonly provider: Provider;
-  /** Lowest precedence first. */
+  /** The values of input variables, lowest precedence first. */
   readonly variables: readonly VariableInput[];
   readonly statePath: StateLocation;
-  /** Milliseconds to wait for a lock that somebody else holds. */
+  /** The time to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;
-  /** Where it goes: `conn3x_file.web__config["web1"]`. */
+  /** The address of the new instance, such as `conn3x_file.web__config["web1"]`. */
   readonly address: string;
   readonly id: string;
   readonly events: EventSink;
 }
 
 /**
- * What an `import` block does, and nothing else: where the configuration wants something else than the host has, the next
- * plan says so. The state is written when everything went right, and only then.
+ * Imports an object as an `import` block would, without changing the host. The next plan shows any difference between
+ * the object and the configuration. The state is written only if the import succeeds.
  *
- * @returns what went wrong, and warnings
+ * @returns the errors and warnings
  */
 export async function importInstance(options: ImportOptions): Promise<readonly Diagnostic[]> {
   const { configuration, provider, variables, statePath, lockTimeout } = options;
@@ -64,7 +64,7 @@ export async function importInstance(options: ImportOptions): Promise<readonly D
   });
 }
 
-/** Where the object goes. Reports an address that is none. */
+/** Parses the address to import to. Reports an error and returns undefined if the address is invalid. */
 export function importTarget(
   { address, id }: Pick<ImportOptions, "address" | "id">,
   problems: Problems,
@@ -81,8 +81,8 @@ export function importTarget(
 }
 
 /**
- * Reports what is not configured. Which keys a resource has may depend on what is not known here: the next plan sees
- * then.
+ * Reports an error if the import target is not in the configuration. If the resource's keys are not known yet, checking
+ * the key is left to the next plan.
  */
 export function checkConfigured(target: ImportTarget, loaded: Loaded, problems: Problems): void {
   const configured = loaded.resources.get(target.resource);
@@ -96,7 +96,7 @@ export function checkConfigured(target: ImportTarget, loaded: Loaded, problems: 
   if (expansion !== undefined && !hasKey(expansion, target.key)) problems.report(notConfigured(target));
 }
 
-/** Imports it, and reads it as every plan does. */
+/** Imports an object and refreshes it in the same way as a plan does. */
 async function readImported(
   target: ImportTarget,
   loaded: Loaded,

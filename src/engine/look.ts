@@ -1,6 +1,6 @@
 /**
- * @module Compares the hosts with the last apply. Writes nothing: no lock, no state, no
- * journal.
+ * @module Detects drift by comparing the hosts with the last apply. It does not lock the state, and writes neither the
+ * state nor the journal.
  */
 
 import type { Configuration } from "../compiler/index.ts";
@@ -28,17 +28,20 @@ import { peekState } from "./state/peek.ts";
 import { State, type StateResource } from "./state/state.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 
-/** With names: only at what is named, and what that depends on. */
+/** The options for drift detection. A selection limits it to the selected instances and their dependencies. */
 export interface LookOptions extends SelectionNames {
   readonly configuration: Configuration;
   readonly provider: Provider;
-  /** Lowest precedence first. */
+  /** The values of input variables, lowest precedence first. */
   readonly variables: readonly VariableInput[];
   readonly statePath: StateLocation;
   readonly events: EventSink;
 }
 
-/** @returns a plan of mode `refresh-only`, whose changes hold drift; undefined when there were errors */
+/**
+ * Reads the hosts and returns a `refresh-only` plan whose changes contain the drift. The plan is undefined after an
+ * error.
+ */
 export async function look(
   options: LookOptions,
 ): Promise<{ readonly plan: Plan | undefined; readonly diagnostics: Plan["diagnostics"] }> {
@@ -72,7 +75,10 @@ export async function look(
   };
 }
 
-/** Of all instances, once `moved` blocks are followed. What is wrong with these is for a plan to report. */
+/**
+ * Returns the addresses of all instances in the state after applying `moved` blocks. Errors in those blocks are
+ * ignored, because a plan reports them.
+ */
 function storedAddresses(stored: State, loaded: Loaded): ReadonlySet<string> {
   const { state } = followCounts(followMoves(stored, movesOf(loaded.configuration), new Problems()), loaded);
   return new Set(
@@ -82,7 +88,10 @@ function storedAddresses(stored: State, loaded: Loaded): ReadonlySet<string> {
   );
 }
 
-/** The part of the state that is read. Names may be of what is only configured yet. */
+/**
+ * Returns the selected part of the state. The selection may also name configured instances that are not in the state
+ * yet.
+ */
 function chosenFrom(
   stored: State["resources"],
   loaded: Loaded,
@@ -100,7 +109,7 @@ function chosenFrom(
   );
 }
 
-/** What the reads found, as a plan of mode `refresh-only` whose changes hold what differs from the last apply. */
+/** Converts refresh results into a `refresh-only` plan whose changes contain the differences from the last apply. */
 export async function driftPlan(
   refreshed: RefreshedInstances,
   loaded: Loaded,
@@ -112,7 +121,10 @@ export async function driftPlan(
   return withMissing(drift, loaded, isMissing);
 }
 
-/** What an earlier read stored is drift as well, until it is put back. */
+/**
+ * Uses the last applied objects as the baseline, so that drift which an earlier refresh saved is reported until it is
+ * reverted.
+ */
 const sinceLastApply = (refreshed: RefreshedInstances): RefreshedInstances =>
   new Map(
     [...refreshed].map(([address, instances]) => [
@@ -125,7 +137,7 @@ function asApplied({ before, stored, type }: Refreshed): Value {
   return lastApplied(before, decodePrivate(type.schema, stored.private));
 }
 
-/** What was left to somebody else cannot drift. */
+/** Removes drift in externally managed settings (`drift.ignore`) from a change. */
 function withoutTheirs(change: Plan["changes"][number]): Plan["changes"][number] {
   const fields = change.before.data;
   if (!(fields instanceof Map)) return change;

@@ -1,6 +1,4 @@
-/**
- * @module A plan of the embedded engine as data, to be shown, saved and carried out.
- */
+/** @module The data types of a plan, which can be displayed, saved and applied. */
 
 import type { Differences } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
@@ -11,104 +9,114 @@ import type { ConfiguredCheck } from "./state/check-results.ts";
 
 export interface Plan {
   readonly mode: "normal" | "destroy" | "refresh-only";
-  /** Whether the run is about a part of the configuration only (`-target`, `-limit` …): the rest stays as it is stored. */
+  /**
+   * Whether options such as `-target` or `-limit` restrict the plan to part of the configuration. Other instances stay
+   * unchanged in the state.
+   */
   readonly isPartial?: boolean;
-  /** How much of the configuration that part is. */
+  /** The number of steps and hosts that a partial plan covers. */
   readonly coverage?: Coverage;
-  /** Stored instances outside of that part, each without an action. Absent: none. */
+  /** The instances in the state that a partial plan excludes. They have no action. */
   readonly leftOut?: readonly PlannedChange[];
-  /** Every chosen instance, unchanged ones included: deletes first (dependents first), then the rest in dependency order. */
+  /**
+   * All selected instances, including unchanged ones. Deletions come first in reverse dependency order, followed by the
+   * rest in dependency order.
+   */
   readonly changes: readonly PlannedChange[];
-  /** The circuits whose hosts change in several batches, with the hosts of each batch in order. Absent: none. */
+  /** The circuits that are applied in several host batches, with the hosts of each batch in order. */
   readonly rollouts?: readonly {
     readonly circuit: string;
     readonly batches: readonly (readonly string[])[];
   }[];
-  /** Addresses of the data sources that only the apply can read. Absent: none. */
+  /** The addresses of data sources that cannot be read until the apply. */
   readonly deferredReads?: readonly string[];
   readonly outputs: readonly OutputChange[];
-  /** Warnings: hosts that did not answer, and the like. A plan with errors is not made. */
+  /** The warnings from planning, such as unreachable hosts. Errors never appear here, because they prevent a plan. */
   readonly diagnostics: readonly Diagnostic[];
-  /** Whether a refresh found something on the hosts that the state did not say. */
+  /** Whether the refresh found a difference between the hosts and the state. */
   readonly stateChanged: boolean;
-  /** What is given to the root module, sensitive values marked. */
+  /** The values of the root module's input variables. Sensitive values are marked. */
   readonly variables?: ReadonlyMap<string, Value>;
   /**
-   * What checks and conditions come to, all that are configured: those that were not looked at, since the plan is about a
-   * part or everything ends, are unknown.
+   * The results of all configured checks and conditions. The result is unknown for those that a partial plan or a
+   * destroy plan did not evaluate.
    */
   readonly checks?: readonly ConfiguredCheck[];
-  /** What `timestamp()` gives in it. */
+  /** The time at which the plan was created, which `plantimestamp()` returns. */
   readonly planTime?: Date;
 }
 
 /**
- * The instances of one resource, while others are still being planned. Without deletes and replacements: whether their objects
- * stay on the host depends on the rest of the plan.
+ * The planned changes of one resource, reported while planning is still in progress. Deletions and replacements are
+ * omitted, because the rest of the plan determines whether their objects stay on the host.
  */
 export type PlanPart = Pick<Plan, "mode" | "variables" | "changes">;
 
-/** A step or host counts as chosen when one of its instances is. */
+/**
+ * The selected and total numbers of steps and hosts. A step or host counts as selected if any of its instances is
+ * selected.
+ */
 export type Coverage = Readonly<
   Record<"steps" | "hosts", { readonly chosen: number; readonly all: number }>
 > & {
-  /** Hosts that did not answer, and that `on_unreachable = "skip"` left out. Absent: none. */
+  /** The unreachable hosts that were excluded because of `on_unreachable = "skip"`. */
   readonly skipped?: readonly string[];
 };
 
-/** How the state has an instance besides its object. */
+/** The metadata that the state stores with an instance's object. */
 export interface PriorInstance {
   readonly schemaVersion: number;
   readonly tainted: boolean;
-  /** Addresses of resources. */
+  /** The addresses of the resources that the instance depends on. */
   readonly dependencies: readonly string[];
 }
 
 export interface PlannedChange {
-  /** `conn3x_file.web__config["web1"]` */
+  /** The instance address, such as `conn3x_file.web__config["web1"]`. */
   readonly address: string;
   readonly type: string;
   readonly name: string;
   readonly key: InstanceKey;
-  /** Of the circuit that made it, with its module: `web`, `module.a["x"].web`. */
+  /**
+   * The name of the instance's circuit, prefixed with its module address if it has one: `web` or `module.a["x"].web`.
+   */
   readonly circuit: string | undefined;
-  /** Step's or handler's name in its circuit. */
+  /** The name of the step or handler in its circuit. */
   readonly member: string | undefined;
   readonly role: "step" | "handler" | undefined;
-  /** Name of the host in its circuit; undefined for a resource outside circuits. */
+  /** The name of the host in its circuit, or undefined for a resource outside circuits. */
   readonly host: string | undefined;
-  /** Its key in the step's own `for_each`. Absent: the step has none. */
+  /** The key in the step's own `for_each`, if the step has one. */
   readonly ownKey?: string;
-  /**
-   * Of an old object that a replacement has left behind and that is to be deleted: which one of the instance, as the
-   * state has it. Absent: the change is that of the instance itself.
-   */
+  /** The deposed key, if this change deletes an old object that a create-before-destroy replacement left behind. */
   readonly deposed?: string;
   readonly decision: Decision;
   /** The drift that the refresh described in the host's terms. It may quote sensitive settings. */
   readonly differences?: Differences;
-  /** Of a replacement: addresses of instances that refer to it and that this plan updates or replaces. Absent: none. */
+  /** The addresses of the instances that refer to this replaced instance and that the plan updates or replaces. */
   readonly dependants?: readonly string[];
-  /** How its resource is configured to have instances; absent for what is not configured. */
+  /**
+   * Whether the resource uses `count`, `for_each` or neither. It is absent if the resource is not in the configuration.
+   */
   readonly repetition?: "single" | "count" | "each";
-  /** The address that it is stored at, when a `moved` block gave it this one. */
+  /** The previous address in the state, if a `moved` block changes the address. */
   readonly movedFrom?: string;
-  /** The id that it is imported by, when an `import` block asks for that and it is in no state yet. */
+  /** The import ID, if an `import` block targets the instance and it is not in the state yet. */
   readonly importing?: string;
   /**
-   * Whether its host was not read, so that what is stored stands for it, and what is to be made was planned without
-   * looking. Absent: it was.
+   * Whether the instance was planned without reading its host. In that case the plan relies on the state, and a create
+   * was not checked against existing objects.
    */
   readonly unread?: boolean;
-  /** Whether it was to be read and could not be: nothing is known about it. Absent: it was read, or was not to be. */
+  /** Whether an attempt to read the instance failed, so that its actual state is unknown. */
   readonly unreached?: boolean;
-  /** The stored instance; absent where none is stored. */
+  /** The instance's metadata from the state. It is absent if the instance is not in the state. */
   readonly prior?: PriorInstance;
-  /** The object as it was before the read, where that found another. */
+  /** The stored object before the refresh. It is present only if the refresh found a difference. */
   readonly stored?: Value;
-  /** Stored object as the read left it; a null value for a create. Sensitive parts are marked. */
+  /** The object after the refresh, or a null value for a create. Sensitive parts are marked. */
   readonly before: Value;
-  /** Planned object, unknown inside where not known yet; a null value for a delete. Sensitive parts are marked. */
+  /** The planned object, which may contain unknown values, or a null value for a delete. Sensitive parts are marked. */
   readonly after: Value;
 }
 
@@ -119,7 +127,7 @@ export interface OutputChange {
   readonly sensitive: boolean;
 }
 
-/** Whether an apply of this plan would do anything, if only in the state. */
+/** Checks whether applying a plan would change a host or the state. */
 export const planHasChanges = (plan: Plan): boolean =>
   (plan.mode === "refresh-only" && plan.stateChanged) ||
   plan.changes.some(
@@ -129,9 +137,9 @@ export const planHasChanges = (plan: Plan): boolean =>
   plan.outputs.some((output) => output.before !== output.after);
 
 /**
- * Sets apart the instances that were not chosen and that nothing happens to.
+ * Marks a plan as partial, and moves unselected instances without an action from `changes` to `leftOut`.
  *
- * @param coverage undefined: everything was chosen
+ * @param coverage the extent of the selection, or undefined to return the plan unchanged
  */
 export function narrowedPlan(
   plan: Plan,

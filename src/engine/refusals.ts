@@ -1,6 +1,4 @@
-/**
- * @module Reasons to refuse a run although the configuration is valid.
- */
+/** @module Checks that can reject a run even though its configuration is valid. */
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { workOrder } from "./apply/work-order.ts";
 import type { Loaded } from "./evaluate/load.ts";
@@ -9,7 +7,10 @@ import { dependencyOrder } from "./graph/order.ts";
 import type { Decided } from "./plan/decided.ts";
 import type { StateFile } from "./state/state.ts";
 
-/** Batches of hosts, and hosts that go on by themselves, must not wait for what waits for all of them. */
+/**
+ * Reports an error if a rollout or `order = "host"` would deadlock. This happens when a step depends on a resource that
+ * waits for an earlier step on all hosts.
+ */
 export function refuseEndlessWaiting(loaded: Loaded, decided: Decided, problems: Problems): void {
   if (decided.fleets.size === 0) return;
   const groups = workOrder({ ...decided, loaded });
@@ -25,7 +26,10 @@ export function refuseEndlessWaiting(loaded: Loaded, decided: Decided, problems:
   );
 }
 
-/** Instances of other providers would stay for ever: this engine can neither keep them up nor destroy them. */
+/**
+ * Reports an error if the state contains resources of other providers, which the embedded engine can neither update nor
+ * destroy.
+ */
 export function refuseForeign({ foreign }: StateFile, problems: Problems): void {
   const managed = foreign.filter(({ mode }) => mode === "managed").map(({ address }) => address);
   if (managed.length === 0) return;

@@ -1,5 +1,5 @@
 /**
- * @module The dependency graph of resources, without a state and without hosts.
+ * @module Builds the dependency graph of a configuration's resources, without reading the state or contacting hosts.
  */
 import type { Configuration } from "../compiler/index.ts";
 import type { ProviderSchema } from "../core/index.ts";
@@ -12,11 +12,11 @@ import { transitive } from "./graph/order.ts";
 
 export interface GraphNode {
   readonly subject: Subject;
-  /** Addresses of the resources that it waits for, and that none of the others waits for. */
+  /** The addresses of the resource's direct dependencies, omitting any that another dependency already implies. */
   readonly after: readonly string[];
 }
 
-/** @returns the resources by address, dependencies first */
+/** Builds the resource graph. The nodes are keyed by address, with dependencies first. */
 export function resourceGraph(
   configuration: Configuration,
   schema: ProviderSchema,

@@ -1,6 +1,4 @@
-/**
- * @module The options of a run, and those of them that a saved plan keeps.
- */
+/** @module The options of a run, and their conversion to and from the options in a saved plan. */
 import type { Configuration } from "../compiler/index.ts";
 import type { Provider } from "../core/index.ts";
 import type { Problems } from "./evaluate/problems.ts";
@@ -12,47 +10,47 @@ import type { PlannedOptions, SavedPlan } from "./saved/saved-plan.ts";
 import { type SelectionNames, selectionNames } from "./select/names.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 
-/** How many instances are worked on at once unless somebody says otherwise. */
+/** The default maximum number of instances that are applied concurrently. */
 export const defaultParallelism = 64;
 
 export interface RunOptions extends SelectionNames {
   readonly configuration: Configuration;
   readonly provider: Provider;
-  /** Raw values of variables in order of precedence, lowest first; see {@link VariableInput}. */
+  /** The raw values of input variables, lowest precedence first. See {@link VariableInput}. */
   readonly variables: readonly VariableInput[];
-  /** The backend of the state; a path is that of a file. Default: `terraform.tfstate` in the configuration's directory. */
+  /** The state backend, or the path of a local state file. */
   readonly statePath: StateLocation;
   readonly mode: Plan["mode"];
-  /** False: nothing is read from hosts (C12). */
+  /** Whether to read the hosts before planning. If false, planning reads nothing from hosts (C12). */
   readonly refresh: boolean;
-  /** Addresses of instances that are replaced in any case (`-replace`). */
+  /** The addresses of instances to replace even if they are up to date (`-replace`). */
   readonly replace?: readonly string[];
-  /** The operation that the lock names, in OpenTofu's words: `OperationTypePlan`. Default: an apply. */
+  /** The operation that the state lock records, such as `OperationTypePlan`. The default is `OperationTypeApply`. */
   readonly operation?: string;
-  /** How many milliseconds to wait for a lock that somebody else holds. */
+  /** The time to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;
   readonly events: EventSink;
-  /** Called as soon as a resource is planned. The plan may still fail. */
+  /** Called as soon as each resource has been planned. Planning may still fail afterwards. */
   readonly onPlanned?: ((part: PlanPart) => void) | undefined;
-  /** How many instances are worked on at once. */
+  /** The maximum number of instances that are applied concurrently. */
   readonly parallelism: number;
   /**
-   * A plan that was saved: it is applied as it was made, with the mode, the variables and the selection that it was made
-   * with, in place of those given here; or refused, when the state or the configuration is another by now.
+   * A saved plan to apply. Its mode, variables and selection override the other options. It is rejected if the state or
+   * the configuration has changed since it was created.
    */
   readonly saved?: SavedPlan;
-  /** Whether the plan may be {@link Run.save saved}. */
+  /** Whether the caller may call {@link Run.save}. */
   readonly saves?: boolean;
-  /** Aborted by the first ^C: running work finishes, nothing new starts. */
+  /** Aborted by the first Ctrl-C. Running operations finish, and no new ones start. */
   readonly signal?: AbortSignal;
 }
 
-/** The options that the plan was made with. */
+/** Overrides the options of a run with the options from a saved plan. */
 export function asPlanned(given: RunOptions, { options }: SavedPlan, problems: Problems): RunOptions {
   // Each option is named, because a forged file could otherwise set any other one, such as `statePath`.
   const { mode, refresh, replace } = options;
   const planned = { mode, refresh, replace, ...selectionNames(options) };
-  // Who does not mean to apply it shows it.
+  // The caller only displays the plan, so the values of ephemeral variables are not required.
   if (given.operation === "OperationTypePlan")
     return { ...given, ...planned, variables: inputsToShow(options) };
   const again = inputsAgain(options, given.variables, given.configuration);
@@ -60,6 +58,7 @@ export function asPlanned(given: RunOptions, { options }: SavedPlan, problems: P
   return { ...given, ...planned, variables: again.inputs };
 }
 
+/** Returns the options of a run that are stored in a saved plan. */
 export const askedFor = (options: RunOptions): PlannedOptions => ({
   mode: options.mode,
   refresh: options.refresh,

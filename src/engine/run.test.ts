@@ -20,7 +20,7 @@ const problems = (text: string) => engine.problems(text);
 const state = () => engine.state();
 const resource = (name: string) => state().resources.find((one) => one.name === name)!;
 
-/** Two steps and a handler on two hosts, as a circuit compiles. */
+/** Returns the compiled form of a circuit with two steps and a handler on two hosts. */
 const circuit = (content = "one", list = '{ h1 = "h1", h2 = "h2" }') => `
 locals {
   hosts = ${list}
@@ -54,7 +54,7 @@ resource "test_action" "web__reload" {
 `;
 
 describe("a circuit", () => {
-  test("is planned and applied in order, and then there is nothing to do", async () => {
+  test("is applied in order, and has no changes in the next plan", async () => {
     expect(actions(await plan(circuit()))).toEqual({
       'test_file.web__a["h1"]': "create create",
       'test_file.web__a["h2"]': "create create",
@@ -81,7 +81,7 @@ describe("a circuit", () => {
     expect(hosts.logins).toContain("h2");
   });
 
-  test("has a state that OpenTofu takes", async () => {
+  test("writes its state in OpenTofu's format", async () => {
     await apply(circuit());
     const stored = state();
     expect(stored.resources.map((r) => `${r.type}.${r.name}`)).toEqual([
@@ -110,7 +110,7 @@ describe("a circuit", () => {
     });
   });
 
-  test("a changed file is updated and its handler runs, in the same order", async () => {
+  test("updates a changed file and then runs its handler", async () => {
     await apply(circuit());
     const changed = await plan(circuit("two"));
     expect(actions(changed)).toEqual({
@@ -148,7 +148,7 @@ describe("a circuit", () => {
     expect(new Set(Object.values(actions(await plan(circuit("two")))))).toEqual(new Set(["none"]));
   });
 
-  test("a hand edit is put back, and the handler runs on that host only", async () => {
+  test("reverts a manual edit and runs the handler only on that host", async () => {
     await apply(circuit());
     hosts.files.set("h2:/b", "by hand");
     const drifted = await plan(circuit());
@@ -162,7 +162,7 @@ describe("a circuit", () => {
     expect(hosts.log).toEqual(["forget h2:nginx", "write h2:/b", "run h2:nginx"]);
   });
 
-  test("without a refresh nothing is read", async () => {
+  test("reads no host when refresh is disabled", async () => {
     await apply(circuit());
     hosts.files.set("h2:/b", "by hand");
     const unread = await plan(circuit(), { refresh: false });
@@ -170,7 +170,7 @@ describe("a circuit", () => {
     expect(engine.events).toEqual([]);
   });
 
-  test("a file that is gone is made again", async () => {
+  test("recreates a file that was deleted from the host", async () => {
     await apply(circuit());
     hosts.files.delete("h1:/b");
     expect(actions(await plan(circuit()))['test_file.web__b["h1"]']).toBe("create gone");
@@ -178,7 +178,7 @@ describe("a circuit", () => {
     expect(hosts.log).toEqual(["forget h1:nginx", "write h1:/b", "run h1:nginx"]);
   });
 
-  test("a host that does not answer is one warning, and keeps its state", async () => {
+  test("reports one warning for an unreachable host and keeps its state", async () => {
     await apply(circuit());
     hosts.down.add("h2");
     const down = await plan(circuit());
@@ -188,14 +188,14 @@ describe("a circuit", () => {
     expect(unread).toEqual(new Set(["h2"]));
   });
 
-  test("a host that does not answer when something is first made there is not read", async () => {
+  test("marks new instances on an unreachable host as unread", async () => {
     hosts.down.add("h2");
     const { changes } = await plan(circuit());
     const unread = changes.flatMap(({ unread, host }) => (unread ? [host] : []));
     expect(new Set(unread)).toEqual(new Set(["h2"]));
   });
 
-  test("a host that leaves is taken apart in reverse order", async () => {
+  test("deletes the instances of a removed host in reverse order", async () => {
     await apply(circuit());
     const one = circuit("one", '{ h1 = "h1" }');
     const left = await plan(one);
@@ -211,7 +211,7 @@ describe("a circuit", () => {
     expect(state().resources.map((r) => r.instances.length)).toEqual([1, 1, 1]);
   });
 
-  test("all of it goes with destroy, and so do its outputs", async () => {
+  test("deletes all instances and outputs on destroy", async () => {
     const text = `${circuit()}\noutput "path" { value = test_file.web__a["h1"].path }`;
     await apply(text);
     expect(state().outputs).toEqual({ path: { value: "/a", type: "string" } });
@@ -227,7 +227,7 @@ describe("a circuit", () => {
     expect(state()).toMatchObject({ resources: [], outputs: {} });
   });
 
-  test("a resource that is not configured any more goes too", async () => {
+  test("deletes a resource that was removed from the configuration", async () => {
     await apply(circuit());
     const [, first] = circuit().split('resource "test_file" "web__a"');
     const rest = circuit()
@@ -237,8 +237,8 @@ describe("a circuit", () => {
   });
 });
 
-describe("failures", () => {
-  test("stop the later steps and handlers of their host only", async () => {
+describe("failure handling", () => {
+  test("skips later steps and handlers only on the failed host", async () => {
     await apply(circuit());
     hosts.failing.set("h1:/b", "wholly");
     const outcome = await apply(circuit("two"));
@@ -259,14 +259,14 @@ describe("failures", () => {
     expect(hosts.log).toEqual(["write h1:/b", "run h1:nginx"]);
   });
 
-  test("of a handler leave it pending", async () => {
+  test("leaves a failed handler pending", async () => {
     hosts.failing.set("h1:nginx", "wholly");
     expect((await apply(circuit())).failed).toMatchObject([{ address: 'test_action.web__reload["h1"]' }]);
     hosts.failing.clear();
     expect(actions(await plan(circuit()))['test_action.web__reload["h1"]']).toBe("create pending");
   });
 
-  test("of a create that made something leave it tainted", async () => {
+  test("taints an instance that was only partly created", async () => {
     hosts.failing.set("h1:/a", "partly");
     expect(await apply(circuit())).toMatchObject({ created: 3, failed: [{ host: "h1" }] });
     expect(resource("web__a").instances[0]).toMatchObject({
@@ -275,7 +275,7 @@ describe("failures", () => {
     });
     expect(actions(await plan(circuit()))['test_file.web__a["h1"]']).toBe("replace last_apply_failed");
     hosts.failing.set("h1:/a", "wholly");
-    // The removal of what is there fails, too.
+    // Deleting the tainted object fails as well.
     expect(await apply(circuit())).toMatchObject({ deleted: 0, replaced: 0, failed: [{ host: "h1" }] });
     hosts.failing.clear();
     await apply(circuit());
@@ -283,7 +283,7 @@ describe("failures", () => {
     expect(new Set(Object.values(actions(await plan(circuit()))))).toEqual(new Set(["none"]));
   });
 
-  test("of a destroy stop their host, and nothing of it is touched afterwards", async () => {
+  test("makes no further changes to a host after a deletion fails on it", async () => {
     await apply(circuit());
     hosts.failing.set("h2:/b", "wholly");
     const one = circuit("two", '{ h1 = "h1" }');
@@ -296,7 +296,7 @@ describe("failures", () => {
     expect(resource("web__b").instances).toHaveLength(2);
   });
 
-  test("of a decision touch nothing, not even the state file", async () => {
+  test("leaves the state file unchanged when planning fails", async () => {
     await apply(circuit());
     hosts.files.set("h1:/a", "by hand");
     const before = readFileSync(engine.statePath);
@@ -307,7 +307,7 @@ describe("failures", () => {
     expect(existsSync(lockPath(engine.statePath))).toBe(false);
   });
 
-  test("when the run is stopped what is left is not begun", async () => {
+  test("starts no further instances after an interrupt", async () => {
     const stop = new AbortController();
     hosts.beforeApply = (what) => {
       if (what === "h1:/b") stop.abort();
@@ -325,7 +325,7 @@ describe("failures", () => {
   });
 });
 
-test("a killed run goes on where it was", async () => {
+test("plans only the remaining changes after a run was killed", async () => {
   await apply(circuit());
   const run = await engine.start(circuit("two"));
   hosts.log.length = 0;
@@ -345,10 +345,10 @@ test("a killed run goes on where it was", async () => {
   });
 });
 
-describe("a host whose address is edited", () => {
+describe("changing the address of a host", () => {
   const moved = circuit("one", '{ h1 = "h9", h2 = "h2" }');
 
-  test("gets everything made at the new one, and what is at the old one is said to be left there", async () => {
+  test("creates the objects at the new address and warns that the old ones remain", async () => {
     await apply(circuit());
     const planned = await plan(moved);
     expect(actions(planned)).toMatchObject({
@@ -363,21 +363,21 @@ describe("a host whose address is edited", () => {
     expect((await plan(moved)).diagnostics).toEqual([]);
   });
 
-  test("keeps what is stored until it is made at the new one", async () => {
+  test("keeps the stored instance until the object is created at the new address", async () => {
     await apply(circuit());
     hosts.failing.set("h9:/a", "wholly");
     await apply(moved);
     expect(actions(await plan(circuit()))).toMatchObject({ 'test_file.web__a["h1"]': "none" });
   });
 
-  test("is destroyed where it was made", async () => {
+  test("destroys the objects at the address where they were created", async () => {
     await apply(circuit());
     expect(await apply(moved, { mode: "destroy" })).toMatchObject({ deleted: 6 });
     expect(hosts.files).toEqual(new Map());
   });
 });
 
-describe("two instances of one object", () => {
+describe("two instances that manage the same path", () => {
   const two = (content: string, address = "h1") => `
     resource "test_file" "a" {
       path    = "/same"
@@ -394,14 +394,14 @@ describe("two instances of one object", () => {
       }
     }`;
 
-  test("that want different things are refused, and both are named", async () => {
+  test("are rejected with both addresses if their settings conflict", async () => {
     const [problem] = await problems(two("other"));
     expect(problem).toMatch(
       /^Object is managed more than once: test_file.a \(main.tf:2\) and test_file.b \(main.tf:9\) both manage \/same on h1/,
     );
   });
 
-  test("may agree, and may be on different hosts", async () => {
+  test("are accepted if their settings match or their hosts differ", async () => {
     await plan(two("one"));
     await plan(two("other", "h2"));
   });
@@ -418,7 +418,7 @@ describe("a host that changed between plan and apply", () => {
     return outcome;
   };
 
-  test("is left alone, and others go on", async () => {
+  test("is not modified, while other hosts are applied", async () => {
     const outcome = await changeBeforeApply(() => hosts.files.set("h1:/b", "meanwhile"));
     expect(outcome).toMatchObject({
       updated: 1,
@@ -431,7 +431,7 @@ describe("a host that changed between plan and apply", () => {
     expect(actions(await plan(circuit("two")))['test_action.web__reload["h1"]']).toBe("replace triggers");
   });
 
-  test("is worked on when it is already as wanted, and when something else changed there", async () => {
+  test("is applied if the object is already up to date or only an unrelated object changed", async () => {
     expect(
       await changeBeforeApply(() => {
         hosts.files.set("h1:/b", "two");
@@ -440,26 +440,26 @@ describe("a host that changed between plan and apply", () => {
     ).toMatchObject({ updated: 2, replaced: 2, failed: [] });
   });
 
-  test("is left alone when what was to be updated is gone", async () => {
+  test("is not modified if the object to update has been deleted", async () => {
     expect((await changeBeforeApply(() => hosts.files.delete("h1:/b"))).failed).toHaveLength(1);
   });
 });
 
-test("when the state cannot be saved any more nothing new is begun", async () => {
+test("starts no further changes once the state cannot be saved", async () => {
   await apply(circuit());
   const run = await engine.start(circuit("two"));
-  // A directory stands where the journal would be.
+  // A directory at the journal's path makes every journal write fail.
   mkdirSync(journalPath(engine.statePath));
   hosts.log.length = 0;
   const outcome = await run.apply();
   await run.close();
-  // The first removal could not be recorded: no file may be written before it is.
+  // The handler's removal from the state could not be recorded, and no file may be written before that succeeds.
   expect(hosts.log.filter((line) => line.startsWith("write"))).toEqual([]);
   expect(outcome.diagnostics.map(({ summary }) => summary)).toContain("Failed to save state");
   expect(outcome.notDone).toContain('test_file.web__b["h1"]');
 });
 
-test("a new instance on a host that does not answer is planned, and fails when it is applied", async () => {
+test("plans a new instance on an unreachable host and fails during the apply", async () => {
   await apply(circuit());
   hosts.down.add("h2");
   const more = `${circuit()}resource "test_file" "web__c" {
@@ -474,7 +474,7 @@ test("a new instance on a host that does not answer is planned, and fails when i
   expect(await apply(more)).toMatchObject({ created: 1, failed: [{ address: 'test_file.web__c["h2"]' }] });
 });
 
-test("only one run at a time works with a state", async () => {
+test("prevents two runs from using the same state concurrently", async () => {
   const first = await engine.start(circuit());
   expect(await problems(circuit())).toEqual([expect.stringContaining("Error acquiring the state lock")]);
   await first.close();

@@ -1,6 +1,4 @@
-/**
- * @module The entry points of the embedded engine: plan, and apply the plan.
- */
+/** @module Creates and applies plans in the embedded engine. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { resourceAddress } from "../values/address.ts";
 import { act } from "./apply/act.ts";
@@ -37,32 +35,32 @@ import type { StateBackend } from "./state/state-backend.ts";
 import type { StateStore } from "./state/store.ts";
 import { type IsMeant, validateFirst } from "./validate.ts";
 
-/** Holds the state's lock from planning until {@link close}. */
+/** A planned run. It holds the state lock from planning until {@link close} is called. */
 export interface Run {
-  /** Undefined when there were errors. */
+  /** The plan, or undefined if planning failed. */
   readonly plan: Plan | undefined;
   readonly diagnostics: readonly Diagnostic[];
-  /** Acts on the plan. State is saved as work completes. Call at most once. */
+  /** Applies the plan, and saves the state as each instance completes. Call it at most once. */
   apply(): Promise<ApplyOutcome>;
   /**
-   * Writes the plan to a file that only its owner can read: it holds what is sensitive in clear. There where
-   * {@link RunOptions.saves} was asked for and a plan was made.
+   * Writes the plan to a file that only its owner can read, because it contains sensitive values in clear text. The
+   * method exists only if {@link RunOptions.saves} is set and planning succeeded.
    *
-   * @returns what went wrong
+   * @returns the errors, or an empty list on success
    */
   save?(path: string): Promise<readonly Diagnostic[]>;
   /**
-   * Releases the lock; does not close the provider.
+   * Releases the state lock. The provider stays open.
    *
-   * @returns what kept the lock from being released
+   * @returns the errors that prevented the lock from being released
    */
   close(): Promise<readonly Diagnostic[]>;
 }
 
 /**
- * Plans: loads, locks, reads and decides. Nothing on any host and nothing in the state file changes before
- * {@link Run.apply}, but for taking in the journal that a killed run left. Never rejects for what is wrong with the
- * configuration, the state or a host: that is in the diagnostics.
+ * Loads the configuration, locks the state, reads the hosts and creates a plan. Hosts and the state are not modified
+ * before {@link Run.apply}, except that the journal of a killed run is merged into the state. Problems with the
+ * configuration, the state or a host are returned as diagnostics and never reject the promise.
  */
 export async function startRun(given: RunOptions): Promise<Run> {
   const { saved } = given;
@@ -85,7 +83,7 @@ export async function startRun(given: RunOptions): Promise<Run> {
   }
 }
 
-/** The lock on a backend's state. Its release closes what the backend has open. */
+/** Locks the state in a backend. Releasing the lock also closes the backend. */
 async function lockIn(
   backend: StateBackend,
   { operation = "OperationTypeApply", lockTimeout }: RunOptions,
@@ -145,7 +143,7 @@ async function lockedRun(
   return recorded === undefined ? run : { ...run, save: saving(options, loaded, store, recorded) };
 }
 
-/** The stored state after moves, with what is to be imported. */
+/** Returns the state to plan from, after moves and imports have been applied. */
 async function startingState(
   options: RunOptions,
   loaded: Loaded,
@@ -163,7 +161,9 @@ async function startingState(
   return { ...moved, ...taken, validated };
 }
 
-/** The stored state after `moved` blocks and changes of `count`: all of them, or those that the run is about. */
+/**
+ * Applies `moved` blocks and `count` changes to the state. A partial run applies only the moves of selected instances.
+ */
 function movedState(
   options: RunOptions,
   loaded: Loaded,
@@ -191,7 +191,7 @@ const saving =
       answers: answers(),
     });
 
-/** Whether a selection has an instance by the address that it is stored at, or by the one that it is to have. */
+/** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */
 const isMoveOf =
   (selection: Selection, { resources }: Loaded) =>
   ({ from, to }: MovedInstance): boolean =>
@@ -199,7 +199,7 @@ const isMoveOf =
       selection.includes(resource, subjectOf(resources.get(resource)?.resource, resource, key)),
     );
 
-/** Whether a run is about an instance: one that is configured, or that an `import` block names. */
+/** Returns a predicate that checks whether the run's selection includes a configured or imported instance. */
 function isSelected(options: RunOptions, loaded: Loaded, state: State): IsMeant {
   const selection = selectionOf(options, loaded, state, options.mode);
   return (resource, key, expansion) =>
@@ -230,7 +230,7 @@ function plannedRun(
   };
 }
 
-/** There is nothing to apply. */
+/** Returns a run without a plan, for use when planning has failed. */
 const endedRun = (diagnostics: readonly Diagnostic[], lock?: Lock): Run => ({
   plan: undefined,
   diagnostics,

@@ -1,6 +1,4 @@
-/**
- * @module Checks the values of a configuration, as far as that is possible without a state and without hosts.
- */
+/** @module Validates the values in a configuration, without reading the state or contacting hosts. */
 
 import type { Configuration } from "../compiler/index.ts";
 import { contradictions, type Holder, identified, type Provider } from "../core/index.ts";
@@ -41,20 +39,20 @@ import { checkImports } from "./plan/stored/imports.ts";
 
 export interface ValidateOptions {
   /**
-   * It may have errors, and blocks that are not for this engine: what does not depend on them is looked at all the
-   * same.
+   * The configuration. It may contain errors or blocks that this engine does not support, in which case the unaffected
+   * parts are still validated.
    */
   readonly configuration: Configuration;
   readonly provider: Provider;
-  /** Lowest precedence first. A variable without a value and without a default is unknown. */
+  /** The values of input variables, lowest precedence first. A variable without a value or a default is unknown. */
   readonly variables: readonly VariableInput[];
 }
 
 /**
- * Evaluates everything with what resources give unknown, and has the provider look at every configured object. Finds
- * what a plan would find before its first question to a host.
+ * Evaluates the whole configuration with unknown resource attributes, and has the provider validate every instance.
+ * This finds the problems that a plan would find before contacting a host.
  *
- * @returns what the configuration's own diagnostics do not say
+ * @returns the diagnostics that are not already covered by `configuration.diagnostics`
  */
 export function validateConfiguration(options: ValidateOptions, visit?: Visit): readonly Diagnostic[] {
   const { configuration, provider } = options;
@@ -95,23 +93,24 @@ export function withUnreadVariables(
   ];
 }
 
-/** Is given each instance that could be evaluated. */
+/** A callback that receives each instance that could be evaluated. */
 type Visit = (loaded: LoadedResource, subject: Subject, key: InstanceKey, object: ConfiguredObject) => void;
 
-/** Whether an instance is to be looked at. By the resource's address. */
+/** A predicate that checks whether an instance is selected, given its resource address and key. */
 export type IsMeant = (resource: string, key: InstanceKey, expansion?: Expansion) => boolean;
 
 /**
- * How many instances are looked at before any host is asked, and how many of a resource at the least: what is wrong with a
- * setting is nearly always so for all of them, and the others are validated when they are planned.
+ * The number of instances to validate before contacting hosts: the overall budget, and the minimum per resource. A
+ * sample is enough because an invalid setting almost always affects every instance. The remaining instances are
+ * validated when they are planned.
  */
 const lookedAtFirst = { inAll: 100, ofEach: 2 };
 
 /**
- * Finds what is wrong with the configured objects before any host is asked for anything (U4).
+ * Validates a sample of the selected instances before any host is contacted (U4).
  *
- * @param found gets the diagnostics, if there is an error among them
- * @returns by instance address, the objects that a plan need not evaluate and validate again
+ * @param found receives the diagnostics if at least one of them is an error
+ * @returns the objects that planning does not need to evaluate and validate again, keyed by instance address
  */
 export function validateFirst(
   loaded: Loaded,
@@ -129,7 +128,7 @@ export function validateFirst(
     return true;
   });
   if (!sample.failed) return validated;
-  // An error names all hosts that it shows on, and not those of the sample.
+  // Validate all instances, so that the error lists every affected host instead of only the sampled ones.
   const isSample = [...seen.values()].includes(most);
   const again = { ...loaded, surroundings: { ...loaded.surroundings, fixed: new Map() } };
   const whole = isSample ? validateSome(again, provider, isMeant).problems : sample;
@@ -157,7 +156,7 @@ interface Validating {
   readonly world: World;
   readonly provider: Provider;
   readonly problems: Problems;
-  /** Gets the objects that are valid and depend on no resource and no state, by instance address. */
+  /** Collects the valid objects that depend on neither another resource nor the state, keyed by instance address. */
   readonly validated?: Map<string, ConfiguredObject>;
   readonly visit?: Visit | undefined;
 }
@@ -186,7 +185,10 @@ export type HostsOptions = Omit<ValidateOptions, "provider"> & {
   readonly provider: Pick<ValidateOptions["provider"], "schema">;
 };
 
-/** What is wrong with the values of the circuits' hosts: of a configuration without errors, whichever engine it is for. */
+/**
+ * Validates the host settings of all circuits. The configuration must have compiled without errors, and may target any
+ * engine.
+ */
 export function validateHosts(options: HostsOptions): readonly Diagnostic[] {
   const ofRest = new Problems();
   const { modules, surroundings } = loadTolerantly(options, ofRest);
@@ -195,7 +197,10 @@ export function validateHosts(options: HostsOptions): readonly Diagnostic[] {
   return problems.all;
 }
 
-/** With unknown values for what this engine does not have, and for what is wrong. */
+/**
+ * Loads a configuration, substituting unknown values for invalid parts and for blocks that this engine does not
+ * support.
+ */
 export function loadTolerantly(
   { configuration, provider: { schema }, variables }: HostsOptions,
   problems: Problems,
@@ -220,7 +225,7 @@ function unknownIn(modules: readonly ModuleInstance[]): Elsewhere {
   return (root, steps, { configuration }) => unknown.get(configuration)?.(root, steps);
 }
 
-/** With local values that are given. */
+/** Wraps a name resolver so that the locals which hold circuit hosts resolve to the given values. */
 const withHosts =
   (hosts: UsableHosts, otherwise: Elsewhere): Elsewhere =>
   (root, steps, module) => {
@@ -230,7 +235,7 @@ const withHosts =
     return value === undefined ? otherwise(root, steps, module) : { value, consumed: 1 };
   };
 
-/** Which instances there are; `unknown` when that depends on what is not known here, or wrong. */
+/** Expands a resource's `count` or `for_each`. Returns `unknown` if the expression is invalid or not known yet. */
 function expansionOf(
   { resource, module }: LoadedResource,
   world: World,
@@ -252,11 +257,13 @@ function expansionOf(
 interface Instance {
   readonly key: InstanceKey;
   readonly self: Self;
-  /** Undefined for what stands for unknown ones. */
+  /** The resource's expansion, or undefined for a placeholder instance. */
   readonly expansion?: Expansion;
 }
 
-/** Where there are none, or none that are known, one whose `each` and `count` are unknown stands for them. */
+/**
+ * Returns the instances to validate. If none are known, returns one placeholder whose `each` and `count` are unknown.
+ */
 function instancesOf(expansion: Expansion | "unknown"): readonly Instance[] {
   const known = expansion === "unknown" ? [] : keysOf(expansion);
   if (expansion !== "unknown" && known.length > 0)
@@ -264,7 +271,7 @@ function instancesOf(expansion: Expansion | "unknown"): readonly Instance[] {
   return [{ key: undefined, self: anySelf }];
 }
 
-/** @returns what it manages, if that is certain */
+/** Validates one instance, and returns the object that it manages if the object's identity is known. */
 function validateInstance(
   loaded: LoadedResource,
   { key, self, expansion }: Instance,
@@ -274,9 +281,9 @@ function validateInstance(
   const { resource, type } = loaded;
   const subject = subjectOf(resource, resource.address, key, expansion);
   const report = reporter(problems, subject, resource.body, resource.range);
-  // A setting that has no value is unknown: what is wrong with the others shows as well.
+  // A setting that fails to evaluate becomes unknown, so validation continues and reports errors in the other settings.
   const goOn = (found: readonly Diagnostic[]): boolean => report(found) || true;
-  // Its login would be wrong because of that, and that alone.
+  // An unknown `run_on` host would cause misleading follow-up errors about the login.
   if (!report(unknownRunOn(loaded, world.scope(self, undefined, loaded.module)))) return [];
   report(attemptsOf({ loaded }, self, world, "passed").problems ?? []);
   const accesses: Access[] = [];
@@ -291,7 +298,7 @@ function validateInstance(
     ? provider.validateDataConfig(type.name, config)
     : provider.validateResourceConfig(type.name, config);
   report(withoutSecrets(invalid, config, marks));
-  // There may be none.
+  // A placeholder may correspond to no real instance, and a data source manages no object.
   if (self === anySelf || isData) return [];
   const isFinal =
     accesses.length === 0 && loaded.lifecycle.ignoreChanges.length === 0 && isWhollyKnown(config);
@@ -300,7 +307,11 @@ function validateInstance(
   return planned === undefined ? [] : [{ type, planned, marks, subject, loaded }];
 }
 
-/** Whether a problem is about something in which an error was found already. @param found also warnings, which do not count */
+/**
+ * Returns a predicate that checks whether a diagnostic's source range already contains a reported error.
+ *
+ * @param found the diagnostics reported so far, of which only errors are considered
+ */
 function alreadyReported(found: readonly Diagnostic[]): (problem: Diagnostic) => boolean {
   const byFile = new Map<SourceFile, SourceRange[]>();
   for (const { severity, range } of found) {

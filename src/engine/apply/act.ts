@@ -1,6 +1,6 @@
 /**
- * @module Carries out a plan (X7): first deletions, dependents first, then what is created and updated, in
- * order, last the ends of objects that were replaced. Everything completed is stored at once.
+ * @module Applies a plan (X7). Deletions run first, in reverse dependency order. Creates and updates follow in
+ * dependency order, and deposed objects are deleted last. Each result is saved to the state immediately.
  */
 
 import { setTimeout as delay } from "node:timers/promises";
@@ -50,10 +50,10 @@ import { createWatches } from "./series/watches.ts";
 import { endingFirst, type Work } from "./work.ts";
 import { workOrder } from "./work-order.ts";
 
-/** Never rejects for what goes wrong on hosts or with the state: that is in the outcome. */
+/** Applies a plan. Host and state errors are reported in the outcome and never reject the promise. */
 export async function act(options: ActOptions): Promise<ApplyOutcome> {
   const { decided, store, provider, signal } = options;
-  // What runs on hosts goes on to its end; what is only waited for does not.
+  // An interrupt cancels waits, but lets operations that are running on hosts finish.
   signal?.addEventListener("abort", () => provider.stop(), { once: true });
   const acting = begin(options);
   storeRefreshed(acting);
@@ -117,13 +117,15 @@ function begin(options: ActOptions): Acting {
   return acting;
 }
 
-/** Circuits that a failure on one host stops. */
+/** Returns the circuits in which a failure on one host stops all hosts. */
 const stopAll = ({ fleets }: Decided): ReadonlySet<string> =>
   new Set([...fleets.values()].filter(({ onFailure }) => onFailure === "stop").map(({ circuit }) => circuit));
 
 const carryOutOn = { end: destroyInstance, make: makeInstance, read: readInstance, retire: retireOld };
 
-/** A defect in one instance's work must not keep what others did from being stored. */
+/**
+ * Runs one task. An unexpected exception fails only that instance, so that the results of other tasks are still saved.
+ */
 async function carryOut(acting: Acting, work: Work, onWatching?: () => void): Promise<void> {
   if (work.does === "open") {
     if (!(await openBatch(acting, work.fleet, work.batch))) return;
@@ -140,14 +142,14 @@ async function carryOut(acting: Acting, work: Work, onWatching?: () => void): Pr
 }
 
 /**
- * Hosts that are not as the plan saw them are left alone (P5). They are looked at before anything is written there: those
- * of a later batch when its turn has come.
+ * Runs the preflight check for a host batch, and blocks all changes to hosts that have changed since the plan (P5).
+ * Each batch of a rollout is checked immediately before it starts.
  */
 async function closeChangedHosts(acting: Acting, batch: string): Promise<void> {
   const meant = acting.batches.get(batch) ?? [];
   if (stopped(acting) !== undefined) return;
   const surprises = await preflight(meant, acting.provider);
-  // Nothing is begun any more, and a connection that was closed for that is no failure.
+  // The run was stopped during the check. A connection that closed for that reason is not a failure.
   if (stopped(acting) !== undefined) return;
   for (const { instance, diagnostics } of surprises) {
     fail(acting, instance, diagnostics);
@@ -158,7 +160,7 @@ async function closeChangedHosts(acting: Acting, batch: string): Promise<void> {
   }
 }
 
-/** What reads found out, before anything is done. */
+/** Saves moves, imports and refresh results to the state before any change is applied. */
 function storeRefreshed({ decided, loaded, store, counter }: Acting): void {
   for (const { from, to } of decided.moves.values()) {
     const unsettled = store.begun.isUpdating(from.resource, from.key);
@@ -182,19 +184,19 @@ function storeRefreshed({ decided, loaded, store, counter }: Acting): void {
       if (isNull(object)) {
         const begun = store.begun.resources.get(address)?.instances.get(key);
         store.remove(address, key);
-        // What a killed update has put in its place stays open.
+        // Keep the journal entry for an object that an interrupted update may have created in its place.
         if (begun !== undefined) store.begin(type.name, name, begun, module);
         continue;
       }
       const unsettled = store.begun.isUpdating(address, key);
       store.put(type.name, name, storedRefreshed(refreshed, loaded), module);
-      // Only acting on it settles it.
+      // A refresh does not resolve an interrupted update. Only applying the instance does.
       if (unsettled) store.beginUpdate(address, key);
     }
   }
 }
 
-/** Outputs as they are now; one that refers to something which failed keeps what it was. */
+/** Evaluates the outputs and saves them. An output that refers to a failed instance keeps its previous value. */
 function storeOutputs(acting: Acting): void {
   const { decided, loaded, store, world } = acting;
   const problems = new Problems();
@@ -216,7 +218,7 @@ function storeOutputs(acting: Acting): void {
   if (!sameOutputs(before, after)) store.setOutputs(after);
 }
 
-/** Names of those whose preconditions do not hold: they keep what they were. */
+/** Returns the names of outputs whose preconditions fail. These outputs keep their previous values. */
 function unmetOutputs({ world, loaded }: Acting, problems: Problems): readonly string[] {
   return outputConditions(world, loaded).flatMap(({ output, diagnostics }) => {
     problems.reportAll(diagnostics);
@@ -224,7 +226,10 @@ function unmetOutputs({ world, loaded }: Acting, problems: Problems): readonly s
   });
 }
 
-/** Keeps what came of checks and conditions: of everything as it is now where something was done about that. */
+/**
+ * Saves the results of checks and conditions. They are re-evaluated after a normal apply, and copied from the plan in
+ * other modes.
+ */
 function storeChecks(acting: Acting): void {
   const { decided, store } = acting;
   const checks = decided.plan.mode === "normal" ? checksNow(acting) : (decided.plan.checks ?? []);
@@ -249,7 +254,10 @@ function checksNow(acting: Acting): readonly ConfiguredCheck[] {
   return configuredChecks(kept, configuredConditions(loaded), isWhole ? "pass" : "unknown");
 }
 
-/** Those of what this run had nothing to do about may be about something that it changed. */
+/**
+ * Re-evaluates the conditions of all instances. Even an unchanged instance may have a condition on a value that this
+ * run changed.
+ */
 function instanceConditions(acting: Acting): readonly CheckResult[] {
   const { decided, world, values } = acting;
   return decided.others.flatMap((instance) => {
@@ -263,7 +271,7 @@ function instanceConditions(acting: Acting): readonly CheckResult[] {
   });
 }
 
-/** A state that was read has another layout. */
+/** Compares two JSON strings, ignoring whitespace. JSON that was read from a state file is formatted differently. */
 const sameJson = (a: string, b: string): boolean =>
   a === b || JSON.stringify(JSON.parse(a)) === JSON.stringify(JSON.parse(b));
 
@@ -279,9 +287,9 @@ function sameOutput(a: StateOutput, b: StateOutput): boolean {
 }
 
 /**
- * By {@link batchName}.
+ * Groups instances by host batch. The keys come from {@link batchName}.
  *
- * @param fleets by circuit
+ * @param fleets the rollout settings, keyed by circuit name
  */
 const inBatches = (
   instances: readonly PlannedInstance[],
@@ -291,7 +299,9 @@ const inBatches = (
     batchName(circuit, fleetOf({ fleets }, circuit)?.batchOf.get(host) ?? 0),
   );
 
-/** The first batches of all circuits are one, with what is in none. */
+/**
+ * Returns the key of a host batch. The first batches of all circuits share one key with the instances outside circuits.
+ */
 const batchName = (circuit: string | undefined, batch: number): string =>
   batch === 0 ? "first" : `${batch} ${circuit}`;
 
@@ -307,9 +317,9 @@ async function readInstance(acting: Acting, instance: PlannedInstance): Promise<
 }
 
 /**
- * Waits as long as the rollout wants; where too many hosts failed, all further batches stay as they are.
+ * Waits for the rollout's pause before a host batch. If too many hosts have failed, stops the circuit instead.
  *
- * @returns whether the batch begins
+ * @returns whether the batch may start
  */
 async function openBatch(
   { isolation, signal }: Acting,

@@ -1,5 +1,5 @@
 /**
- * @module What all work on instances shares: what may start, what is reported, what is stored.
+ * @module The shared context of an apply, with helpers that skip instances, emit events and write results to the state.
  */
 
 import { type ApplyResponse, failureReason, type Provider } from "../../core/index.ts";
@@ -34,22 +34,23 @@ export interface ActOptions {
   readonly signal: AbortSignal | undefined;
 }
 
+/** The options and mutable state that all tasks of one apply share. */
 export interface Acting extends ActOptions {
   readonly values: PhaseValues;
   readonly world: World;
   readonly isolation: Isolation;
   readonly counter: OutcomeCounter;
-  /** Resources whose `for_each` had values that were not known while planning: as it is now. */
+  /** The re-evaluated expansions of resources whose `for_each` contained unknown values during planning. */
   readonly expansions: Map<string, Expansion>;
-  /** For each resource that loses instances the resources whose instances go before. */
+  /** Maps each resource with planned deletions to the resources whose instances must be deleted first. */
   readonly destroyedBefore: ReadonlyMap<string, readonly string[]>;
-  /** Replacements that were made before the old object is deleted: which old object that is. */
+  /** Maps each completed create-before-destroy replacement to the deposed key of its old object. */
   readonly replaced: Map<PlannedInstance, string>;
-  /** The work of the run, by batch of hosts. */
+  /** The planned instances, grouped by host batch. */
   readonly batches: ReadonlyMap<string, readonly PlannedInstance[]>;
 }
 
-/** Puts an instance into the state as the provider left it. */
+/** Writes the object that the provider returned for an instance to the state. */
 export function record(
   { store }: Acting,
   { key, type, loaded, existing, resource }: PlannedInstance,
@@ -72,13 +73,13 @@ export function record(
   store.put(type.name, name, instance, module);
 }
 
-/** Leaves word that making the instance begins, in case that nobody is left to say how it ended. */
+/** Records in the journal that a create is starting, so that the next run can recover if this process is killed. */
 export function recordBegin(
   { store }: Acting,
   { key, type, loaded, resource, subject }: PlannedInstance,
   { planned, plannedPrivate, marks }: FinalPlan,
 ): void {
-  // A handler leaves nothing on its host.
+  // Handlers create no object on the host, so no recovery is needed.
   if (subject.role === "handler") return;
   const instance = storedInstance({
     key,
@@ -95,7 +96,10 @@ export function recordBegin(
   store.begin(type.name, name, instance, module);
 }
 
-/** Likewise of an update that is to change something on the host, which a new revision shows. */
+/**
+ * Records in the journal that an update is starting, if the update will change the host. An unknown planned revision
+ * indicates such a change.
+ */
 export function recordUpdate(
   { store }: Acting,
   { resource, key }: PlannedInstance,
@@ -105,7 +109,7 @@ export function recordUpdate(
   if (revision !== undefined && isUnknown(revision)) store.beginUpdate(resource, key);
 }
 
-/** The object with null for what is to be found out. */
+/** Returns a copy of an object in which every attribute that is not fully known is null. */
 const asFarAsKnown = (object: Value): Value => ({
   type: object.type,
   data: new Map(
@@ -116,16 +120,16 @@ const asFarAsKnown = (object: Value): Value => ({
   ),
 });
 
-/** Why nothing more is begun anywhere. */
+/** Returns the reason why no further work may start on any host, or undefined if the run can continue. */
 export function stopped({ signal, store }: Acting): string | undefined {
   if (signal?.aborted) return "the run was stopped";
   return store.problem === undefined ? undefined : "the state cannot be saved";
 }
 
-/** Whether the instance must not be begun: it is then reported why. */
+/** Marks an instance as skipped and emits the reason if the instance must not start. Returns whether it was skipped. */
 export function heldBack(acting: Acting, instance: PlannedInstance, after: Iterable<string>): boolean {
   const { isolation, events, counter } = acting;
-  // Of a replacement whose first half was not done: that has been reported.
+  // The delete phase of this replacement failed or was skipped, and that has already been reported.
   if (isolation.isOut(instance)) return true;
   const because = stopped(acting) ?? isolation.holdsBack(instance, after);
   if (because === undefined) return false;
@@ -137,25 +141,25 @@ export function heldBack(acting: Acting, instance: PlannedInstance, after: Itera
 
 type AppliedAction = Extract<Event, { kind: "apply_start" }>["action"];
 
-/** How work on an instance ended. */
+/** Details about the completion of an instance's action, for the `apply_complete` event. */
 interface Ended {
-  /** For a delete: whether the object is still on the host. */
+  /** Whether a delete left the object on the host. */
   readonly kept?: boolean;
-  /** For an update: whether nothing was left to be done. */
+  /** Whether an update turned out to be unnecessary. */
   readonly unchanged?: boolean;
-  /** For a step that runs something: whether nothing had to run. */
+  /** Whether a step that runs a command did not need to run it. */
   readonly idle?: boolean;
-  /** The action that was actually done, if it is not the one that was begun. */
+  /** The action that was actually performed, if it differs from the action that was started. */
   readonly as?: AppliedAction;
-  /** The object on the host now. */
+  /** The resulting object. */
   readonly object?: Value;
 }
 
 /**
- * Says that work on an instance begins.
+ * Emits the `apply_start` event for an instance.
  *
- * @param deposed what it is about, where that is an old object of the instance
- * @returns says that it ended
+ * @param deposed the deposed key, if the action applies to a deposed object of the instance
+ * @returns a function that emits the matching `apply_complete` or `apply_errored` event
  */
 export function started(
   { events }: Acting,
@@ -195,7 +199,10 @@ export function started(
   };
 }
 
-/** Where it is not as for any other handler: one that nothing notifies is made without running. */
+/**
+ * Returns the `runs` field for a handler's event. By default a handler runs only on create, so the field is set only
+ * for an update that runs it or a create that does not.
+ */
 function runsOf({ subject, decision }: PlannedInstance, action: AppliedAction, object: Value | undefined) {
   if (subject.role !== "handler") return {};
   if (action === "update") return decision.runs ? { runs: true } : {};
@@ -204,7 +211,7 @@ function runsOf({ subject, decision }: PlannedInstance, action: AppliedAction, o
     : {};
 }
 
-/** Records and says why an instance failed; what comes after it on its host is held back. */
+/** Marks an instance as failed and reports its diagnostics. Later instances on the same host will be skipped. */
 export function fail(acting: Acting, instance: PlannedInstance, diagnostics: readonly Diagnostic[]): void {
   const all = about(instance, diagnostics);
   const first = all.find(({ severity }) => severity === "error");
@@ -214,7 +221,9 @@ export function fail(acting: Acting, instance: PlannedInstance, diagnostics: rea
   reportAll(acting, all);
 }
 
-/** Says why an instance failed whose errors are to be ignored: only what refers to it is held back. */
+/**
+ * Reports the errors of an instance with `ignore_errors` as warnings. Only instances that refer to it will be skipped.
+ */
 export function ignore(acting: Acting, instance: PlannedInstance, diagnostics: readonly Diagnostic[]): void {
   acting.isolation.ignored(instance, `${instance.subject.address} failed`);
   reportAll(
@@ -226,6 +235,7 @@ export function ignore(acting: Acting, instance: PlannedInstance, diagnostics: r
   );
 }
 
+/** Emits an event for each diagnostic and adds the diagnostics to the outcome. */
 export function reportAll(
   { events, counter }: Pick<Acting, "events" | "counter">,
   diagnostics: readonly Diagnostic[],
@@ -234,6 +244,7 @@ export function reportAll(
   counter.reportAll(diagnostics);
 }
 
+/** Adds the address and source location of an instance to diagnostics. */
 export const about = (
   { subject, loaded }: PlannedInstance,
   diagnostics: readonly Diagnostic[],
@@ -242,8 +253,9 @@ export const about = (
 const login = at("ssh");
 
 /**
- * Whether a part of an object is sensitive that its kind does not know to be: the schema's own secrets are masked by the
- * kind, and those of a login are never passed to a command.
+ * Checks whether an object has sensitive values that its kind is unaware of. Attributes that the schema declares
+ * sensitive do not count, because the kind masks them. Login secrets do not count, because they are never passed to a
+ * command.
  */
 export const holdsSecrets = (
   { sensitive }: Pick<LoadedType, "sensitive">,

@@ -1,6 +1,4 @@
-/**
- * @module A step's `retries` and `ignore_errors`, evaluated: how often an instance is tried, and whether its failure counts.
- */
+/** @module Evaluates a step's `retries` and `ignore_errors` settings into a retry policy. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
@@ -13,9 +11,9 @@ import type { World } from "../evaluate/names/world.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 export interface Attempts {
-  /** The first one counted. */
+  /** The maximum number of attempts, including the first. */
   readonly count: number;
-  /** Milliseconds. */
+  /** The delay between attempts, in milliseconds. */
   readonly interval: number;
   readonly ignoreErrors: boolean;
 }
@@ -26,11 +24,13 @@ export type AttemptsResult =
 
 const once: Attempts = { count: 1, interval: 0, ignoreErrors: false };
 
-/** Defaults of `retries`. */
+/** The default values for the settings of a `retries` block. */
 const standard = { count: 3, interval: 5000 };
 
 /**
- * @param unknown what a value is that is not known. Default: an error
+ * Evaluates the retry policy of an instance.
+ *
+ * @param unknown how to treat an unknown value: `error` reports it, and `passed` uses the setting's default
  */
 export function attemptsOf(
   { loaded }: Pick<PlannedInstance, "loaded">,

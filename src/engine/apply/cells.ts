@@ -1,15 +1,17 @@
 /**
- * @module Divides the work on a resource by its circuit's `rollout` and `order`: into batches of hosts, into single hosts, or
- * not at all.
+ * @module Partitions a resource's instances for scheduling. Depending on the circuit's `rollout` and `order`, a
+ * partition holds one host batch, one host, or all instances.
  */
 
 import type { Fleet } from "../evaluate/hosts/fleet.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
-/** Part of a resource's instances that is begun together. */
+/** A subset of a resource's instances that start together. */
 export interface Cell {
   readonly batch: number;
-  /** Only where each host goes on by itself; `""` holds what is on no host that has work. */
+  /**
+   * The host name, if the circuit has `order = "host"`. The empty string covers instances on hosts outside every batch.
+   */
   readonly host: string | undefined;
 }
 
@@ -28,20 +30,23 @@ export function cellOf({ subject: { host = "" } }: PlannedInstance, fleet: Fleet
   return batch === undefined ? { batch: 0, host: "" } : { batch, host };
 }
 
-/** Name of the work that makes a cell's objects. */
+/** Returns the name of the task group that creates or updates the instances in a partition. */
 export const makeName = (resource: string, cell: Cell): string => `make ${resource} ${cellName(cell)}`;
 
-/** Of a group without work that stands for all cells of the batches up to one: whoever waits for many names only this. */
+/**
+ * Returns the name of the barrier group that completes when a resource has been applied in all host batches up to
+ * `batch`. Dependents wait for this one group instead of listing every partition.
+ */
 export const madeName = (resource: string, batch: number): string => `made ${resource} ${batch}`;
 
-/** Name of the group for the objects of all cells of all batches. */
+/** Returns the name of the barrier group that completes when a resource has been applied in every host batch. */
 export const allMadeName = (resource: string, fleet: Fleet | undefined): string =>
   madeName(resource, (fleet?.batches ?? 1) - 1);
 
-/** Name of the group for the end of all objects that a resource's new ones replaced. */
+/** Returns the name of the barrier group that completes when all deposed objects of a resource have been deleted. */
 export const allRetiredName = (resource: string): string => `retired ${resource}`;
 
-/** Name of the work that ends the replaced objects of a cell. */
+/** Returns the name of the task group that deletes the deposed objects in a partition. */
 export const retireName = (resource: string, cell: Cell): string => `retire ${resource} ${cellName(cell)}`;
 
 const cellName = ({ batch, host }: Cell): string => `${batch}${host === undefined ? "" : ` ${host}`}`;

@@ -1,5 +1,6 @@
 /**
- * @module Ends one object: a removed instance's, the old half of a replacement, or what a replacement replaced.
+ * @module Deletes one object. The object belongs to a removed instance or to an instance that is being replaced, or it
+ * is deposed.
  */
 import type { ApplyResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -15,16 +16,20 @@ export async function destroyInstance(acting: Acting, instance: PlannedInstance)
   await end(acting, instance, instance.deposed);
 }
 
-/** Deletes the object that a replacement, of this run or an earlier one, has replaced. */
+/** Deletes the old object of a create-before-destroy replacement from this run or an earlier one. */
 export async function retireOld(acting: Acting, instance: PlannedInstance): Promise<void> {
   const deposed = instance.deposed ?? acting.replaced.get(instance);
-  // Its replacement was not made: that has been reported.
+  // The new object was not created, and that has already been reported.
   if (deposed === undefined) return;
   if (heldBack(acting, instance, dependentsOf(instance.resource, acting.loaded))) return;
   await end(acting, instance, deposed);
 }
 
-/** @param deposed which old object it is; undefined for the instance itself */
+/**
+ * Deletes an object and updates the state.
+ *
+ * @param deposed the key of the deposed object, or undefined for the instance's current object
+ */
 async function end(acting: Acting, instance: PlannedInstance, deposed: string | undefined): Promise<void> {
   const { store, isolation } = acting;
   const { resource, key, existing, decision, subject } = instance;
@@ -38,7 +43,7 @@ async function end(acting: Acting, instance: PlannedInstance, deposed: string | 
   if (isNull(response.state)) store.remove(resource, key, deposed);
   else if (deposed === undefined)
     record(acting, instance, response, existing!.marks, existing!.stored.tainted);
-  // Whoever changes the host next must find that the handler is still to run, whatever happens in between.
+  // Flush the state before the host changes, so that the handler is still pending in the next run even after a crash.
   if (subject.role === "handler") await store.durable();
   if (hasErrors(response.diagnostics)) {
     isolation.failed(instance, `${subject.address} could not be destroyed`);
@@ -77,7 +82,10 @@ const hostIsGone = ({ subject }: PlannedInstance): Diagnostic =>
     goneHostAdvice(subject),
   );
 
-/** The object belongs to another instance: it is only removed from the state. */
+/**
+ * Returns a response that only removes the instance from the state. It is used when another instance manages the same
+ * object.
+ */
 const forgotten = ({ type }: PlannedInstance): ApplyResponse => ({
   state: nullValue(type.objectType),
   private: new Uint8Array(),

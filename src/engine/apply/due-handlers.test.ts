@@ -1,4 +1,4 @@
-/** Handlers that steps wait for, or should. */
+/** Tests steps that depend on a handler, and the hint for steps that lack such a dependency. */
 import { expect, test } from "vitest";
 import type { Event } from "../event.ts";
 import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
@@ -23,7 +23,7 @@ async function applied(inCheck: string) {
 }
 
 test.each(["config", "reload", "check", "last"])(
-  "stopped after %s, nothing is lost or run twice",
+  "applies every change exactly once when the run is interrupted after %s",
   async (member) => {
     const project = await applied(waits);
     const stop = new AbortController();
@@ -37,7 +37,7 @@ test.each(["config", "reload", "check", "last"])(
   },
 );
 
-test("a handler that fails holds back the step that waits for it", async () => {
+test("skips a step when the handler that it depends on fails", async () => {
   const project = await applied(waits);
   project.hosts.get("h1")!.fails = "service unit0";
   expect((await project.apply("two")).hosts).toEqual(["h1"]);
@@ -45,7 +45,7 @@ test("a handler that fails holds back the step that waits for it", async () => {
   expect((await project.apply("two")).on("h1")).toBe("unit0 check last unit1");
 });
 
-test("a step that fails before a due handler is pointed to it, run after run, until it waits for it", async () => {
+test("reports the pending handler in every failed run until the failing step depends on it", async () => {
   const project = await applied("");
   project.hosts.get("h1")!.fails = "put check";
   const due = [{ step: 'conn3x_thing.c__check["h1"]', handler: 'conn3x_service_action.c__reload["h1"]' }];
@@ -59,20 +59,23 @@ test("a step that fails before a due handler is pointed to it, run after run, un
 test.each([
   ["", 1],
   [waits, 0],
-  // It could not wait for a handler that it notifies.
+  // A module cannot depend on a handler that it notifies.
   ["notify = [handler.reload]", 0],
-])("a step fails in a module with %j: %i handlers of the caller are pointed to", async (inCall, count) => {
-  const project = memoryProject(["h1"]);
-  project.write(`circuit "health" {\n${thingStep("check", "", '"x"')}}\n`, "health/main.circuit.hcl");
-  const call = `module "health" {\nsource = "./health"\n${inCall}\n}\n`;
-  const members = thingStep("config", "notify = [handler.reload]") + call + unitHandler("reload", 0);
-  project.write(`circuit "c" {\nhosts = { h1 = "h1" }\n${members}}\n`);
-  project.hosts.get("h1")!.fails = "put check";
-  const { outcome } = await project.apply("one");
-  expect([outcome?.failed.length, outcome?.dueHandlers?.length ?? 0]).toEqual([1, count]);
-});
+])(
+  "when a step fails in a module call with %j, reports %i pending handlers of the caller",
+  async (inCall, count) => {
+    const project = memoryProject(["h1"]);
+    project.write(`circuit "health" {\n${thingStep("check", "", '"x"')}}\n`, "health/main.circuit.hcl");
+    const call = `module "health" {\nsource = "./health"\n${inCall}\n}\n`;
+    const members = thingStep("config", "notify = [handler.reload]") + call + unitHandler("reload", 0);
+    project.write(`circuit "c" {\nhosts = { h1 = "h1" }\n${members}}\n`);
+    project.hosts.get("h1")!.fails = "put check";
+    const { outcome } = await project.apply("one");
+    expect([outcome?.failed.length, outcome?.dueHandlers?.length ?? 0]).toEqual([1, count]);
+  },
+);
 
-test("moving a handler runs nothing, and all can be destroyed although the state has the old order", async () => {
+test("does not run a reordered handler, and can still destroy from a state with the old order", async () => {
   const project = await applied("");
   project.write(circuit(waits));
   expect(await project.apply("one")).toMatchObject({ hosts: [], problems: [] });

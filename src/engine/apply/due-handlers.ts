@@ -1,6 +1,6 @@
 /**
- * @module Steps that failed while a handler was still due on their host. A step that needs the handler, such as a health
- * check, fails in every run until it says so.
+ * @module Finds steps that failed while a handler was still pending on their host. A step that needs the handler to run
+ * first, such as a health check, fails in every run until the user adds the handler to its `depends_on`.
  */
 import { moduleText, parseAddress, resourceAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -11,7 +11,7 @@ import type { Loaded } from "../evaluate/load.ts";
 import { callersOf } from "../evaluate/modules/module-instance.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 
-/** The outcome of an apply by any engine, with its {@link ApplyOutcome.dueHandlers}. */
+/** Adds the pending handlers to the outcome of an apply. This works for any engine. */
 export function withDueHandlers(outcome: ApplyOutcome, { changes }: Plan, loaded: Loaded): ApplyOutcome {
   if (outcome.failed.length === 0) return outcome;
   const failed = new Set(outcome.failed.map(({ address }) => address));
@@ -31,7 +31,10 @@ export function withDueHandlers(outcome: ApplyOutcome, { changes }: Plan, loaded
   return dueHandlers.length === 0 ? outcome : { ...outcome, dueHandlers };
 }
 
-/** Whether an earlier step notified the handler, and the step, or a module that it is in, could wait for it. */
+/**
+ * Checks whether an earlier step notified the handler, and whether the failed step or an enclosing module could depend
+ * on that handler.
+ */
 function wasDue(
   handler: PlannedChange,
   step: PlannedChange,
@@ -48,7 +51,7 @@ function wasDue(
   if (!around.includes(ofHandler.module)) return false;
   const { notifiers, allAfter } = ofHandler;
   if (notifiers.includes(resourceOf(step)) || !allAfter.includes(resourceOf(step))) return false;
-  // A handler that is not stored has been due since an earlier run.
+  // A handler that is missing from the state has been pending since an earlier run.
   return done
     .filter(({ decision }) => action === "create" || decision.action !== "none")
     .map(resourceOf)

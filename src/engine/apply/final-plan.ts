@@ -1,6 +1,4 @@
-/**
- * @module The plan of one instance once everything that it refers to is known (A1 to A3).
- */
+/** @module Plans an instance again during the apply, once all values that it refers to are known (A1 to A3). */
 
 import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -21,11 +19,11 @@ import { configuredObject } from "../plan/plan-instance.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 export interface FinalPlan extends Pick<PlannedInstance, "marks" | "planned" | "plannedPrivate"> {
-  /** Without marks. */
+  /** The fully known configuration, without marks. */
   readonly config: Value;
-  /** Edits with the values of now. Those that were unknown while planning are always among them. */
+  /** The attribute changes with their final values. Changes that were unknown during planning are always included. */
   readonly edits: readonly PropertyChange[];
-  /** An update that turned out to change nothing. */
+  /** Whether a planned update turned out to change nothing. */
   readonly nothingLeft: boolean;
 }
 
@@ -33,7 +31,11 @@ export type FinalPlanResult =
   | { readonly kind: "plan"; readonly plan: FinalPlan; readonly diagnostics: readonly Diagnostic[] }
   | { readonly kind: "failed"; readonly diagnostics: readonly Diagnostic[] };
 
-/** @param self with the values of now: a `for_each` may have had unknown values while planning */
+/**
+ * Computes the final plan of an instance, and checks that it is consistent with the original plan.
+ *
+ * @param self the current `each` and `count` values, which may have been unknown during planning
+ */
 export async function finalPlan(
   instance: PlannedInstance,
   self: Self,
@@ -67,7 +69,7 @@ export async function finalPlan(
   };
 }
 
-/** Of an instance whose configuration was wholly known when it was planned. */
+/** Returns the original plan as the final plan, for an instance whose configuration was fully known during planning. */
 export function unchangedPlan({
   config,
   planned,
@@ -88,14 +90,14 @@ export function unchangedPlan({
 interface KnownConfig {
   readonly kind: "config";
   readonly config: Value;
-  /** Its sensitive paths. */
+  /** The sensitive paths in `config`. */
   readonly marks: readonly MarkedPath[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
 type Failed = Extract<FinalPlanResult, { readonly kind: "failed" }>;
 
-/** The configured object, evaluated again: now it has to be wholly known and valid. */
+/** Evaluates an instance's configuration again. Fails unless the result is fully known and valid. */
 function knownConfig(
   { loaded, existing, subject, type }: PlannedInstance,
   self: Self,
@@ -134,7 +136,7 @@ function planAgain(
   });
 }
 
-/** Errors when the answer does not agree with the plan. */
+/** Returns errors if the provider's new plan contradicts the original plan. */
 function disagreement(
   { subject, planned, decision }: PlannedInstance,
   response: PlanResponse,
@@ -146,7 +148,7 @@ function disagreement(
   return found === undefined || nothingLeft ? [] : [contradicted(displayName(subject), formatPath(found))];
 }
 
-/** Edits of the plan that the answer does not have, because the value turned out to be the same (X5). */
+/** Returns the originally planned changes that the new plan omits because the value turned out to be unchanged (X5). */
 function unlisted(
   edits: readonly PropertyChange[],
   { planned, decision }: PlanResponse,

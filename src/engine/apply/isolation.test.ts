@@ -4,7 +4,7 @@ import type { Access } from "../evaluate/resources/resource-values.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { Isolation } from "./isolation.ts";
 
-/** `circuit/member@host`, or a lone name for a resource outside circuits. */
+/** Creates a planned instance from `circuit/member@host`, or from a plain name for a resource outside circuits. */
 function instance(text: string, accesses: readonly Access[] = []): PlannedInstance {
   const [, circuit, member, host] = /^(\w+)\/(\w+)@(\w+)$/.exec(text) ?? [];
   const resource = circuit === undefined ? text : `${circuit}__${member}`;
@@ -16,38 +16,38 @@ const all = ["web/a@h1", "web/a@h2", "web/b@h1", "web/b@h2", "db/a@d1", "db/b@d1
   instance(text),
 );
 
-describe("after a failure of web/a on h1", () => {
+describe("after web/a fails on h1", () => {
   const isolation = new Isolation(all);
   isolation.failed(instance("web/a@h1"), "web/a failed on h1");
 
   for (const [what, text, after, held] of [
-    ["later steps on that host", "web/b@h1", ["web__a"], true],
-    ["those on other hosts", "web/b@h2", ["web__a"], false],
-    ["its neighbours of the same step", "web/a@h2", [], false],
-    ["another circuit that has that host, on the host", "db/b@h1", ["web__a"], true],
-    ["another circuit that has that host, on another", "db/b@d1", ["web__a"], false],
-    ["what does not come after it", "db/b@h1", [], false],
-    ["a resource without a host that comes after it", "lone", ["web__a"], true],
-    ["a resource without a host that does not", "lone", [], false],
+    ["a later step on the same host", "web/b@h1", ["web__a"], true],
+    ["a later step on another host", "web/b@h2", ["web__a"], false],
+    ["the same step on another host", "web/a@h2", [], false],
+    ["a dependent step of another circuit on the same host", "db/b@h1", ["web__a"], true],
+    ["a dependent step of another circuit on a different host", "db/b@d1", ["web__a"], false],
+    ["an independent step of another circuit", "db/b@h1", [], false],
+    ["a dependent resource without a host", "lone", ["web__a"], true],
+    ["an independent resource without a host", "lone", [], false],
   ] as const) {
-    test(`${what}: ${held ? "held back" : "goes on"}`, () => {
+    test(`${held ? "skips" : "does not skip"} ${what}`, () => {
       expect(isolation.holdsBack(instance(text), after) !== undefined).toBe(held);
     });
   }
 
-  test("who refers to the failed instance is held back, on whatever host", () => {
+  test("skips an instance on any host that refers to the failed instance", () => {
     const refers = (key: string): Access => ({ resource: "web__a", of: "one", key });
     expect(isolation.holdsBack(instance("db/b@d1", [refers("h1")]), [])).toBe("web/a failed on h1");
     expect(isolation.holdsBack(instance("db/b@d1", [refers("h2")]), [])).toBeUndefined();
   });
 
-  test("only it itself is out", () => {
+  test("marks only the failed instance as failed", () => {
     expect(isolation.isOut(instance("web/a@h1"))).toBe(true);
     expect(isolation.isOut(instance("web/a@h2"))).toBe(false);
   });
 });
 
-test("a failure on a host that the circuit does not have holds back all of it", () => {
+test("skips all hosts of a circuit when a dependency fails on a host outside that circuit", () => {
   const isolation = new Isolation(all);
   isolation.failed(instance("db/a@d1"), "db failed");
   for (const host of ["h1", "h2"]) {
@@ -55,14 +55,14 @@ test("a failure on a host that the circuit does not have holds back all of it", 
   }
 });
 
-test("what was held back holds back in turn", () => {
+test("propagates the original reason through a skipped instance", () => {
   const isolation = new Isolation(all);
   isolation.failed(instance("lone"), "lone failed");
   isolation.failed(instance("web/a@h1"), "lone failed");
   expect(isolation.holdsBack(instance("web/b@h1"), ["web__a"])).toBe("lone failed");
 });
 
-test("on a host that changed since the plan not even what stands beside the failed instance is begun", () => {
+test("skips the other instances of the same step on a host that changed since the plan", () => {
   const isolation = new Isolation(all);
   const [first, second] = ["one", "two"].map((key) => ({ ...instance("web/a@h1"), key }));
   isolation.failed(first!, "web/a failed on h1");
@@ -72,14 +72,14 @@ test("on a host that changed since the plan not even what stands beside the fail
   expect(isolation.holdsBack(instance("web/a@h2"), [])).toBeUndefined();
 });
 
-describe("what an instance waits for", () => {
+describe("failed dependencies", () => {
   const members = ["web/a@h1", "web/a@h2", "db/a@h2", "db/a@d1", "db/a@h3", "lone"];
   const waits = ["web/b@h1", "web/b@h2", "db/b@h2", "db/b@d1", "other"];
   const known = [...members, ...waits].map((text) => instance(text));
   const hostsOf = (circuit: string | undefined): ReadonlySet<string | undefined> =>
     new Set(known.map(({ subject }) => subject).flatMap((of) => (of.circuit === circuit ? [of.host] : [])));
 
-  /** The rule, word for word, over all failures. */
+  /** A naive reference implementation of the skip rule, which scans all failures. */
   function mustWait(waiting: PlannedInstance, failed: readonly PlannedInstance[], stopAll: boolean): boolean {
     const { circuit, host } = waiting.subject;
     return failed.some(({ subject }) => {
@@ -88,7 +88,7 @@ describe("what an instance waits for", () => {
     });
   }
 
-  test("holds it back as the rule says, whenever it asks", () => {
+  test("matches the reference implementation for any sequence of failures and queries", () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.constantFrom(...members), fc.constantFrom(...waits)), { maxLength: 12 }),
@@ -97,7 +97,7 @@ describe("what an instance waits for", () => {
           const isolation = new Isolation(known, new Set(stopAll ? ["web"] : []));
           const failed: PlannedInstance[] = [];
           for (const [fails, asks] of steps) {
-            // Of another circuit, so that only what is waited for can hold anything back.
+            // The failure is placed in another circuit, so that only a dependency can cause a skip.
             const { subject, ...rest } = instance(fails);
             const circuit = subject.circuit && "before";
             const one = { ...rest, subject: { ...subject, circuit }, resource: "before" };
@@ -113,7 +113,7 @@ describe("what an instance waits for", () => {
     );
   });
 
-  test("is found without going through all that failed", () => {
+  test("does not scan all failures for each query", () => {
     const fleet = Array.from({ length: 400 }, (_, i) => [`web/a@h${i}`, `web/b@h${i}`]).flat();
     const isolation = new Isolation(fleet.map((text) => instance(text)));
     let looks = 0;

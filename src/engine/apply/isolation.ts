@@ -1,31 +1,31 @@
 /**
- * @module What a failure stops: the failed instance's host within its circuit, and whatever refers to
- * what failed. Other hosts go on.
+ * @module Limits the effect of a failure. A failure stops the circuit on that host, and any instance that refers to the
+ * failed one. Other hosts continue.
  */
 import type { InstanceKey } from "../../values/address.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { type Failure, ResourceFailures } from "./resource-failures.ts";
 
-/** The instances of a run that failed or were held back so far. */
+/** Tracks the failed and skipped instances of a run, and determines which other instances must be skipped. */
 export class Isolation {
-  /** By circuit and host, the first one. */
+  /** The first failure on each host, keyed by `circuit/host`. */
   readonly #hosts = new Map<string, Failure>();
-  /** By circuit. */
+  /** The names of the failed hosts, keyed by circuit. */
   readonly #failedHosts = new Map<string, Set<string>>();
   readonly #closed = new Set<string>();
-  /** By address of the resource. */
+  /** The failures of each resource, keyed by resource address. */
   readonly #resources = new Map<string, ResourceFailures>();
-  /** Hosts of each circuit. */
+  /** The host names of each circuit. */
   readonly #members = new Map<string, Set<string>>();
-  /** Why circuits do not go on, on hosts where nothing was begun yet. */
+  /** The reason why each stopped circuit may not start more work. */
   readonly #stopped = new Map<string, string>();
   readonly #stopAll: ReadonlySet<string>;
-  /** Failures that were to be ignored: by address of the resource, then by key. */
+  /** The failures of steps with `ignore_errors`, keyed by resource address and then by instance key. */
   readonly #ignored = new Map<string, Map<InstanceKey, string>>();
 
   /**
-   * @param all every instance of the run, for knowing which hosts a circuit has
-   * @param stopAll circuits in which a failure on one host stops the later steps of all (`on_failure = "stop"`)
+   * @param all every instance of the run, used to determine the hosts of each circuit
+   * @param stopAll the circuits in which a failure on one host stops later steps on all hosts (`on_failure = "stop"`)
    */
   constructor(all: readonly PlannedInstance[], stopAll: ReadonlySet<string> = new Set()) {
     this.#stopAll = stopAll;
@@ -37,7 +37,9 @@ export class Isolation {
   }
 
   /**
-   * @param because one line: what holds back those that come after it
+   * Records that an instance failed, and counts its host as failed.
+   *
+   * @param because a one-line reason that is shown for instances that are skipped as a result
    */
   failed(instance: PlannedInstance, because: string): void {
     const { circuit, host } = instance.subject;
@@ -46,7 +48,7 @@ export class Isolation {
     this.heldBack(instance, because);
   }
 
-  /** Like {@link failed} for an instance that was not begun: its host does not count as failed. */
+  /** Records that an instance was skipped. Its dependents are skipped too, but its host does not count as failed. */
   heldBack(instance: PlannedInstance, because: string): void {
     const failure = { instance, because };
     const host = hostKey(instance);
@@ -56,38 +58,44 @@ export class Isolation {
     resource.add(failure);
   }
 
-  /** Like {@link failed}, and nothing at all is to be done on the instance's host any more. */
+  /**
+   * Records that an instance failed and blocks all further work of its circuit on that host, including instances of the
+   * same step.
+   */
   closed(instance: PlannedInstance, because: string): void {
     this.failed(instance, because);
     const host = hostKey(instance);
     if (host !== undefined) this.#closed.add(host);
   }
 
-  /** Records a failure that only holds back what refers to the instance (`ignore_errors`), but for handlers. */
+  /**
+   * Records the failure of a step with `ignore_errors`. Only instances that refer to the step are skipped, and handlers
+   * still run.
+   */
   ignored(instance: PlannedInstance, because: string): void {
     const resource = this.#ignored.get(instance.resource) ?? new Map<InstanceKey, string>();
     this.#ignored.set(instance.resource, resource.set(instance.key, because));
   }
 
-  /** Lets nothing more of the circuit start. */
+  /** Prevents any further instance of a circuit from starting. */
   stop(circuit: string, because: string): void {
     if (!this.#stopped.has(circuit)) this.#stopped.set(circuit, because);
   }
 
-  /** How many of a circuit's hosts were started and failed. */
+  /** Returns the number of hosts on which a circuit was started and failed. */
   failedHosts(circuit: string): number {
     return this.#failedHosts.get(circuit)?.size ?? 0;
   }
 
-  /** Whether the instance itself failed or was held back. */
+  /** Checks whether an instance has already failed or been skipped. */
   isOut({ resource, key }: PlannedInstance): boolean {
     return this.#resources.get(resource)?.of(key) !== undefined;
   }
 
   /**
-   * Why an instance must not be begun; undefined when it may.
+   * Returns the reason why an instance must be skipped, or undefined if it may start.
    *
-   * @param after addresses of all resources that come before it in this phase
+   * @param after the addresses of all resources that precede the instance in the current phase
    */
   holdsBack(instance: PlannedInstance, after: Iterable<string>): string | undefined {
     const { circuit } = instance.subject;
@@ -96,15 +104,15 @@ export class Isolation {
     if (this.#resources.size === 0 && this.#ignored.size === 0) return undefined;
     const host = hostKey(instance);
     const onHost = host === undefined ? undefined : this.#hosts.get(host);
-    // Its neighbours of the same step were begun together with it.
+    // Instances of the same step start together, so a failure of one does not skip the others.
     const isLater = onHost?.instance.resource !== instance.resource || this.#closed.has(host ?? "");
     if (onHost !== undefined && isLater) return onHost.because;
     return this.#referredTo(instance) ?? this.#before(instance, after)?.because;
   }
 
   /**
-   * Why an instance that the instance's configuration names failed. A handler watches all steps that notify it: where the
-   * failure of one is ignored, it still runs for the others.
+   * Returns the failure reason of an instance that this instance refers to, if any. Ignored failures do not affect a
+   * handler, because it refers to all of its notifying steps and must still run for the others.
    */
   #referredTo({ accesses, subject }: PlannedInstance): string | undefined {
     const isHandler = subject.role === "handler";
@@ -119,8 +127,8 @@ export class Isolation {
   }
 
   /**
-   * A failure in a resource that it waits for. In its own circuit only the same host counts, and so in another circuit
-   * with the same hosts; what failed on a host that its circuit does not have holds all of it back.
+   * Finds a failure in the resources that an instance depends on. A failure on one of the circuit's own hosts affects
+   * only that host, even if it occurred in another circuit. A failure on any other host affects the whole circuit.
    */
   #before({ subject }: PlannedInstance, after: Iterable<string>): Failure | undefined {
     const { circuit, host } = subject;

@@ -1,6 +1,6 @@
 /**
- * @module Reads after an apply what could not be read before it. The apply may have mended the cause: the roles of a database
- * server that it has started can be asked for now.
+ * @module Retries, after an apply, the reads that failed during planning. The apply may have removed the cause. For
+ * example, database roles become readable once the database server has been started.
  */
 
 import type { ReadResponse } from "../../core/index.ts";
@@ -12,10 +12,11 @@ import { type ApplyOutcome, isComplete } from "../apply-outcome.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 
 /**
- * Asks only hosts where something was done, so that one that is down is not waited for twice. What differs is left to the next
- * run, since the plan did not show it.
+ * Reads previously unreadable instances again and adds the results to the outcome. Only hosts with applied changes are
+ * read, to avoid a second timeout on a host that is down. Drift is reported but not reverted, because the plan did not
+ * show it.
  *
- * @param read undefined where it cannot be asked for
+ * @param read reads one instance, or returns undefined if the instance cannot be read
  */
 export async function withLateReads(
   outcome: ApplyOutcome,

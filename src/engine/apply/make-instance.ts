@@ -34,7 +34,11 @@ import { type Attempts, attemptsOf } from "./attempts.ts";
 import { type FinalPlan, finalPlan } from "./final-plan.ts";
 import { spared } from "./spared-handler.ts";
 
-/** @param onWatching see `ApplyRequest` */
+/**
+ * Creates or updates one instance, then saves and reports the result.
+ *
+ * @param onWatching called when a handler has run and is only monitoring its service (see `ApplyRequest`)
+ */
 export async function makeInstance(
   acting: Acting,
   instance: PlannedInstance,
@@ -67,7 +71,7 @@ export async function makeInstance(
   const isMade = !updates && back === undefined;
   const old = isMade && decision.createFirst === true ? depose(acting, instance) : undefined;
   if (isMade) recordBegin(acting, instance, plan);
-  // Nobody would know what has been done there: another instance may have used up the room for it.
+  // Do not change the host if the change cannot be recorded. For example, another instance may have filled the disk.
   if (acting.store.problem !== undefined) {
     ended("apply_errored");
     fail(acting, instance, [acting.store.problem]);
@@ -84,22 +88,22 @@ export async function makeInstance(
   );
 }
 
-/** An instance that was handed to the provider. */
+/** A create or update that has been sent to the provider. */
 interface Making {
   readonly instance: PlannedInstance;
   readonly self: Self;
   readonly plan: FinalPlan;
   readonly ended: ReturnType<typeof started>;
-  /** Of planning it again. */
+  /** The warnings from computing the final plan. */
   readonly warnings?: readonly Diagnostic[];
-  /** The object that was deposed for it. */
+  /** The deposed key of the old object, in a create-before-destroy replacement. */
   readonly old?: string | undefined;
   readonly ignoreErrors?: boolean;
-  /** Whether it is a handler that did not have to run. */
+  /** Whether the instance is a handler that did not need to run. */
   readonly isSpared?: boolean;
 }
 
-/** Stores and reports the provider's response. */
+/** Saves the provider's response to the state, checks postconditions, and reports the result. */
 export function conclude(acting: Acting, making: Making, response: ApplyResponse): void {
   const { instance, self, plan, ended, warnings = [], old, ignoreErrors, isSpared } = making;
   const { decision, resource, key, type } = instance;
@@ -126,7 +130,7 @@ export function conclude(acting: Acting, making: Making, response: ApplyResponse
   if (old !== undefined) acting.replaced.set(instance, old);
   const object = markedObject(type, response.state, plan.marks);
   if (!holds(acting, instance, self, object, ended)) return;
-  // Nothing refers to most results.
+  // Most results are never referenced, so they are kept in packed form.
   acting.values.set(resource, key, pack(object));
   reportAll(acting, about(instance, problems));
   if (!isSpared && decision.action === "replace") acting.counter.replaced(instance);
@@ -139,15 +143,18 @@ export function conclude(acting: Acting, making: Making, response: ApplyResponse
 }
 
 /**
- * For the handlers of an instance whose failure is ignored: its revision is the one that there was, or none. What else is
- * not known stays so.
+ * Returns the value that handlers see for an instance whose failure is ignored. The value has the previous revision, or
+ * null if no revision exists. Other unknown attributes stay unknown.
  */
 function asFailed({ existing, decision }: PlannedInstance, { planned }: FinalPlan): Value {
   const before = decision.action === "update" ? getPath(existing!.object, at("revision")) : undefined;
   return setPath(planned, at("revision"), (revision) => before ?? nullValue(revision.type));
 }
 
-/** Whether its postconditions hold. Where one does not the instance is stored as it is, and what comes after is not done. */
+/**
+ * Checks an instance's postconditions and returns whether they hold. If one fails, the instance stays in the state, and
+ * later instances are skipped.
+ */
 function holds(
   acting: Acting,
   instance: PlannedInstance,
@@ -162,7 +169,7 @@ function holds(
   return false;
 }
 
-/** Tries as often as the step says. */
+/** Sends an apply request to the provider, and retries it according to the step's `retries` block. */
 async function applied(
   acting: Acting,
   first: ApplyRequest,
@@ -182,7 +189,7 @@ async function applied(
     await delay(interval, undefined, { signal }).catch(() => undefined);
     if (signal?.aborted || store.problem !== undefined) return response;
     if (!isNull(prior)) continue;
-    // What the attempt has left on the host is ours.
+    // Plan the create again, so that anything the failed attempt left on the host is treated as created by Conn3x.
     const again = await provider.planResource({ type, prior, config, priorPrivate: plannedPrivate });
     if (hasErrors(again.diagnostics)) continue;
     request = { ...request, planned: again.planned, plannedPrivate: again.private };
@@ -212,14 +219,14 @@ export function applyRequest(acting: Acting, instance: PlannedInstance, plan: Fi
   };
 }
 
-/** Of a replacement that is made before its old object ends, and is the same on the host: what is known of that. */
+/** Returns the old object's private data if a create-before-destroy replacement manages the same object on the host. */
 function takenOver({ decided }: Acting, instance: PlannedInstance): { readonly takesOver?: Uint8Array } {
   const { decision, existing } = instance;
   const isSame = decision.createFirst === true && decided.forgotten.has(objectName(instance));
   return isSame ? { takesOver: existing!.private } : {};
 }
 
-/** Errors about answers that a provider must never give (R2, R3). */
+/** Returns an error if the provider reported success with a null or partly unknown state (R2, R3). */
 function misbehaviour(
   { subject }: PlannedInstance,
   { state, diagnostics }: ApplyResponse,
@@ -234,12 +241,12 @@ function misbehaviour(
   ];
 }
 
-/** `each` and `count` with what has become known since the plan. */
+/** Returns an instance's `each` and `count` values, including any that have become known since the plan. */
 export function currentSelf(acting: Acting, { self, loaded, resource, key }: PlannedInstance): Self {
   if (self.each === undefined || isWhollyKnown(self.each.value)) return self;
   let expansion = acting.expansions.get(resource);
   const known = expansion?.kind === "each" ? expansion.entries.get(key as string) : undefined;
-  // What an earlier batch of a rollout has found does not have the values of this one.
+  // An expansion that was cached during an earlier host batch lacks the values for the current batch.
   if (expansion === undefined || (known !== undefined && !isWhollyKnown(known))) {
     const expanded = expandResource(loaded!.resource, acting.world.scope({}, undefined, loaded!.module));
     expansion = expanded.expansion ?? acting.decided.expansions.get(resource)!;
@@ -265,7 +272,7 @@ function depose({ store }: Acting, { resource, key }: PlannedInstance): string {
   return deposed;
 }
 
-/** Of a replacement that made nothing: the old object is the instance again. */
+/** Makes a deposed object the current object again, after its replacement could not be created. */
 function restore({ store }: Acting, { resource, key }: PlannedInstance, deposed: string): void {
   const { deposed: _, ...stored } = store.state.resources.get(resource)!.deposed!.get(deposed)!;
   const { module, type, name } = resourceNameOf(resource);

@@ -5,7 +5,7 @@ import { OutcomeCounter } from "./outcome.ts";
 const instance = (address: string) =>
   ({ subject: { address, host: "h1", member: "a" } }) as unknown as PlannedInstance;
 
-test("the old half of a replacement counts as deleted only where the new one failed", () => {
+test("counts a replaced object as deleted only if creating its replacement failed", () => {
   const counter = new OutcomeCounter();
   for (const address of ["a", "b"]) counter.removedOld(instance(address));
   counter.replaced(instance("a"));

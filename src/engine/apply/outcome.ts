@@ -1,13 +1,11 @@
-/**
- * @module Counts what an apply did.
- */
+/** @module Collects the counts, failures and diagnostics of an apply. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ApplyOutcome, FailedInstance } from "../apply-outcome.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 export class OutcomeCounter {
   readonly #counts = { created: 0, updated: 0, replaced: 0, deleted: 0, kept: 0, imported: 0 };
-  /** Addresses of replacements whose old half is gone from the host, and whose new one is not made. */
+  /** The addresses of replacements whose old object has been deleted but whose new object has not been created. */
   readonly #halves = new Set<string>();
   readonly #failed: FailedInstance[] = [];
   readonly #notDone: string[] = [];
@@ -17,7 +15,7 @@ export class OutcomeCounter {
     this.#counts[what]++;
   }
 
-  /** The old half of a replacement is gone from its host. */
+  /** Records that the old object of a replacement has been deleted from its host. */
   removedOld({ subject: { address } }: PlannedInstance): void {
     this.#halves.add(address);
   }

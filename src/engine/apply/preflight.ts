@@ -1,6 +1,6 @@
 /**
- * @module Reads hosts again before the first write (P5): a plan promises what it shows, so a host that changed since it was
- * made is left alone.
+ * @module The preflight check (P5), which reads each host again before the first change to it. A host that has changed
+ * since planning is not modified, because the plan no longer describes the effect of the apply.
  */
 
 import { hostChanged, type Provider, type ReadResponse } from "../../core/index.ts";
@@ -16,16 +16,18 @@ import { withoutSecrets } from "../evaluate/without-secrets.ts";
 import { hostWindow } from "../plan/host-window.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
+/** An instance that failed the preflight check, with the errors to report. */
 export interface Surprise {
   readonly instance: PlannedInstance;
   readonly diagnostics: readonly Diagnostic[];
 }
 
 /**
- * Looks at everything that is to change: one round trip per host, and as many hosts at once as in a plan.
+ * Reads every object that the plan changes. This takes one round trip per host, with the same host concurrency as
+ * planning.
  *
- * @param instances of the plan, unchanged ones too
- * @returns those that are neither as the plan saw them nor already as wanted
+ * @param instances the planned instances, which may include unchanged ones
+ * @returns the instances that could not be read, or that match neither the planned prior state nor the desired state
  */
 export async function preflight(
   instances: readonly PlannedInstance[],
@@ -43,7 +45,7 @@ export async function preflight(
   return surprises.filter((surprise) => surprise !== undefined);
 }
 
-/** Reads an instance that is stored, with the login that is configured now. */
+/** Reads an instance that exists in the state, using the currently configured login. */
 export function readAgain(instance: PlannedInstance, provider: Provider): Promise<ReadResponse> {
   const { existing, type } = instance;
   const config = unpack(instance.config);
@@ -62,7 +64,7 @@ async function lookAgain(instance: PlannedInstance, provider: Provider): Promise
   const { state, diagnostics } = await readAgain(instance, provider);
   if (hasErrors(diagnostics))
     return { instance, diagnostics: withoutSecrets(diagnostics, existing!.object, existing!.marks) };
-  // A host that does not answer gives a warning and the stored object: what is to be done there will fail by itself.
+  // An unreachable host yields a warning and the stored object. Its changes will fail later with their own errors.
   if (valuesEqual(state, existing!.object)) return undefined;
   const differing = changedSincePlan(type.schema, {
     prior: fieldsOf(existing!.object)!,
@@ -72,7 +74,7 @@ async function lookAgain(instance: PlannedInstance, provider: Provider): Promise
   return differing && { instance, diagnostics: [hostChanged(subject.address, differing)] };
 }
 
-/** Whether something that the plan did not show is where the object is to be made. */
+/** Checks that a create will not overwrite an existing object that the plan did not show. */
 async function lookForOthers(instance: PlannedInstance, provider: Provider): Promise<Surprise | undefined> {
   const { type, decision, subject, planned } = instance;
   const config = unpack(instance.config);

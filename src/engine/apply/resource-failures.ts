@@ -1,23 +1,26 @@
 /**
- * @module The failures of one resource, found without going through them: on a large fleet there may be thousands, and
- * every later instance asks.
+ * @module Indexes the failures of one resource for fast lookup. A large fleet may have thousands of failures, and every
+ * later instance queries them.
  */
 import type { InstanceKey } from "../../values/address.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 export interface Failure {
   readonly instance: PlannedInstance;
-  /** One line: what holds back those that come after it. */
+  /** A one-line reason that is shown for instances that are skipped because of this failure. */
   readonly because: string;
 }
 
 export class ResourceFailures {
   readonly #byKey = new Map<InstanceKey, Failure>();
-  /** By host, the latest; undefined stands for none. */
+  /** The latest failure on each host. The key is undefined for instances without a host. */
   readonly #byHost = new Map<string | undefined, Failure>();
-  /** The same hosts, in order. */
+  /** The hosts with failures, in the order of their first failure. */
   readonly #hosts: (string | undefined)[] = [];
-  /** By the hosts of a circuit: the first host here that is not among them, or how many were looked at in vain. */
+  /**
+   * Caches the search for a failure outside each set of hosts: the number of hosts checked so far, and the failure if
+   * one was found.
+   */
   readonly #outside = new Map<ReadonlySet<string>, { looked: number; failure: Failure | undefined }>();
 
   add(failure: Failure): void {
@@ -39,7 +42,7 @@ export class ResourceFailures {
     return this.#byHost.get(host);
   }
 
-  /** On none of these hosts, or on no host at all. */
+  /** Returns a failure whose host is not in `hosts`, or that has no host. */
   outside(hosts: ReadonlySet<string>): Failure | undefined {
     const known = this.#outside.get(hosts) ?? { looked: 0, failure: undefined };
     this.#outside.set(hosts, known);

@@ -1,6 +1,7 @@
 /**
- * @module When an object that was replaced ends: after the new one, all that depends on it, and the old objects
- * of that (U2). No batch of hosts waits for it, since what depends on it may be on hosts of later ones.
+ * @module Schedules the deletion of deposed objects (U2). A deposed object is deleted after its replacement and all
+ * dependents have been applied, and after the dependents' own deposed objects have been deleted. Host batches do not
+ * wait for the deletion, because a dependent may be in a later batch.
  */
 
 import type { LoadedResource } from "../evaluate/load.ts";
@@ -25,7 +26,7 @@ export function retireGroups(work: WorkToOrder): readonly WorkGroup[] {
   return groups;
 }
 
-/** By the names of their groups. */
+/** Groups the deletions of a resource's deposed objects by partition. The keys are task group names. */
 function byCell(
   work: WorkToOrder,
   { address, origin }: LoadedResource["resource"],
@@ -43,7 +44,9 @@ function byCell(
   return cells;
 }
 
-/** Names of the groups of another resource that must be done before what a cell of this one has replaced ends. */
+/**
+ * Returns the task groups of a dependent resource that must finish before a partition's deposed objects are deleted.
+ */
 function namesAfter(
   work: WorkToOrder,
   { origin }: LoadedResource["resource"],

@@ -1,4 +1,7 @@
-/** Order and counts of a rollout, for any hosts, batches, failures, facts and limits. Expected values come from the draw alone. */
+/**
+ * Tests the order and counts of rollouts with random hosts, batches, failures, facts and limits. Expected values are
+ * derived only from the generated input.
+ */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
@@ -14,7 +17,7 @@ const rollouts = fc.shuffledSubarray(names, { minLength: 2 }).chain((hosts) =>
     maxFailures: fc.nat(2),
     failing: fc.subarray(hosts, { maxLength: 2 }),
     failsAt: fc.constantFrom("put config", "service unit0", "put check"),
-    /** Hosts that were applied before, so that the plan has them in another order. */
+    /** The hosts that are applied in advance, which changes their order in the plan. */
     stored: fc.subarray(hosts),
     limit: fc.oneof(fc.constant<string[]>([]), fc.shuffledSubarray(hosts)),
     facts: fc.boolean(),
@@ -64,7 +67,7 @@ function expectInOrder(touched: readonly string[], batches: readonly string[][])
   expect(numbers).toEqual(numbers.filter((number) => number >= 0).sort());
 }
 
-test("batches go in order, only hosts that were started fail, and the next run does the rest", async () => {
+test("applies batches in order, counts only started hosts as failed, and finishes the remaining hosts in the next run", async () => {
   await fc.assert(
     fc.asyncProperty(rollouts, async (drawn) => {
       const { hosts, stored, limit, failing, failsAt, maxFailures } = drawn;
@@ -106,7 +109,7 @@ test.each([
   ['["!canary"]', "! and & are not allowed"],
   ["[null]", "must be a list of host names, group names or patterns"],
   ['[sensitive("canary")]', "This setting cannot be sensitive"],
-])("first = %s is refused", async (first, expected) => {
+])("rejects first = %s", async (first, expected) => {
   const project = memoryProject(["a"]);
   const hosts = 'hosts = { a = { address = "a", groups = ["canary"] } }';
   project.write(`circuit "c" {\n${hosts}\nrollout {\nfirst = ${first}\n}\n${thingStep("x")}}\n`);

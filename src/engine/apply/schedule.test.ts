@@ -3,7 +3,7 @@ import { runGroups } from "./schedule.ts";
 
 const pause = () => new Promise<void>((resolve) => setImmediate(resolve));
 
-test("a group begins when the groups before it are wholly done", async () => {
+test("starts a group only after all tasks of its dependencies have finished", async () => {
   const log: string[] = [];
   await runGroups(
     [
@@ -31,7 +31,7 @@ test("a group begins when the groups before it are wholly done", async () => {
   }
 });
 
-test("no more tasks run at once than allowed, and as many as allowed", async () => {
+test("runs exactly as many tasks concurrently as the limit allows", async () => {
   let running = 0;
   let most = 0;
   await runGroups([{ name: "a", after: [], tasks: Array.from({ length: 50 }, (_, i) => i) }], 7, async () => {
@@ -42,12 +42,12 @@ test("no more tasks run at once than allowed, and as many as allowed", async () 
   expect(most).toBe(7);
 });
 
-test("nothing to do is done", async () => {
+test("resolves when there are no tasks", async () => {
   await runGroups([], 1, pause);
   await runGroups([{ name: "a", after: [], tasks: [] }], 1, pause);
 });
 
-test("what only waits for empty groups runs once", async () => {
+test("runs a task once when its group depends on empty groups", async () => {
   const log: string[] = [];
   const groups = [
     { name: "a", after: [], tasks: [] },
@@ -58,7 +58,7 @@ test("what only waits for empty groups runs once", async () => {
   expect(log).toEqual(["b1", "c1"]);
 });
 
-test("a long chain of empty groups is walked through", async () => {
+test("handles a long chain of empty groups without overflowing the stack", async () => {
   const chain = Array.from({ length: 20_000 }, (_, i) => ({
     name: `${i}`,
     after: i === 0 ? [] : [`${i - 1}`],
@@ -69,7 +69,7 @@ test("a long chain of empty groups is walked through", async () => {
   expect(log).toEqual([0, 19_999]);
 });
 
-test("what many empty groups let go begins once", async () => {
+test("starts a group once when many of its empty dependencies finish together", async () => {
   const empty = Array.from({ length: 50 }, (_, i) => ({ name: `e${i}`, after: ["a"], tasks: [] }));
   const log: string[] = [];
   await runGroups(

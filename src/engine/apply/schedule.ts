@@ -4,16 +4,16 @@
 
 export interface TaskGroup<T> {
   readonly name: string;
-  /** Names of groups that must be done before one of its tasks begins. Names of no group are passed over. */
+  /** The names of the groups that must finish before this group starts. Unknown names are ignored. */
   readonly after: readonly string[];
   readonly tasks: readonly T[];
 }
 
 /**
- * Resolves when every task has ended. Groups begin in the order given, as far as what they wait for allows.
+ * Runs all tasks and resolves when they have finished. Groups start in the given order, as their dependencies allow.
  *
- * @param groups without cycles: a group in one, or behind one, would never begin
- * @param run must not reject: what went wrong is the task's own business
+ * @param groups the task groups, which must not form a cycle because the groups in a cycle would never start
+ * @param run runs one task, and must handle the task's errors instead of rejecting
  */
 export function runGroups<T>(
   groups: readonly TaskGroup<T>[],
@@ -30,7 +30,10 @@ export function runGroups<T>(
     let running = 0;
     let first = 0;
 
-    /** A list of work instead of recursion: chains of empty groups may be long. */
+    /**
+     * Marks groups as finished and releases their dependents. It uses a work list because long chains of empty groups
+     * would overflow the stack.
+     */
     const finish = (...done: TaskGroup<T>[]): void => {
       for (const group of done) {
         unfinished--;
@@ -74,7 +77,7 @@ export function runGroups<T>(
         else waiters.push(group);
       }
     }
-    // Beginning an empty group may make others ready: which ones are so from the start is settled before.
+    // Select the initially ready groups first, because starting an empty group can make other groups ready.
     for (const group of groups.filter(({ name }) => waiting.get(name) === 0)) begin(group);
     fill();
   });

@@ -1,6 +1,6 @@
 /**
- * @module Handlers that were planned to run because a step might have changed, where now that it is done it turns out
- * that it has not: their instance is put back and nothing is run.
+ * @module Skips a handler that was planned to run because a step might change, when that step turns out to be
+ * unchanged. The handler's instance is restored to the state without running.
  */
 import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -10,17 +10,17 @@ import type { Acting } from "./acting.ts";
 import type { FinalPlan } from "./final-plan.ts";
 
 /**
- * Asks once more about the instance that there was, now that all triggers are known. One that is replaced for another
- * reason, or whose last run failed, is never spared.
+ * Plans a handler again now that all of its triggers are known, and skips it if they are unchanged. A handler is never
+ * skipped if it is replaced for another reason or if its last run failed.
  *
- * @returns undefined when it is to run
+ * @returns the response to save for the skipped handler, or undefined if the handler must run
  */
 export async function spared(
   { provider }: Pick<Acting, "provider">,
   { decision, subject, existing, type }: PlannedInstance,
   { config }: FinalPlan,
 ): Promise<ApplyResponse | undefined> {
-  // A replacement that the provider does not ask for was requested, or the last apply failed.
+  // If no attribute forces the replacement, then the user requested it or the last apply failed.
   if (subject.role !== "handler" || decision.action !== "replace" || decision.requiresReplace.length === 0)
     return undefined;
   const { object: prior, private: priorPrivate } = existing!;

@@ -6,7 +6,7 @@ import { runGroups } from "./schedule.ts";
 import type { WorkToOrder } from "./work.ts";
 import { workOrder } from "./work-order.ts";
 
-/** A fleet whose hosts go on by themselves, or step after step, so many in a batch. */
+/** Creates rollout settings with the given order and `size` hosts per batch. */
 const fleet = (circuit: string, hosts: readonly string[], order: Fleet["order"], size: number): Fleet => ({
   circuit,
   order,
@@ -61,7 +61,7 @@ async function done(from: WorkToOrder): Promise<readonly string[]> {
   return ended;
 }
 
-test("another circuit waits for all hosts of a resource that it refers to, in all batches", async () => {
+test("starts a dependent circuit only after its dependency has finished on all hosts in all batches", async () => {
   for (const order of ["step", "host"] as const) {
     const order1 = await done(work(["h1", "h2", "h3"], order, 1));
     expect(order1).toHaveLength(7 + 4);
@@ -73,7 +73,7 @@ test("another circuit waits for all hosts of a resource that it refers to, in al
 });
 
 test.each(["step", "host"] as const)(
-  "what is waited for grows with hosts, not with their square: by %s",
+  "keeps the number of dependency edges linear in the number of hosts with order = %s",
   (order) => {
     const hosts = Array.from({ length: 1000 }, (_, i) => `h${i}`);
     const names = workOrder(work(hosts, order, 1)).reduce((sum, { after }) => sum + after.length, 0);

@@ -1,7 +1,6 @@
 /**
- * @module In which order the work of a run is done, as groups for {@link runGroups}: what ends before what is made,
- * step after step over all hosts, or batch after batch of them, or each host by itself; last what was replaced by
- * something that was made first.
+ * @module Arranges the tasks of an apply into groups for {@link runGroups}. Deletions come first. Creates and updates
+ * follow, ordered by step, by host batch or by host. Deposed objects are deleted last.
  */
 
 import { groupBy } from "../../values/group-by.ts";
@@ -24,10 +23,13 @@ const endName = (resource: string, batch: number): string => `end ${resource} ${
 const endedName = (circuit: string, batch: number): string => `ended ${circuit} ${batch}`;
 const gateName = (circuit: string, batch: number): string => `open ${circuit} ${batch}`;
 
-/** Stands for everything that ends outside of circuits with batches. */
+/** The name of the barrier group that completes after all deletions outside circuits with several host batches. */
 const everythingEnded = "ended";
 
-/** Dependents first. A batch's hosts lose what they lose when its turn has come, so nothing else waits for that. */
+/**
+ * Builds the task groups for deletions, with dependents first. In a rollout, each host batch performs its deletions
+ * when it starts, so tasks outside that circuit do not wait for them.
+ */
 function endGroups(work: WorkToOrder): readonly Group[] {
   const byResource = groupByResource(endingFirst(work));
   const dependents = destroyDependencies(byResource, work.loaded);
@@ -94,7 +96,10 @@ function makeGroups(work: WorkToOrder): readonly Group[] {
   return groups;
 }
 
-/** What of a resource is made when the cells of one batch after the other are. */
+/**
+ * Builds one barrier group per host batch of a resource. Each barrier waits for its batch's partitions and for the
+ * previous barrier.
+ */
 function madeGroups(address: string, cells: readonly Cell[], batches: number): readonly Group[] {
   const after = Array.from({ length: batches }, (_, batch): string[] =>
     batch === 0 ? [] : [madeName(address, batch - 1)],
@@ -103,7 +108,7 @@ function madeGroups(address: string, cells: readonly Cell[], batches: number): r
   return after.map((names, batch) => ({ name: madeName(address, batch), after: names, tasks: [] }));
 }
 
-/** Names of the groups of another resource that must be done before a cell of this one begins. */
+/** Returns the task groups of a dependency that must finish before a partition of this resource starts. */
 function cellsBefore(
   work: WorkToOrder,
   { origin }: LoadedResource["resource"],
@@ -114,11 +119,11 @@ function cellsBefore(
   const { address, origin: otherOrigin } = other.resource;
   const isNeighbour = origin !== undefined && otherOrigin?.circuit === origin.circuit;
   if (!isNeighbour) return [allMadeName(address, fleetOf(work, otherOrigin?.circuit))];
-  // What runs once, on the first host, comes before what all the others do.
+  // A `run_once` step runs on the first host only, but later steps on every host must wait for it.
   return [otherOrigin.runOnce === true ? madeName(address, cell.batch) : makeName(address, cell)];
 }
 
-/** A batch begins when all of the one before it is done. */
+/** Builds the gate groups, which start each host batch after the previous batch has finished. */
 function gates(groups: readonly Group[], { fleets }: WorkToOrder): readonly Group[] {
   const members = new Map<string, Set<string>>();
   for (const { name, tasks } of groups) {
@@ -142,7 +147,7 @@ function gates(groups: readonly Group[], { fleets }: WorkToOrder): readonly Grou
   );
 }
 
-/** Name of the gate that waits for an instance. */
+/** Returns the name of the gate for the host batch that follows an instance's batch. */
 function gateAfter(
   { subject: { circuit, host = "" } }: PlannedInstance,
   fleets: ReadonlyMap<string, Fleet>,

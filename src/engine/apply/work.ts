@@ -1,6 +1,4 @@
-/**
- * @module The work of a run, before it is ordered.
- */
+/** @module The tasks of an apply, and the input from which they are ordered. */
 import type { SeriesCalls } from "../../core/index.ts";
 import type { Fleet } from "../evaluate/hosts/fleet.ts";
 import type { Loaded } from "../evaluate/load.ts";
@@ -8,21 +6,21 @@ import type { PlannedInstance, PlannedRead } from "../plan/planned-instance.ts";
 import type { TaskGroup } from "./schedule.ts";
 
 /**
- * Ends what is there, makes what is to be, reads a data source, ends what that replaced, or decides whether a batch of hosts may
- * begin.
+ * One task of an apply. It deletes an object (`end`), creates or updates one (`make`), reads a data source (`read`),
+ * deletes a deposed object (`retire`), applies a step batch (`series`), or starts a host batch (`open`).
  */
 export type Work =
   | { readonly does: "end" | "make" | "read" | "retire"; readonly instance: PlannedInstance }
   | SeriesWork
   | { readonly does: "open"; readonly fleet: Fleet; readonly batch: number };
 
-/** Makes one host's instances of a series. */
+/** A task that applies one host's instances of a step batch. */
 export interface SeriesWork {
   readonly does: "series";
-  /** The first of them. */
+  /** The first element of `instances`. */
   readonly instance: PlannedInstance;
   readonly instances: readonly PlannedInstance[];
-  /** Number of hosts that have work in the series. */
+  /** The number of hosts that have changes in the step batch. */
   readonly hosts: number;
 }
 
@@ -33,13 +31,16 @@ export interface WorkToOrder {
   readonly deletes: readonly PlannedInstance[];
   readonly others: readonly PlannedInstance[];
   readonly reads?: readonly PlannedRead[];
-  /** By circuit. */
+  /** The rollout settings, keyed by circuit name. */
   readonly fleets: ReadonlyMap<string, Fleet>;
-  /** Absent: there are no series. */
+  /** The provider's support for step batches. If it is absent, steps are not batched. */
   readonly series?: Pick<SeriesCalls, "familyOf"> | undefined;
 }
 
-/** Instances whose object ends before anything is made: those that are deleted, and old halves of replacements. */
+/**
+ * Returns the instances whose objects are deleted before any create or update: removed instances and
+ * destroy-before-create replacements.
+ */
 export const endingFirst = ({
   deletes,
   others,
@@ -49,7 +50,7 @@ export const endingFirst = ({
   ...others.filter(({ decision }) => decision.action === "replace" && decision.createFirst !== true),
 ];
 
-/** Instances of which an old object ends when everything that depends on it is done (U2). */
+/** Returns the instances with a deposed object, which is deleted only after all dependents have been applied (U2). */
 export const endingLast = ({
   deletes,
   others,
@@ -59,10 +60,13 @@ export const endingLast = ({
   ...others.filter(({ decision }) => decision.action === "replace" && decision.createFirst === true),
 ];
 
-/** What an earlier run left of a replacement that was made first: its dependents still come before its end. */
+/**
+ * Checks whether an instance is a deposed object that an earlier run left behind for a resource that is still
+ * configured.
+ */
 const isLeftOver = ({ deposed, resource }: PlannedInstance, { resources }: Loaded): boolean =>
   deposed !== undefined && resources.has(resource);
 
-/** Addresses of all resources that come after one, directly or not. */
+/** Returns the addresses of all resources that depend on a resource, directly or indirectly. */
 export const dependentsOf = (address: string, { resources }: Loaded): readonly string[] =>
   [...resources].filter(([, { allAfter }]) => allAfter.includes(address)).map(([name]) => name);

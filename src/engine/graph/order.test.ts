@@ -4,34 +4,34 @@ import { dependencyOrder, transitive } from "./order.ts";
 
 const graph = (edges: Record<string, string[]>) => new Map(Object.entries(edges));
 
-test("dependencies come first, and what does not depend keeps its order", () => {
+test("sorts dependencies first and keeps independent nodes in their original order", () => {
   const { names, cycle } = dependencyOrder(graph({ c: ["b"], x: [], b: ["a", "missing"], a: [] }));
   expect(names).toEqual(["a", "b", "c", "x"]);
   expect(cycle).toBeUndefined();
 });
 
-test("a cycle is named, without what only leads to it", () => {
+test("reports a cycle without the nodes that only lead into it", () => {
   const { names, cycle } = dependencyOrder(graph({ z: ["a"], a: ["b"], b: ["c"], c: ["a"] }));
   expect(cycle).toEqual(["a", "b", "c"]);
   expect([...names].sort()).toEqual(["a", "b", "c", "z"]);
 });
 
-test("one that depends on itself is a cycle", () => {
+test("reports a self-dependency as a cycle", () => {
   expect(dependencyOrder(graph({ a: ["a"] })).cycle).toEqual(["a"]);
 });
 
-test("everything before it", () => {
+test("includes indirect dependencies in the transitive closure", () => {
   const chain = graph({ a: [], b: ["a"], c: ["b"] });
   expect([...transitive(chain).get("c")!].sort()).toEqual(["a", "b"]);
 });
 
-test("a chain of a hundred thousand is no deeper than the stack", () => {
+test("sorts a chain of 100,000 nodes without overflowing the stack", () => {
   const chain = new Map(Array.from({ length: 100_000 }, (_, i) => [`${i}`, i === 0 ? [] : [`${i - 1}`]]));
   const upsideDown = new Map([...chain].reverse());
   expect(dependencyOrder(upsideDown).names[0]).toBe("0");
 });
 
-test("in any graph without cycles every name comes after what it depends on", () => {
+test("sorts every node after its dependencies in any acyclic graph", () => {
   const acyclic = fc
     .integer({ min: 1, max: 20 })
     .chain((size) =>

@@ -1,20 +1,18 @@
-/**
- * @module Dependency order of named things: topological order, cycles, and reachability.
- */
+/** @module Algorithms for dependency graphs: topological sorting, cycle detection and transitive closure. */
 
-/** For each name the names that it directly depends on. Names that are no key themselves are passed over. */
+/** Maps each node to its direct dependencies. Dependencies that are not keys of the map are ignored. */
 export type Dependencies = ReadonlyMap<string, readonly string[]>;
 
 export interface Order {
-  /** Dependencies first; otherwise in the order of the map. */
+  /** The nodes, with dependencies first. Independent nodes keep their original order. */
   readonly names: readonly string[];
-  /** The first cycle found: each name depends on the next, the last one on the first. */
+  /** The first cycle that was found, if any. Each node depends on the next, and the last depends on the first. */
   readonly cycle: readonly string[] | undefined;
 }
 
 /**
- * Depth first. Where there is a cycle, the dependency that closes it is left out of account, so that an order exists
- * nevertheless.
+ * Sorts a graph topologically with a depth-first search. An edge that closes a cycle is ignored, so an order is always
+ * returned.
  */
 export function dependencyOrder(dependencies: Dependencies): Order {
   const names: string[] = [];
@@ -33,7 +31,7 @@ export function dependencyOrder(dependencies: Dependencies): Order {
         done.add(at.name);
         names.push(at.name);
       } else if (!dependencies.has(dependency) || done.has(dependency)) {
-        // Nothing to wait for, or waited for already.
+        // The dependency is outside the graph or has already been sorted.
       } else if (begun.has(dependency)) {
         const members = path.map(({ name }) => name);
         cycle ??= members.slice(members.indexOf(dependency));
@@ -46,7 +44,7 @@ export function dependencyOrder(dependencies: Dependencies): Order {
   return { names, cycle };
 }
 
-/** For each name everything that it depends on, directly or not. Without cycles. */
+/** Returns the direct and indirect dependencies of each node. The graph must be acyclic. */
 export function transitive(dependencies: Dependencies): ReadonlyMap<string, ReadonlySet<string>> {
   const all = new Map<string, Set<string>>();
   for (const name of dependencyOrder(dependencies).names) {

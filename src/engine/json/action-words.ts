@@ -1,5 +1,5 @@
 /**
- * @module OpenTofu's words for what happens to an instance, and why.
+ * @module Maps actions and their reasons to the names in OpenTofu's JSON formats.
  * Source: https://opentofu.org/docs/internals/machine-readable-ui/#planned-change,
  * https://opentofu.org/docs/internals/json-format/#plan-representation
  */
@@ -8,7 +8,7 @@ import type { Action, Reason } from "../../revision/decision.ts";
 import { formatPath } from "../../values/path.ts";
 import type { PlannedChange } from "../plan.ts";
 
-/** In the lines of the machine-readable UI. */
+/** The name of each action in OpenTofu's machine-readable UI. */
 export const actionWord: Record<Action, string> = {
   none: "noop",
   create: "create",
@@ -17,7 +17,7 @@ export const actionWord: Record<Action, string> = {
   delete: "delete",
 };
 
-/** In a plan. */
+/** Returns the `actions` list of a change in a JSON plan. */
 export function actionsOf({ decision: { action, keeps, createFirst } }: PlannedChange): readonly string[] {
   if (action === "delete" && keeps === "forgotten") return ["forget"];
   return action === "replace" && createFirst ? ["create", "delete"] : actionList[action];
@@ -31,11 +31,13 @@ const actionList: Record<Action, readonly string[]> = {
   delete: ["delete"],
 };
 
-/** `replace_because_tainted`, …; undefined where OpenTofu gives no reason. */
+/**
+ * Returns the `action_reason` of a change, such as `replace_because_tainted`, or undefined if OpenTofu would omit it.
+ */
 export function actionReason({ decision, key, repetition }: PlannedChange): string | undefined {
   const has = (kind: Reason["kind"]): boolean => decision.reasons.some((reason) => reason.kind === kind);
   if (decision.action === "replace") {
-    // Nothing of its own forces it: what `replace_triggered_by` names does.
+    // No attribute forces the replacement, so the cause is `replace_triggered_by`.
     const byOthers = has("dependency_updated") || has("dependency_replaced");
     if (byOthers && decision.requiresReplace.length === 0) return "replace_by_triggers";
     if (has("last_apply_failed")) return "replace_because_tainted";
@@ -48,18 +50,21 @@ export function actionReason({ decision, key, repetition }: PlannedChange): stri
   return typeof key === "number" ? "delete_because_count_index" : "delete_because_each_key";
 }
 
-/** How a resource has instances with such a key. */
+/** Returns the repetition mode that an instance key implies: `single`, `count` or `each`. */
 const repetitionOf = (key: PlannedChange["key"]): PlannedChange["repetition"] =>
   key === undefined ? "single" : typeof key === "number" ? "count" : "each";
 
-/** The short form of the machine-readable UI: `tainted`, `requested`, `cannot_update`. */
+/**
+ * Returns the reason for a change as the machine-readable UI names it, such as `tainted`, `requested` or
+ * `cannot_update`.
+ */
 export const shortReason = (change: PlannedChange): string | undefined =>
   actionReason(change)
     ?.replace(/^replace_because_/, "")
     .replace("replace_by_triggers", "replace_triggered_by")
     .replace("replace_by_request", "requested");
 
-/** Our own reasons as plain data. */
+/** Returns Conn3x's own reasons for a change as JSON-serializable data. */
 export function reasonData(change: PlannedChange) {
   const dataLoss = describeDataLoss(change);
   return { ...decisionData(change), ...(dataLoss === undefined ? {} : { data_loss: dataLoss }) };

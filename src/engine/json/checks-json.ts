@@ -1,12 +1,12 @@
 /**
- * @module What checks and conditions come to, as `tofu show -json` has it, of plans and states.
+ * @module Formats the results of checks and conditions in plans and states as `tofu show -json` does.
  * Source: https://opentofu.org/docs/internals/json-format/#checks-representation
  */
 
 import { moduleText, parseAddress } from "../../values/address.ts";
 import type { CheckResult, ConfiguredCheck } from "../state/check-results.ts";
 
-/** Data for JSON; undefined where there are none. */
+/** Converts check results to JSON-serializable data. Returns undefined if the list is empty or missing. */
 export function checksData(checks: readonly ConfiguredCheck[] | undefined): readonly object[] | undefined {
   if (checks === undefined || checks.length === 0) return undefined;
   return checks.map((check) => ({
@@ -22,7 +22,10 @@ const instanceData = (one: CheckResult): object => ({
   ...(one.messages.length === 0 ? {} : { problems: one.messages.map((message) => ({ message })) }),
 });
 
-/** How a checkable location is named; keys may have anything in them, names no dots. */
+/**
+ * Returns the address fields of a checkable object. Splitting at the last dot is safe, because only keys can contain
+ * dots.
+ */
 function nameIn({ kind, address }: Pick<ConfiguredCheck, "kind" | "address">): object {
   const resource = kind === "resource" ? parseAddress(address) : undefined;
   if (resource !== undefined)
@@ -49,7 +52,7 @@ function instanceIn({ kind, address }: CheckResult): object {
 
 const moduleMember = (module: string) => (module === "" ? {} : { module });
 
-/** The module part of `module.a["x"].check.b`. */
+/** Returns the module prefix of an address such as `module.a["x"].check.b`. */
 const moduleBefore = (address: string): string =>
   address.startsWith("module.")
     ? address.slice(0, address.lastIndexOf(".", address.lastIndexOf(".") - 1))

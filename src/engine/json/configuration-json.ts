@@ -1,6 +1,6 @@
 /**
- * @module A configuration as `tofu show -json PLANFILE` has it: what policies read that are about how something is
- * written. Circuits are in it as the resources that they compile to.
+ * @module Formats a configuration as `tofu show -json PLANFILE` does, for policies that inspect the source expressions.
+ * Circuits appear as the resources that they compile to.
  * Source: https://opentofu.org/docs/internals/json-format/#configuration-representation
  */
 import {
@@ -24,7 +24,7 @@ import { bodyJson, expressionJson } from "./expression-json.ts";
 
 const ourName = "conn3x";
 
-/** One line. */
+/** Formats a configuration as single-line JSON. */
 export function configurationJson(configuration: Configuration): string {
   return objectText({
     provider_config: objectText(providers(configuration)),
@@ -32,7 +32,7 @@ export function configurationJson(configuration: Configuration): string {
   });
 }
 
-/** The one without an alias is there although nobody wrote it. */
+/** Formats the provider configurations. The default configuration is included even if it has no block. */
 function providers({ providers: blocks }: Configuration): Record<string, string> {
   const written = blocks.map((block) => [aliasOf(block), block] as const);
   const all = written.some(([alias]) => alias === undefined)
@@ -130,7 +130,7 @@ function variableJson(variable: Variable): string {
   });
 }
 
-/** In the declared type, as far as it can be had. */
+/** Evaluates a variable's default value, and converts it to the declared type if possible. */
 function defaultValue({ default: written, type }: Variable): Value | undefined {
   if (written === undefined) return undefined;
   const { value } = evaluate(written, createScope({}));

@@ -1,6 +1,4 @@
-/**
- * @module What the configuration's text says about each resource, in whatever module it is.
- */
+/** @module Collects source-level information about each resource in the root module and its child modules. */
 import { type Allowance, type Configuration, literalString, type Resource } from "../../compiler/index.ts";
 import { isSecretName } from "../../diagnostics/concealed.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
@@ -13,26 +11,32 @@ import { settingRange } from "../evaluate/resources/setting-range.ts";
 import type { WrittenSetting } from "./snapshot.ts";
 
 export interface Declaration {
-  /** Its own, then those of the circuits and module blocks around it. */
+  /** The `allow_findings` entries of the resource, followed by those of the enclosing circuits and module blocks. */
   readonly allowances: readonly Allowance[];
-  /** Settings of `ssh` blocks are `ssh.NAME`. */
+  /**
+   * The settings that appear in the source, or null if the source is unavailable. Settings in `ssh` blocks have the key
+   * `ssh.NAME`.
+   */
   readonly written: Readonly<Record<string, WrittenSetting>> | null;
   readonly notifies: readonly string[];
-  /** The `module` blocks around it, the innermost first. */
+  /** The source ranges of the enclosing `module` blocks, innermost first. */
   readonly calls: readonly SourceRange[];
   rangeOf(path: readonly (string | number)[]): SourceRange;
 }
 
 export interface Declarations {
   readonly allowances: readonly Allowance[];
-  /** Of what is only stored, or in a module that another engine fetched: the nearest `module` block, if any. */
+  /**
+   * Returns the declaration for an address. If the resource exists only in the state, or in a module that an external
+   * engine downloaded, returns the nearest enclosing `module` block, if any.
+   */
   of(address: string): Declaration | undefined;
 }
 
-/** What a resource inherits from the blocks around it. */
+/** The settings that a resource inherits from its enclosing blocks. */
 interface Around extends Pick<Declaration, "allowances" | "notifies" | "calls"> {
   readonly login: ReadonlyMap<string, Expression>;
-  /** Where the hosts are written, which have login settings too. */
+  /** The source range of the circuit's `hosts` setting, which can also contain login settings. */
   readonly hosts?: SourceRange | undefined;
 }
 
@@ -53,7 +57,7 @@ export function declarationsOf(root: Configuration): Declarations {
   };
 }
 
-/** The settings of the provider's `ssh` block. */
+/** Returns the settings of the provider's `ssh` block. */
 export function providerLogin({ providers }: Configuration): ReadonlyMap<string, Expression> {
   return new Map(providers.flatMap(({ body }) => [...loginIn(body)]));
 }
@@ -108,7 +112,10 @@ function* declaredIn(
   }
 }
 
-/** By the address of a resource or module: what has it in its `triggers`, to which `notify` compiles. */
+/**
+ * Maps the address of each resource or module to the resources that list it in `triggers`. The compiler translates
+ * `notify` into `triggers`.
+ */
 function watchersIn({ resources }: Configuration) {
   const pairs = resources.flatMap(({ body, origin, name }) => {
     const triggers = argumentsOf(body).get("triggers");

@@ -1,6 +1,4 @@
-/**
- * @module What a planned change comes to on its host, in the words of circuits.
- */
+/** @module Classifies a planned change by its effect on the host. */
 
 import { kinds } from "../../resources/index.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -12,15 +10,17 @@ import { getPath } from "../../values/walk.ts";
 import type { PlannedChange } from "../plan.ts";
 
 /**
- * - `new`, `updated`, `replaced`, `removed`: as the word says
- * - `taken_over`: it is on the host already, and is changed
- * - `adopted`: it is on the host already, as wanted
- * - `runs`: a command, a handler, or whatever else leaves nothing that could be looked at
- * - `kept`: it leaves the state and stays on the host
- * - `forgotten`: it leaves the state, and there is nothing of it on the host
- * - `recorded`: only the state changes
- * - `left_out`: its `when` is false, or no step notifies it on this host
- * - `none`: nothing at all
+ * The effect of a planned change on its host.
+ *
+ * - `new`, `updated`, `replaced`, `removed`: the object is created, updated, replaced or deleted.
+ * - `taken_over`: an existing object is adopted and changed.
+ * - `adopted`: an existing object is adopted and is already up to date.
+ * - `runs`: a command, a handler or another step without a readable object runs.
+ * - `kept`: the instance is removed from the state, and its object stays on the host.
+ * - `forgotten`: the instance is removed from the state, and has no object on the host.
+ * - `recorded`: only the state changes.
+ * - `left_out`: the `when` condition is false, or no step notifies the handler on this host.
+ * - `none`: nothing changes.
  */
 export type Effect =
   | "new"
@@ -59,7 +59,7 @@ export function effectOf(change: PlannedChange): Effect {
   return decision.found === "different" ? "taken_over" : decision.found === "as_wanted" ? "adopted" : "new";
 }
 
-/** Of what leaves the state, or whose `when` turns false. */
+/** Returns the effect for an instance that is removed from the state, or whose `when` condition becomes false. */
 function endOf({ decision: { keeps }, role }: PlannedChange): Effect {
   if (keeps === "no_object" || role === "handler") return "forgotten";
   return keeps === undefined ? "removed" : "kept";
@@ -67,14 +67,14 @@ function endOf({ decision: { keeps }, role }: PlannedChange): Effect {
 
 const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
 
-/** Whether something is to be done on the host: an update that keeps its revision only records settings. */
+/** Checks whether a change modifies the host. An update that keeps the revision only changes the state. */
 export function changesHost({ before, after, decision }: PlannedChange): boolean {
   if (decision.action !== "update") return decision.action !== "none";
   const [old, now] = [before, after].map((object) => fieldsOf(object)?.get("revision"));
   return old === undefined || now === undefined || !valuesEqual(old, now);
 }
 
-/** Whether what resources of the type make can be found on a host. */
+/** Checks whether resources of a type manage an object that can be read from a host. */
 function isLookedAt(type: string): boolean {
   const kind = kinds.get(type);
   if (kind === undefined) return true;

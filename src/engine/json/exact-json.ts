@@ -1,5 +1,6 @@
 /**
- * @module Builds JSON texts as OpenTofu prints them: numbers are exact, sensitive values are in clear text, and unknown values are omitted.
+ * @module Builds JSON strings as OpenTofu prints them: numbers are exact, sensitive values are in clear text, and
+ * unknown values are omitted.
  */
 
 import { BigFloat } from "../../values/big-float.ts";
@@ -10,7 +11,7 @@ import { isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 import { escapeLikeGo, jsonString } from "../state/json-layout.ts";
 
-/** JSON text on one line. What is unknown is left out of objects and null in lists. */
+/** Formats a value as single-line JSON. Unknown values are omitted from objects and become null in lists. */
 export function exactJson(value: Value | undefined): string {
   if (value === undefined || isUnknown(value)) return "null";
   const { data } = value;
@@ -24,7 +25,7 @@ export function exactJson(value: Value | undefined): string {
   return `{${known.map(([name, inner]) => `${jsonString(name)}:${exactJson(inner)}`).join(",")}}`;
 }
 
-/** Joins JSON texts into an object, so that numbers keep all of their digits. Undefined members are omitted. */
+/** Joins JSON strings into an object, so that numbers keep all of their digits. Undefined members are omitted. */
 export function objectText(members: Readonly<Record<string, string | undefined>>): string {
   const present = Object.entries(members).filter(
     (member): member is [string, string] => member[1] !== undefined,
@@ -34,5 +35,5 @@ export function objectText(members: Readonly<Record<string, string | undefined>>
 
 export const listText = (texts: readonly string[]): string => `[${texts.join(",")}]`;
 
-/** JSON text of plain data. */
+/** Serializes plain JavaScript data as JSON, with the same escaping as Go. */
 export const plainText = (data: unknown): string => escapeLikeGo(JSON.stringify(data));

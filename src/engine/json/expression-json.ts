@@ -1,6 +1,7 @@
 /**
- * @module Expressions as OpenTofu's JSON has them: the value of a constant, or what the expression refers to.
- * Source: https://opentofu.org/docs/internals/json-format/#expression-representation, and what `tofu show -json` prints.
+ * @module Formats expressions for OpenTofu's JSON format, as either a constant value or a list of references.
+ * Source: https://opentofu.org/docs/internals/json-format/#expression-representation, and the output of
+ * `tofu show -json`.
  */
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { findReferences, type Reference } from "../../lang/eval/references.ts";
@@ -12,7 +13,7 @@ import type { BlockSchema } from "../../values/schema/schema.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import { exactJson, listText, objectText, plainText } from "./exact-json.ts";
 
-/** JSON text. A call is not a constant. */
+/** Formats an expression as JSON. A function call is never treated as a constant. */
 export function expressionJson(expression: Expression): string {
   const named = findReferences(expression).flatMap(referenceTexts);
   return objectText({
@@ -26,7 +27,10 @@ function constantJson(expression: Expression): string | undefined {
   return diagnostics.length > 0 || !isWhollyKnown(value) ? undefined : exactJson(value);
 }
 
-/** The arguments of a body and its blocks, by name. What the schema does not have is left out, as `dynamic` is. */
+/**
+ * Formats the arguments and nested blocks of a body as a JSON object. Items that are not in the schema, including
+ * `dynamic` blocks, are omitted.
+ */
 export function bodyJson(body: Body, schema: BlockSchema): string {
   const members: Record<string, string> = {};
   const repeated = new Map<string, string[]>();
@@ -48,7 +52,7 @@ export function bodyJson(body: Body, schema: BlockSchema): string {
 const isRepeated = ({ repeated }: BlockSchema & { readonly repeated?: boolean }): boolean =>
   repeated === true;
 
-/** `a.b["c"].d` → itself and what it is a part of: `a.b["c"].d`, `a.b["c"]`, `a.b`. */
+/** Returns a reference and its prefixes. For example, `a.b["c"].d` yields `a.b["c"].d`, `a.b["c"]` and `a.b`. */
 function referenceTexts({ root, steps }: Reference): readonly string[] {
   const { subject, rest, around } = partsOf(root, steps);
   const inside = rest.map((_, i) => rest.slice(0, rest.length - i).reduce(stepText, subject));
@@ -56,11 +60,11 @@ function referenceTexts({ root, steps }: Reference): readonly string[] {
 }
 
 interface Parts {
-  /** The smallest thing with an address. */
+  /** The most specific addressable object in the reference. */
   readonly subject: string;
-  /** What is read of it. */
+  /** The attribute and index steps that follow the subject. */
   readonly rest: readonly PathStep[];
-  /** What it is one of. */
+  /** The address of the resource or module instance that contains the subject, if any. */
   readonly around: readonly string[];
 }
 
@@ -79,7 +83,7 @@ function partsOf(root: string, steps: readonly PathStep[]): Parts {
   return { subject: one, rest: behind, around: key === undefined ? [] : [first] };
 }
 
-/** Names whose parts have no instances. */
+/** The reference roots whose members cannot have instance keys. */
 const fixedRoots = new Set(["var", "local", "each", "count", "path", "terraform", "tofu", "self"]);
 
 const keyOf = (step: PathStep | undefined): string | number | undefined =>

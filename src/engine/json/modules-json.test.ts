@@ -4,7 +4,7 @@ import { inOrder, memberItems, modulesJson } from "./modules-json.ts";
 
 const place = (address: string) => ({ address, ...parseAddress(address)! });
 
-test("instances are in the modules that they are in", () => {
+test("nests instances under their modules", () => {
   const places = [
     'module.m["x.y"].module.n.conn3x_file.b[0]',
     'module.m["x.y"].conn3x_file.c["k"]',
@@ -24,10 +24,10 @@ test("instances are in the modules that they are in", () => {
   });
 });
 
-test("nothing is an empty module", () => expect(modulesJson([], () => "")).toBe("{}"));
+test("formats an empty list as an empty module", () => expect(modulesJson([], () => "")).toBe("{}"));
 
-// As OpenTofu compares addresses: numbers as numbers, and before texts.
-test("instances have OpenTofu's order", () => {
+// OpenTofu compares numeric keys by value and sorts them before string keys.
+test("sorts instances in the same order as OpenTofu", () => {
   const sorted = [
     "conn3x_directory.z",
     "conn3x_file.a",
@@ -44,7 +44,7 @@ test("instances have OpenTofu's order", () => {
   expect(places.map(({ address }) => address)).toEqual(sorted);
 });
 
-test("the root module has no address", () => {
+test("omits module_address for the root module", () => {
   expect(memberItems(place('conn3x_file.a["module.x"]')).module_address).toBe(undefined);
   expect(memberItems(place('module.m[0].conn3x_file.a["k"]')).module_address).toBe('"module.m[0]"');
 });

@@ -1,5 +1,5 @@
 /**
- * @module Instances in the form of OpenTofu's JSON: where each is, and all of them by the modules that they are in.
+ * @module Formats instance addresses and the module tree for OpenTofu's JSON format.
  * Source: https://opentofu.org/docs/internals/json-format/#values-representation
  */
 import { providerSource } from "../../compiler/index.ts";
@@ -9,16 +9,16 @@ import type { UrnOf } from "../../values/urn.ts";
 import { compareKeys } from "../state/write-state.ts";
 import { listText, objectText, plainText } from "./exact-json.ts";
 
-/** What says which instance something is about. */
+/** The fields that identify a resource instance. */
 export interface InstanceName {
-  /** `module.a.conn3x_file.web__config["web1"]` */
+  /** The full address, such as `module.a.conn3x_file.web__config["web1"]`. */
   readonly address: string;
   readonly type: string;
   readonly name: string;
   readonly key: string | number | undefined;
 }
 
-/** Members of an instance: of a change, or of an object. */
+/** Returns the JSON fields that identify an instance in a resource change or a resource object. */
 export const memberItems = ({ address, type, name, key }: InstanceName) => {
   const module = moduleText({ modules: modulesOf(address) });
   return {
@@ -32,7 +32,7 @@ export const memberItems = ({ address, type, name, key }: InstanceName) => {
   };
 };
 
-/** Our own name for it. */
+/** Returns the URN of an instance as a JSON string, or undefined if it has no URN. */
 export const urnMember = (address: string, urnOf: UrnOf): string | undefined => {
   const urn = urnOf(address);
   return urn === undefined ? undefined : plainText(urn);
@@ -40,7 +40,7 @@ export const urnMember = (address: string, urnOf: UrnOf): string | undefined => 
 
 const modulesOf = (address: string): InstanceAddress["modules"] => parseAddress(address)?.modules ?? [];
 
-/** In OpenTofu's order: by module, type, name and key. */
+/** Sorts instances as OpenTofu does: by module, type, name and key. */
 export function inOrder<T extends InstanceName>(items: readonly T[]): readonly T[] {
   const modules = new Map(items.map(({ address }) => [address, modulesOf(address)]));
   return [...items].sort(
@@ -64,11 +64,11 @@ function compareModules(a: readonly ModuleStep[], b: readonly ModuleStep[]): num
 
 interface ModuleNode {
   readonly resources: string[];
-  /** By address. */
+  /** The child modules, keyed by address. */
   readonly children: Map<string, ModuleNode>;
 }
 
-/** `root_module` with its child modules. */
+/** Formats instances as a `root_module` object with nested child modules. */
 export function modulesJson<T extends InstanceName>(items: readonly T[], json: (item: T) => string): string {
   const root: ModuleNode = { resources: [], children: new Map() };
   for (const item of inOrder(items)) {

@@ -1,8 +1,8 @@
 /**
- * @module A plan in the form of `tofu show -json PLANFILE`, with our reasons, hosts, steps and names added: `urn`, and
- * the rest under `conn3x`.
- * Source: https://opentofu.org/docs/internals/json-format/#plan-representation; `applyable` and `complete` are
- * Terraform's.
+ * @module Formats a plan as `tofu show -json PLANFILE` does. Conn3x adds `urn` fields, and `conn3x` objects with
+ * reasons, hosts and steps.
+ * Source: https://opentofu.org/docs/internals/json-format/#plan-representation. The fields `applyable` and `complete`
+ * come from Terraform.
  */
 
 import type { Configuration } from "../../compiler/index.ts";
@@ -27,13 +27,13 @@ import { runData } from "./run-data.ts";
 import { stateValues, storedJson } from "./state-json.ts";
 import { sensitiveMask, unknownMask } from "./value-mask.ts";
 
-/** One line. Sensitive values are in it, as in OpenTofu's. */
+/** Formats a plan as single-line JSON. As in OpenTofu, the result contains sensitive values in clear text. */
 export function planJson(plan: Plan, configuration: Configuration, urnOf: UrnOf): string {
   const changes = inOrder(plan.changes);
   const context = { urnOf, declarations: declarationsOf(configuration) };
   const listOf = (some: readonly PlannedChange[]) =>
     listText(some.map((change) => changeJson(change, context)));
-  // What is to be destroyed anyway is in no drift: OpenTofu reads it in a plan of its own.
+  // A destroy plan reports no drift, because OpenTofu refreshes in a separate plan before a destroy.
   const drifted = changes.filter(({ stored }) => stored !== undefined && plan.mode !== "destroy");
   const relevant = relevantAttributes(plan, configuration);
   const checks = checksData(plan.checks);
@@ -87,7 +87,7 @@ const valueJson = (change: PlannedChange, urnOf: UrnOf): string =>
     urn: urnMember(change.address, urnOf),
   });
 
-/** The state as the refresh left it. */
+/** Formats the `prior_state` field, which is the state after the refresh. */
 function priorState(plan: Plan, urnOf: UrnOf): string {
   const there = [...plan.changes, ...(plan.leftOut ?? [])]
     .filter(({ before }) => !isNull(before))
@@ -115,7 +115,11 @@ interface ChangeContext {
   readonly declarations: Declarations;
 }
 
-/** An element of `resource_changes`. @param shown the change whose values are written, if secrets are to be masked */
+/**
+ * Formats one element of `resource_changes`.
+ *
+ * @param shown a copy of the change with masked secrets, whose values are written instead of the original ones
+ */
 export function changeJson(
   change: PlannedChange,
   { urnOf, declarations }: ChangeContext,
@@ -166,7 +170,7 @@ const sides = (change: PlannedChange, before: Value, after: Value) => ({
 const textsOf = (data: object): Record<string, string> =>
   Object.fromEntries(Object.entries(data).map(([name, value]) => [name, plainText(value)]));
 
-/** Edits of the configuration, and changes on the host. */
+/** Formats the configuration changes (`edits`) and the changes found on the host (`drift`). */
 const differences = ({ edits, drift }: Decision) => ({
   edits:
     edits.length === 0 ? undefined : listText(edits.map((edit) => differenceJson(edit, "before", "after"))),
@@ -187,7 +191,7 @@ const unknownMember = (value: Value): string | undefined => {
   return mask === "{}" ? undefined : mask;
 };
 
-/** The observed object that replaces the stored one. */
+/** Formats one element of `resource_drift`, which compares the stored object with the object on the host. */
 function driftJson(change: PlannedChange, urnOf: UrnOf): string {
   const { stored, before, host } = change;
   const gone = change.decision.reasons.some(({ kind }) => kind === "gone");
@@ -204,6 +208,6 @@ function driftJson(change: PlannedChange, urnOf: UrnOf): string {
   });
 }
 
-/** `["triggers", 0]` */
+/** Converts an attribute path to an array such as `["triggers", 0]`. */
 const pathData = (path: Path): readonly (string | number)[] =>
   path.map((step) => ("attribute" in step ? step.attribute : "index" in step ? step.index : step.key));

@@ -1,5 +1,5 @@
 /**
- * @module Outputs of a plan as OpenTofu's JSON has them.
+ * @module Formats the outputs of a plan for OpenTofu's JSON format.
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 
@@ -13,17 +13,21 @@ import { unknownMask } from "./value-mask.ts";
 
 type Outputs = readonly OutputChange[];
 
-/** @param shown the outputs whose values are written, if secrets are to be masked */
+/**
+ * Formats the `output_changes` field of a plan.
+ *
+ * @param shown copies of the outputs with masked secrets, whose values are written instead of the original ones
+ */
 export const outputChanges = (outputs: Outputs, shown = outputs): string =>
   objectText(
     Object.fromEntries(outputs.map((output, index) => [output.name, changeJson(output, shown[index]!)])),
   );
 
-/** The outputs as planned; undefined when there are none. */
+/** Formats the planned output values. Returns undefined if no outputs are planned. */
 export const plannedOutputs = (outputs: Outputs): string | undefined =>
   members(outputs, ({ after, sensitive }) => after && outputJson(after, sensitive));
 
-/** The outputs as stored. */
+/** Formats the output values of the prior state. Returns undefined if the state has no outputs. */
 export const priorOutputs = (outputs: Outputs): string | undefined =>
   members(outputs, ({ before, sensitive }) => before && outputJson(before, sensitive));
 
@@ -42,7 +46,7 @@ const outputJson = (value: Value, sensitive: boolean): string =>
     value: isWhollyKnown(value) ? exactJson(value) : undefined,
   });
 
-/** An output is sensitive as a whole, or not at all. */
+/** Formats the change to one output. Sensitivity always applies to the whole output value. */
 function changeJson(output: OutputChange, { before, after, sensitive }: OutputChange): string {
   return objectText({
     actions: plainText([actionOf(output.before, output.after)]),

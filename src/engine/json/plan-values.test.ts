@@ -1,4 +1,4 @@
-/** The three trees of a JSON plan, by hand. */
+/** Tests value decoding with handwritten known, unknown and sensitive trees from a JSON plan. */
 import { expect, test } from "vitest";
 import { parseJson } from "../../values/json/json-text.ts";
 import { withMark } from "../../values/marks.ts";
@@ -32,7 +32,7 @@ const value = (known: string, type: Type, unknown = "false", sensitive = "false"
 
 const file = objectOf({ path: stringType, size: numberType, tags: listOf(stringType) });
 
-test("attributes that are left out are null, those that are unknown are so", () => {
+test("decodes omitted attributes as null unless they are flagged as unknown", () => {
   expect(value('{"path":"/a"}', file, '{"size":true}')).toEqual(
     objectValue({
       path: stringValue("/a"),
@@ -42,21 +42,21 @@ test("attributes that are left out are null, those that are unknown are so", () 
   );
 });
 
-test("a null object is null though its unknown parts are an object", () => {
+test("decodes a null object as null even if its unknown mask is an object", () => {
   expect(isNull(value("null", file, "{}"))).toBe(true);
 });
 
-test("an unknown element stands in its place", () => {
+test("keeps an unknown list element at its index", () => {
   expect(value('["a",null]', listOf(stringType), "[false,true]")).toEqual(
     listValue(stringType, [stringValue("a"), unknownValue(stringType)]),
   );
 });
 
-test("numbers keep all their digits", () => {
+test("preserves all digits of a large number", () => {
   expect(value("9007199254740993", numberType)).toEqual(numberValue(9007199254740993n));
 });
 
-test("what is sensitive is marked, at any depth", () => {
+test("marks sensitive values at any depth", () => {
   const shown = value('{"a":"1","b":"2"}', mapOf(stringType), "false", '{"b":true}');
   expect(shown).toEqual(
     mapValue(
@@ -71,19 +71,19 @@ test("what is sensitive is marked, at any depth", () => {
   expect(value("null", stringType, "true", "true")).toEqual(withMark(unknownValue(stringType), "sensitive"));
 });
 
-test("a set has no order", () => {
+test("ignores the order of set elements", () => {
   expect(value('["b","a"]', setOf(stringType))).toEqual(
     setValue(stringType, [stringValue("a"), stringValue("b")]),
   );
 });
 
-test("what is dynamic has the shape of the JSON", () => {
+test("infers the type of a dynamic value from its JSON structure", () => {
   expect(value('["a",{"b":null}]', dynamicType)).toEqual(
     tupleValue([stringValue("a"), objectValue({ b: nullValue(dynamicType) })]),
   );
 });
 
-test("where there is no schema, objects are maps", () => {
+test("decodes objects as maps when the schema is unknown", () => {
   const shown = value('{"tags":{"a":"1"}}', unknownSchema);
   expect(shown.type.kind).toBe("map");
   expect((shown.data as ReadonlyMap<string, Value>).get("tags")?.type.kind).toBe("map");

@@ -1,6 +1,6 @@
 /**
- * @module Values of a JSON plan: the known parts, which parts are unknown, and which are sensitive come as three trees of
- * the same shape.
+ * @module Decodes values from a JSON plan. Each value is stored as three parallel trees: the known data, an unknown
+ * mask and a sensitive mask.
  * Source: https://opentofu.org/docs/internals/json-format/#change-representation
  */
 
@@ -33,18 +33,20 @@ import { stepType } from "../../values/walk.ts";
 
 export interface PlanValue {
   readonly known: Json | undefined;
-  /** `true` where the value is known only after apply. */
+  /** A mask that is `true` at each path whose value is known only after the apply. */
   readonly unknown?: Json | undefined;
-  /** `true` where it is sensitive. */
+  /** A mask that is `true` at each path whose value is sensitive. */
   readonly sensitive?: Json | undefined;
 }
 
-/** A type that is not known, of which each object is taken for a map: attributes of other providers' resources. */
+/**
+ * The placeholder type for resources of other providers, whose schema is unavailable. Every object is decoded as a map.
+ */
 export const unknownSchema: Type = mapOf(dynamicType);
 
 /**
- * The value of the type `type` that the trees stand for, sensitive parts marked. What is dynamic, or does not fit the
- * type, has the shape of the JSON.
+ * Decodes the three trees into a value of the given type, and marks its sensitive parts. If a part is dynamic or does
+ * not match the type, its type is inferred from the JSON structure.
  */
 export function planValue(from: PlanValue, type: Type): Value {
   const value = from.unknown === true ? unknownValue(type) : knownValue(from, type);
@@ -94,11 +96,11 @@ function entries(from: PlanValue, known: JsonObject, type: Type): Value {
 const item = (json: Json | undefined, index: number): Json | undefined =>
   isJsonArray(json) ? json[index] : undefined;
 
-/** Whether it is a plan, in a form that is known: later minor versions only add to it. */
+/** Checks whether a JSON plan or state has `format_version` 1.x. Later minor versions are backward compatible. */
 export const isPlan = (json: Json | undefined): json is Json =>
   /^1\./.test(textAt(json, "format_version") ?? "");
 
-/** The stored resources of a module and of the modules in it. */
+/** Returns the resources of a module and all of its descendant modules in a JSON state. */
 export const storedResources = (module: Json): readonly Json[] => [
   ...arrayAt(module, "resources"),
   ...arrayAt(module, "child_modules").flatMap(storedResources),

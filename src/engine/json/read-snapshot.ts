@@ -1,5 +1,5 @@
 /**
- * @module Reads a snapshot: what `show -json` printed of a state or a plan, ours or another engine's.
+ * @module Reads a snapshot, which is the output of `show -json` for a state or a plan from any engine.
  * Source: https://opentofu.org/docs/internals/json-format/#values-representation
  */
 import { providerSchema } from "../../core/index.ts";
@@ -15,12 +15,15 @@ import { isPlan, planValue, storedResources, unknownSchema } from "./plan-values
 
 export interface SnapshotFile {
   readonly file: string;
-  /** By address: what a state has, or what a plan leads to. Sensitive parts are marked. */
+  /**
+   * The objects in a state, or the planned objects in a plan, keyed by instance address. Sensitive parts are marked.
+   */
   readonly objects: ReadonlyMap<string, Value>;
-  /** Whether it is a plan of a part of the configuration. */
+  /** Whether the snapshot is a plan that covers only part of the configuration. */
   readonly isPartial: boolean;
 }
 
+/** Reads and parses a snapshot file. Returns an error diagnostic if the file is unreadable or invalid. */
 export function readSnapshot(file: string): SnapshotFile | Diagnostic {
   try {
     return parseSnapshot(file, readRegularSync(file, { pipes: true }).toString("utf8"));
@@ -35,7 +38,7 @@ export function readSnapshot(file: string): SnapshotFile | Diagnostic {
 
 function parseSnapshot(file: string, text: string): SnapshotFile | Diagnostic {
   const json = tryParseJson(text);
-  // Of an empty state OpenTofu prints the version of the format alone.
+  // For an empty state, OpenTofu prints only `format_version`.
   if (!isPlan(json) || (fieldOf(json, "terraform_version") === undefined && Object.keys(json!).length > 1))
     return errorDiagnostic(
       "invalid-snapshot",

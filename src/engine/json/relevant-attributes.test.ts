@@ -50,8 +50,8 @@ const shown = (...addresses: readonly string[]) =>
     ({ resource, attribute }) => `${resource} ${attribute.join(".")}`,
   );
 
-// As OpenTofu 1.12.6 and Terraform 1.11.4 have them for such a configuration.
-test("through locals, variables and outputs of modules, in every instance", () => {
+// The expected results match OpenTofu 1.12.6 and Terraform 1.11.4.
+test("follows references through locals, variables and outputs in every module instance", () => {
   expect(
     shown(
       "conn3x_command.root",
@@ -72,7 +72,7 @@ test("through locals, variables and outputs of modules, in every instance", () =
   ]);
 });
 
-test("only of what changes", () => {
+test("includes only attributes that changed resources refer to", () => {
   expect(shown("conn3x_command.root")).toEqual([]);
   expect(shown('module.m["b"].conn3x_command.second')).toEqual(['module.m["b"].conn3x_command.first stdout']);
 });

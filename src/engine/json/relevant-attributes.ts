@@ -1,6 +1,6 @@
 /**
- * @module Which parts of which resources contribute to a plan's changes, directly or through locals, variables and outputs
- * of modules.
+ * @module Finds the resource attributes that contribute to a plan's changes, either directly or through locals,
+ * variables and module outputs.
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation (`relevant_attributes`)
  */
 import { type Configuration, expressionsOf, type ModuleCall } from "../../compiler/index.ts";
@@ -12,21 +12,21 @@ import { compareText } from "../../values/set-order.ts";
 import type { Plan } from "../plan.ts";
 
 export interface RelevantAttribute {
-  /** Address of a resource, or of an instance where the expression names one. */
+  /** The address of the resource, or of one instance if the reference includes a key. */
   readonly resource: string;
-  /** Path in its object; empty for all of it. */
+  /** The path of the attribute. It is empty if the reference is to the whole object. */
   readonly attribute: readonly (string | number)[];
 }
 
-/** The root module, or an instance of one that is called. */
+/** The root module or an instance of a child module. */
 interface Origin {
-  /** `module.a["x"]`; empty for the root module. */
+  /** The module address, such as `module.a["x"]`. It is empty for the root module. */
   readonly address: string;
   readonly configuration: Configuration;
   readonly caller: { readonly origin: Origin; readonly call: ModuleCall } | undefined;
 }
 
-/** Sorted; each once. */
+/** Returns the attributes that contribute to a plan's changes, sorted and without duplicates. */
 export function relevantAttributes(plan: Plan, configuration: Configuration): readonly RelevantAttribute[] {
   const origins = originsOf(plan, { address: "", configuration, caller: undefined });
   const found = new Map<string, RelevantAttribute>();
@@ -47,7 +47,7 @@ export function relevantAttributes(plan: Plan, configuration: Configuration): re
   return [...found].sort(([a], [b]) => compareText(a, b)).map(([, one]) => one);
 }
 
-/** By address: the modules that have instances in the plan, and those that these are in. */
+/** Returns the modules that contain planned instances, together with their ancestors, keyed by address. */
 function originsOf({ changes }: Plan, root: Origin): ReadonlyMap<string, Origin> {
   const origins = new Map([[root.address, root]]);
   const enter = (caller: Origin, { name, key }: ModuleStep): Origin | undefined => {
@@ -69,7 +69,7 @@ function originsOf({ changes }: Plan, root: Origin): ReadonlyMap<string, Origin>
   return origins;
 }
 
-/** Everything that is evaluated of what changes. */
+/** Yields every expression of the changed resources and changed root outputs. */
 function* changing(plan: Plan, origins: ReadonlyMap<string, Origin>) {
   const changed = new Set(
     plan.changes.flatMap(({ decision, address }) => {
@@ -88,11 +88,11 @@ function* changing(plan: Plan, origins: ReadonlyMap<string, Origin>) {
   }
 }
 
-/** What has a name and stands for an expression: a local value, a variable of a module, an output of one. */
+/** A named expression: a local value, a module input variable or a module output. */
 interface Named {
   readonly name: string;
   readonly expression: Expression;
-  /** Whose names the expression uses. */
+  /** The module in which the expression is evaluated. */
   readonly origin: Origin;
 }
 
@@ -124,7 +124,10 @@ function namedBy(
   }
 }
 
-/** Of all instances of the module, or of the one that is named; all outputs where none is named. */
+/**
+ * Resolves a module reference to outputs. A reference without a key covers all module instances, and one without an
+ * output name covers all outputs.
+ */
 function outputsMeant(
   name: string,
   { steps, remainingSteps: beyond = [] }: Reference,

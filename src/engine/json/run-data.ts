@@ -1,6 +1,4 @@
-/**
- * @module What a plan in JSON says about the run as a whole, under `conn3x`.
- */
+/** @module Builds the top-level `conn3x` object of a JSON plan, which describes the run as a whole. */
 import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import { isSecretName } from "../../diagnostics/concealed.ts";
@@ -20,7 +18,7 @@ export const runData = (plan: Plan, configuration: Configuration): Omit<Snapshot
   ssh: loginDefaults(plan, configuration),
 });
 
-/** Outside of circuits a host has no name but its address. */
+/** Counts the hosts in a plan. Outside circuits, hosts have no names and are identified by their SSH address. */
 function hostCount({ changes, leftOut = [], coverage }: Plan): number {
   const names = [...changes, ...leftOut].map(
     ({ host, before, after }) => host ?? getPath(isNull(after) ? before : after, at("ssh", "address"))?.data,
@@ -28,7 +26,10 @@ function hostCount({ changes, leftOut = [], coverage }: Plan): number {
   return Math.max(coverage?.hosts.all ?? 0, new Set(names.filter((name) => typeof name === "string")).size);
 }
 
-/** Secrets of logins are never stored, so whatever could be or contain one is left out. */
+/**
+ * Evaluates the provider's `ssh` block. Login secrets must never be stored, so any value that could contain one is
+ * omitted.
+ */
 function loginDefaults(plan: Plan, configuration: Configuration): JsonObject {
   const written = [...providerLogin(configuration)].filter(([name]) => !isSecretName(name));
   if (written.length === 0) return {};

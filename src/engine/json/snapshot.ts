@@ -1,5 +1,5 @@
 /**
- * @module The form of a plan in JSON, as far as Conn3x adds to it or analyzers commonly read it. Types only.
+ * @module Types for the JSON plan format. They cover Conn3x's additions and the fields that analyzers commonly read.
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 
@@ -9,7 +9,10 @@ import type * as tree from "../../values/json/json-tree.ts";
 export type Json = tree.Json<number>;
 export type JsonObject = tree.JsonObject<number>;
 
-/** A plan as `conn3x show -json` prints it. Analyzers get `"(sensitive value)"` for what is sensitive. */
+/**
+ * A plan as `conn3x show -json` prints it. Analyzers receive the string `"(sensitive value)"` in place of each
+ * sensitive value.
+ */
 export interface Snapshot {
   readonly resource_changes: readonly ResourceChange[];
   readonly conn3x: {
@@ -54,8 +57,8 @@ export interface ResourceChange {
     readonly circuit: string | null;
     readonly step: string | null;
     /**
-     * Changes the host: `new`, `taken_over`, `updated`, `replaced`, `removed`, `runs`.
-     * Does not: `adopted`, `kept`, `forgotten`, `recorded`, `left_out`, `none`.
+     * The effect of the change. The values `new`, `taken_over`, `updated`, `replaced`, `removed` and `runs` modify the
+     * host. The values `adopted`, `kept`, `forgotten`, `recorded`, `left_out` and `none` do not.
      */
     readonly effect: string;
     /** Whether it applies after this plan: it is not removed, and its `when` is not false. */

@@ -14,7 +14,10 @@ import { exactJson, objectText, plainText } from "./exact-json.ts";
 import { type InstanceName, memberItems, modulesJson, urnMember } from "./modules-json.ts";
 import { sensitiveMask } from "./value-mask.ts";
 
-/** One line. Sensitive values are in it, as in OpenTofu's. A state that was never written has no `values`. */
+/**
+ * Formats a state as single-line JSON. As in OpenTofu, sensitive values are in clear text. `values` is omitted if the
+ * state has never been written.
+ */
 export function stateJson(file: StateFile, urnOf: UrnOf): string {
   const checks = checksData(readCheckResults(file.checkResults));
   return objectText({
@@ -34,7 +37,7 @@ const valuesJson = (file: StateFile, urnOf: UrnOf): string =>
     ),
   });
 
-/** Of JSON texts. */
+/** Builds the `values` object of a state from fields that are already formatted as JSON. */
 export const stateValues = (members: {
   readonly outputs: string | undefined;
   readonly root_module: string;
@@ -50,7 +53,7 @@ function resourceJson(instance: StoredInstance & InstanceName, urnOf: UrnOf): st
   return storedJson(instance, stored, urnOf, { deposed: stored.deposed, ...texts });
 }
 
-/** An instance as it is stored, with the JSON texts of its object. */
+/** Formats an instance in the state. The last argument holds its attributes and sensitive mask as JSON strings. */
 export const storedJson = (
   instanceName: InstanceName,
   stored: {
@@ -79,7 +82,7 @@ export function outputsJson(outputs: ReadonlyMap<string, StateOutput>): string {
   return layOut(outputsMember(outputs), 0);
 }
 
-/** The same on one line. */
+/** Formats all outputs as a single-line JSON object. */
 function outputsMember(outputs: ReadonlyMap<string, StateOutput>): string {
   const members = [...outputs]
     .sort(([a], [b]) => compareText(a, b))
@@ -90,5 +93,5 @@ function outputsMember(outputs: ReadonlyMap<string, StateOutput>): string {
   return `{${members.join(",")}}`;
 }
 
-/** One value on one line. */
+/** Applies Go's escaping to a single-line JSON value, to match OpenTofu's output. */
 export const compactJson = (json: string): string => escapeLikeGo(json);

@@ -21,15 +21,15 @@ const value = objectValue({
   list: listValue(numberType, [numberValue(1), unknownValue(numberType)]),
 });
 
-// As OpenTofu 1.12.6 showed a plan of a `terraform_data` with such an input.
-test("masks have true at a place, and nothing where an object has none", () => {
+// The expected masks come from an OpenTofu 1.12.6 plan of a `terraform_data` resource with this input.
+test("sets true at sensitive or unknown paths and omits the other attributes", () => {
   expect(sensitiveMask(value)).toEqual({ secret: true, list: [false, false] });
   expect(unknownMask(value)).toEqual({ later: true, list: [false, true] });
   expect(unknownMask(stringValue("known"))).toEqual({});
   expect(sensitiveMask(nullValue(stringType))).toBe(false);
 });
 
-test("exact JSON has everything that is known, shown JSON nothing that is sensitive", () => {
+test("includes sensitive values in exact JSON and masks them in displayed JSON", () => {
   expect(exactJson(value)).toBe('{"list":[1,null],"none":null,"plain":"\\u003ca\\u003e","secret":"s"}');
   expect(exactJson(numberValue(2n ** 70n))).toBe("1180591620717411303424");
   expect(shownJson(value)).toEqual({

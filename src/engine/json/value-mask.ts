@@ -1,18 +1,23 @@
 /**
- * @module Where a value is sensitive, and where it is not known yet, in the form that OpenTofu's JSON has: `true` at such
- * a path, nothing where an object has none.
- * Source: https://opentofu.org/docs/internals/json-format/#change-representation, and what `tofu show -json` 1.12 prints.
+ * @module Builds the sensitive and unknown masks of OpenTofu's JSON format. A mask is `true` at each matching path, and
+ * omits object attributes that do not match.
+ * Source: https://opentofu.org/docs/internals/json-format/#change-representation, and the output of `tofu show -json`
+ * 1.12.
  */
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { isMarked, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../../values/walk.ts";
 import type { Json } from "./snapshot.ts";
 
-/** @param schema of an object: what it says is sensitive is so although it is null */
+/**
+ * Returns the mask of the sensitive parts of a value.
+ *
+ * @param schema the object's schema. Attributes that it declares sensitive are flagged even if they are null.
+ */
 export const sensitiveMask = (value: Value, schema?: BlockSchema): Json =>
   maskOf(value, (inner) => isMarked(inner, "sensitive"), schema);
 
-/** `{}` if everything is known. */
+/** Returns the mask of the unknown parts of a value, or `{}` if the value is fully known. */
 export const unknownMask = (value: Value): Json => (isWhollyKnown(value) ? {} : maskOf(value, isUnknown));
 
 function maskOf(value: Value, is: (value: Value) => boolean, schema?: BlockSchema): Json {

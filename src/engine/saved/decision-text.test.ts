@@ -23,7 +23,7 @@ const decision: Decision = {
   existing,
 };
 
-test("what is to be taken over is as it was, but for what is sensitive of it", () => {
+test("round-trips the object to adopt and replaces its sensitive values with unknown values", () => {
   const text = JSON.stringify(decisionText(decision));
   expect(text).not.toContain("HUSH");
   expect(Buffer.from(JSON.parse(text).existing.value, "base64").toString("latin1")).not.toContain("HUSH");
@@ -35,7 +35,7 @@ test("what is to be taken over is as it was, but for what is sensitive of it", (
     expect(getPath(read.existing!, at(name))).toEqual(getPath(existing, at(name)));
 });
 
-test("a decision without it has none", () => {
+test("round-trips a decision that has no existing object", () => {
   const { existing: _, ...plain } = decision;
   expect(textDecision(JSON.parse(JSON.stringify(decisionText(plain))))).toEqual(plain);
 });

@@ -1,6 +1,4 @@
-/**
- * @module Decisions as they are in a file. Values are base64 of MessagePack that names their types.
- */
+/** @module Serializes decisions for saved plans. Values are encoded as base64 MessagePack that includes their types. */
 import type { Decision, PropertyChange } from "../../revision/decision.ts";
 import { markPaths, unmarkDeep } from "../../values/marks.ts";
 import { decodeMsgpack, encodeMsgpack } from "../../values/msgpack/msgpack.ts";
@@ -26,7 +24,10 @@ const textChange = ({ path, before, after }: ReturnType<typeof changeText>): Pro
   after: after === undefined ? undefined : textValue(after),
 });
 
-/** What is there of an object to take over. What is sensitive of it is in no file: it is not known again. */
+/**
+ * Serializes the existing object that a create adopts. Sensitive values are replaced with unknown values, so that they
+ * are never written to the file.
+ */
 function existingText(existing: Value) {
   const { value, paths } = unmarkDeep(existing);
   const shown = paths.reduce(
@@ -42,7 +43,7 @@ const textExisting = ({ value, hidden }: ReturnType<typeof existingText>): Value
     hidden.map(({ path, marks }) => ({ path, marks: new Set(marks) })),
   );
 
-/** What JSON can hold. */
+/** Converts a decision to JSON-serializable data. */
 export const decisionText = ({ existing, ...decision }: Decision) => ({
   ...decision,
   ...(existing === undefined ? {} : { existing: existingText(existing) }),

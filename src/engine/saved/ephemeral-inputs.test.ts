@@ -19,11 +19,11 @@ const input = (name: string, value: string) => ({ name, text: value, source: "-v
 
 const planned = storedInputs([input("plain", "a"), input("secret", "b"), input("secret", "c")], declared);
 
-test("what is ephemeral is stored by its name alone", () => {
+test("stores only the name of an ephemeral variable", () => {
   expect(planned).toEqual({ variables: [input("plain", "a")], ephemeral: ["secret"] });
 });
 
-test("it is wanted again, and nothing else counts", () => {
+test("requires the same ephemeral variables at apply time and ignores other inputs", () => {
   const given = [input("plain", "other"), input("secret", "d")];
   expect(inputsAgain(planned, given, declared)).toEqual({
     inputs: [input("plain", "a"), input("secret", "d")],
@@ -37,7 +37,7 @@ test("it is wanted again, and nothing else counts", () => {
   ]);
 });
 
-test("for showing the plan it is not known", () => {
+test("treats an ephemeral variable as unknown when displaying the plan", () => {
   expect(inputsToShow(planned).map(({ name, form }) => [name, form])).toEqual([
     ["plain", undefined],
     ["secret", "broken"],

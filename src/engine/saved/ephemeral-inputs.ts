@@ -1,6 +1,6 @@
 /**
- * @module Values of ephemeral variables beside a saved plan: no file holds them, so that they are given again when it is
- * applied, for the variables that had one when it was made.
+ * @module Handles ephemeral variables in saved plans. Their values are never stored, so each one that was set during
+ * planning must be set again for the apply.
  */
 import type { Configuration } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -14,20 +14,21 @@ const isEphemeral = ({ variables }: Declared, name: string): boolean =>
 export interface InputsOfPlan {
   /** The inputs that a saved plan may store. */
   readonly variables: readonly VariableInput[];
-  /** Names of the ephemeral variables that had a value from outside. */
+  /** The names of the ephemeral variables that were set when the plan was created. */
   readonly ephemeral: readonly string[];
 }
 
-/** What a plan that was made with these inputs stores of them. */
+/** Returns the inputs to store in a saved plan. Only the names of ephemeral variables are kept. */
 export const storedInputs = (inputs: readonly VariableInput[], declared: Declared): InputsOfPlan => ({
   variables: inputs.filter(({ name }) => !isEphemeral(declared, name)),
   ephemeral: [...new Set(inputs.map(({ name }) => name))].filter((name) => isEphemeral(declared, name)),
 });
 
 /**
- * The stored inputs with what is given now.
+ * Combines the inputs of a saved plan with the current values of its ephemeral variables. Reports an error for an
+ * ephemeral variable that was set in only one of the two runs.
  *
- * @param given all that is given from outside: only what is ephemeral counts of it
+ * @param given all current inputs, of which only the ephemeral ones are used
  */
 export function inputsAgain(
   { variables, ephemeral }: InputsOfPlan,
@@ -47,7 +48,7 @@ export function inputsAgain(
   };
 }
 
-/** For looking at the plan again: what nobody keeps is not known. */
+/** Returns the inputs for displaying a saved plan, with unknown values for its ephemeral variables. */
 export const inputsToShow = ({ variables, ephemeral }: InputsOfPlan): readonly VariableInput[] => [
   ...variables,
   ...ephemeral.map((name): VariableInput => ({ name, text: "", form: "broken", source: "" })),

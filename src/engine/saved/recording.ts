@@ -1,6 +1,4 @@
-/**
- * @module Records a provider's answers while a plan is made, and replays them when it is applied.
- */
+/** @module Records the provider's responses during planning, and replays them when a saved plan is applied. */
 
 import { createHash } from "node:crypto";
 import type {
@@ -16,10 +14,13 @@ import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../diagnost
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
 import { decisionText, textDecision, textValue, valueText } from "./decision-text.ts";
 
-/** One answer as it is in a file. Values are base64 of MessagePack that names their types; bytes are base64. */
+/**
+ * A provider response as stored in a saved plan. Values are encoded as base64 MessagePack that includes their types,
+ * and bytes as base64.
+ */
 export interface RecordedAnswer {
   readonly call: "read" | "plan" | "import" | "data";
-  /** SHA-256 of the request. */
+  /** The SHA-256 hash of the request. */
   readonly request: string;
   readonly answer: unknown;
 }
@@ -42,6 +43,7 @@ export interface RecordingProvider {
   answers(): readonly RecordedAnswer[];
 }
 
+/** Wraps a provider to record its responses to read, plan and import requests. */
 export function recording(provider: Provider): RecordingProvider {
   const calls: Call[] = [];
   return {
@@ -85,7 +87,10 @@ function recorded(provider: Provider, one: Call): RecordedAnswer {
   }
 }
 
-/** The provider with recorded answers in place of reads, plans and imports. What was not recorded is a sign of change. */
+/**
+ * Wraps a provider to serve read, plan and import requests from recorded responses. A request without a recording means
+ * that an input has changed, and yields a stale-plan error.
+ */
 export function replaying(provider: Provider, answers: readonly RecordedAnswer[]): Provider {
   const known = new Map(
     answers.map(({ call, request, answer }) => [`${call} ${request}`, withStoredCodes(answer)]),
@@ -138,7 +143,7 @@ const changedInput = stale(
 const readKey = ({ type, current, private: secret, login }: ReadRequest): string =>
   digest([type, valueText(current), bytesText(secret), login === undefined ? null : valueText(login)]);
 
-/** What is write-only is no part of it: no file is to have as much as its hash. */
+/** Hashes a plan request. Write-only attributes are excluded, because not even their hashes may be stored. */
 const planKey = (
   { schema }: Provider,
   { type, prior, config, priorPrivate, unsettled = false }: PlanRequest,

@@ -51,7 +51,7 @@ async function saved(): Promise<Partial<RunOptions>> {
   return { saved: plan };
 }
 
-test("is applied as it was made, with its variables, and asks no host what it knows", async () => {
+test("applies a saved plan with its stored variables and does not refresh again", async () => {
   await engine.apply(steps("one"));
   engine.hosts.files.set("h1:/a", "by hand");
   const mark = [{ name: "mark", text: "t0ps3cret", source: "-var" }];
@@ -66,23 +66,23 @@ test("is applied as it was made, with its variables, and asks no host what it kn
   expect(engine.hosts.log).toEqual(["forget h1:run", "write h1:/a", "run h1:run"]);
 });
 
-test("holds for a first apply and for a destroy", async () => {
+test("applies saved plans for an initial apply and for a destroy", async () => {
   await save(steps("one"));
   expect(await engine.apply(steps("one"), await saved())).toMatchObject({ created: 4 });
   await save(steps("one"), { mode: "destroy" });
   expect(await engine.apply(steps("one"), await saved())).toMatchObject({ deleted: 4 });
 });
 
-test("can be read by its owner only", async () => {
+test("makes the plan file readable only by its owner", async () => {
   writeFileSync(path, "old", { mode: 0o644 });
   await save(steps("one"));
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
-describe("is refused as stale", () => {
+describe("a stale saved plan", () => {
   const problems = async (text: string) => engine.problems(text, await saved());
 
-  test("when something was applied in between", async () => {
+  test("is rejected after another apply", async () => {
     await engine.apply(steps("one"));
     await save(steps("two"));
     await engine.apply(steps("three"));
@@ -91,7 +91,7 @@ describe("is refused as stale", () => {
     ]);
   });
 
-  test("on another state", async () => {
+  test("is rejected for a state with a different lineage", async () => {
     await engine.apply(steps("one"));
     await save(steps("two"));
     const other = readFileSync(engine.statePath, "utf8").replace(/"lineage": "[^"]+"/, '"lineage": "x"');
@@ -101,13 +101,13 @@ describe("is refused as stale", () => {
     ]);
   });
 
-  test("when the configuration was edited", async () => {
+  test("is rejected after the configuration was edited", async () => {
     await save(steps("one"));
     expect(await problems(steps("two"))).toEqual([expect.stringContaining("The configuration has changed")]);
     expect(existsSync(engine.statePath)).toBe(false);
   });
 
-  test("when a file that the configuration reads was edited", async () => {
+  test("is rejected after a file that the configuration reads was edited", async () => {
     const file = join(dirname(path), "text");
     writeFileSync(file, "one");
     const text = steps(`\${trimspace(file("${file}"))}`);
@@ -118,7 +118,7 @@ describe("is refused as stale", () => {
     ]);
   });
 
-  test("when a host changed since: that host is left alone", async () => {
+  test("is applied only to the hosts that have not changed since planning", async () => {
     await engine.apply(steps("one"));
     await save(steps("two"));
     engine.hosts.files.set("h1:/a", "by hand");
@@ -129,24 +129,24 @@ describe("is refused as stale", () => {
 });
 
 test.each([
-  ["text", Buffer.from("hello")],
-  ["another version", gzipSync('{"conn3x_plan": 99}')],
-  ["something else in gzip", gzipSync("[1]")],
-])("what is no plan is refused: %s", async (_, bytes) => {
+  ["plain text", Buffer.from("hello")],
+  ["an unsupported format version", gzipSync('{"conn3x_plan": 99}')],
+  ["gzipped JSON that is not a plan", gzipSync("[1]")],
+])("rejects a plan file that contains %s", async (_, bytes) => {
   writeFileSync(path, bytes);
   const { problem } = await readSavedPlan(path);
   expect(problem?.summary).toBe(`Invalid plan file ${path}`);
 });
 
-test("a file that unpacks to gigabytes is refused before it does", async () => {
-  // Four members of 80 MiB each, in a file of 320 KiB: gzip's members follow one another.
+test("rejects a file that exceeds the size limit when decompressed", async () => {
+  // Gzip members can be concatenated, so a 320 KiB file can hold four members of 80 MiB each.
   const member = gzipSync(Buffer.alloc(80 * 2 ** 20));
   writeFileSync(path, Buffer.concat([member, member, member, member]));
   const { problem } = await readSavedPlan(path);
   expect(problem?.detail).toBe("The file exceeds the limit of 256 MiB when decompressed.");
 });
 
-test("a plan that was edited is refused, and an untouched one is not", async () => {
+test("accepts an unmodified plan file and rejects an edited one", async () => {
   await engine.apply(steps("one"));
   await save(steps("two"));
   expect(await readSavedPlan(path)).not.toHaveProperty("problem");
@@ -158,7 +158,7 @@ test("a plan that was edited is refused, and an untouched one is not", async () 
 });
 
 test.each(["OperationTypePlan", "OperationTypeApply"] as const)(
-  "a plan file cannot choose the state path in %s",
+  "ignores a state path injected into the plan file during %s",
   async (operation) => {
     await save(steps("one"));
     const plan = (await saved()).saved!;

@@ -1,9 +1,9 @@
 /**
- * @module A plan in a file: what the provider answered while it was made, what was asked for, and which state and
- * configuration it belongs to. Applying it decides anew from these answers, so that exactly what was shown is done, and
- * refuses when anything that it rests on has changed.
+ * @module Reads and writes saved plans. A saved plan contains the provider's responses during planning, the options of
+ * the run, and the identity of the state and the configuration. Applying it recomputes the plan from those responses,
+ * which reproduces the reviewed changes exactly. The plan is rejected if any of its inputs has changed.
  *
- * The file is gzip-compressed JSON. It holds values in clear, sensitive ones too, and is readable by its owner only.
+ * The file is gzip-compressed JSON. It contains sensitive values in clear text, so only its owner can read it.
  */
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
@@ -22,7 +22,7 @@ import { type RecordedAnswer, stale } from "./recording.ts";
 
 const version = 4;
 
-/** What was asked for. */
+/** The options with which a saved plan was created. */
 export interface PlannedOptions extends SelectionNames, InputsOfPlan {
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
@@ -30,23 +30,23 @@ export interface PlannedOptions extends SelectionNames, InputsOfPlan {
 }
 
 export interface SavedPlan {
-  /** The state that the plan was made from. */
+  /** The identity of the state from which the plan was created. */
   readonly state: StateIdentity;
   readonly configuration: string;
   readonly options: PlannedOptions;
-  /** When it was made: `plantimestamp()` says so again. */
+  /** The time at which the plan was created. `plantimestamp()` returns the same time during the apply. */
   readonly planTime: Date;
   readonly answers: readonly RecordedAnswer[];
 }
 
-/** Of the programs that provide kinds, as one text; empty without any. */
+/** Returns the checksums of all plug-in programs as one string, which is empty if no plug-ins are loaded. */
 export const pluginChecksums = (): string =>
   [...providerSchema.resources.values()]
     .flatMap(({ checksum }) => checksum ?? [])
     .sort()
     .join();
 
-/** SHA-256 over all files of a configuration, those of its modules included, and the programs of its plug-ins. */
+/** Returns the SHA-256 hash of all files of a configuration and its modules, and of the plug-in checksums. */
 export function configurationDigest(configuration: Configuration): string {
   const hash = createHash("sha256");
   const add = ({ files, modules }: Configuration): void => {
@@ -57,7 +57,7 @@ export function configurationDigest(configuration: Configuration): string {
   return hash.update(pluginChecksums()).digest("hex");
 }
 
-/** @returns what went wrong; nothing when it is written */
+/** Writes a plan file. Returns the errors, or an empty list on success. */
 export async function writeSavedPlan(path: string, plan: SavedPlan): Promise<readonly Diagnostic[]> {
   const variables = plan.options.variables.map(({ range: _, ...variable }) => variable);
   const options = { ...plan.options, variables };
@@ -81,6 +81,7 @@ export type ReadSavedPlan =
   | { readonly plan: SavedPlan; readonly problem?: undefined }
   | { readonly plan?: undefined; readonly problem: Diagnostic };
 
+/** Reads a plan file and verifies its format version and checksum. Failures are returned as a diagnostic. */
 export async function readSavedPlan(path: string): Promise<ReadSavedPlan> {
   let bytes: Buffer;
   try {
@@ -120,13 +121,16 @@ export async function readSavedPlan(path: string): Promise<ReadSavedPlan> {
   return { plan: { ...body, planTime: new Date(body.planTime) } };
 }
 
-/** What is applied is what was shown: a file that was changed is found out. */
+/** Computes the checksum that detects corruption or edits in a plan file. */
 const digestOf = (body: object): string => createHash("sha256").update(JSON.stringify(body)).digest("hex");
 
-/** The saved plan as it is in the file. */
+/** The JSON structure of a plan file. */
 type PlanFile = SavedPlan & { readonly conn3x_plan?: number; readonly sha256?: string };
 
-/** Far above what thousands of hosts make: a small file can unpack to gigabytes. Bytes. */
+/**
+ * The maximum decompressed size of a plan file, in bytes. It guards against decompression bombs, and far exceeds the
+ * size of a plan for thousands of hosts.
+ */
 const longestPlan = 256 * 2 ** 20;
 
 async function unpacked(bytes: Buffer): Promise<PlanFile | "too large" | undefined> {
@@ -140,7 +144,7 @@ async function unpacked(bytes: Buffer): Promise<PlanFile | "too large" | undefin
 const noPlan = (path: string, why: string): Diagnostic =>
   errorDiagnostic("invalid-saved-plan", `Invalid plan file ${path}`, why);
 
-/** Why a saved plan must not be applied; nothing when everything is as it was. */
+/** Returns an error if the configuration or the state has changed since a saved plan was created. */
 export function staleness(
   plan: SavedPlan,
   state: StateIdentity,

@@ -1,5 +1,6 @@
 /**
- * @module The resources that can be chosen, configured or only stored, with all names that they go by.
+ * @module Describes the resources that can be selected, from the configuration or the state, with every name that can
+ * select them.
  */
 import {
   type InstanceKey,
@@ -21,12 +22,12 @@ export interface StoredResources {
 }
 
 export interface Candidate extends Pick<Subject, "address" | "circuit" | "role"> {
-  /** Undefined for what is only stored. */
+  /** The configured resource, or undefined if the resource exists only in the state. */
   readonly configured: LoadedResource | undefined;
-  /** Its address, with and without the keys of modules, and those of all modules that it is in. */
+  /** The resource address with and without module keys, and the addresses of all enclosing modules. */
   readonly addresses: readonly string[];
   readonly circuits: readonly string[];
-  /** Empty outside of circuits. */
+  /** The step path, which is empty for a resource outside circuits. */
   readonly path: StepPath;
   readonly tags: readonly string[];
 }
@@ -61,5 +62,5 @@ function addressesOf(resource: string): readonly string[] {
   return names;
 }
 
-/** Whether it is the resource that the compiler adds for `host.facts`. */
+/** Checks whether a candidate is the resource that the compiler adds for `host.facts`. */
 export const isFacts = ({ configured }: Candidate): boolean => configured?.resource.origin?.kind === "facts";

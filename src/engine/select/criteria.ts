@@ -1,5 +1,6 @@
 /**
- * @module Names as tests: of a whole resource, for what it brings along, and of each instance.
+ * @module Converts selection options into criteria. A criterion tests whole resources, to find their dependencies, and
+ * also tests individual instances.
  */
 import { parseAddress, withKey } from "../../values/address.ts";
 import { type Subject, subjectOf } from "../evaluate/resources/subject.ts";
@@ -8,7 +9,7 @@ import type { Hosts } from "./reach.ts";
 import { stepMatcher } from "./step-pattern.ts";
 
 export interface Criterion {
-  /** The hosts on which instances of the resource may fit. */
+  /** Returns the hosts on which instances of a resource can match. */
   hosts(candidate: Candidate): Hosts;
   fits(candidate: Candidate, subject: Subject): boolean;
 }
@@ -50,7 +51,10 @@ export function byStep(patterns: readonly string[]): Criterion {
   };
 }
 
-/** At most one of them may be narrower than all hosts, as only addresses are. */
+/**
+ * Combines criteria so that all of them must match. At most one may restrict the hosts, which only the address
+ * criterion does.
+ */
 export const allOf = (criteria: readonly Criterion[]): Criterion => ({
   hosts(candidate) {
     const narrower = criteria.map((one) => one.hosts(candidate)).filter((hosts) => hosts !== "all");
@@ -59,6 +63,6 @@ export const allOf = (criteria: readonly Criterion[]): Criterion => ({
   fits: (candidate, subject) => criteria.every((one) => one.fits(candidate, subject)),
 });
 
-/** Whether all instances of the resource fit, whatever their keys. */
+/** Checks whether all instances of a resource match a criterion, regardless of their keys. */
 export const fitsWholly = (criterion: Criterion, candidate: Candidate): boolean =>
   criterion.fits(candidate, subjectOf(candidate.configured?.resource, candidate.address, undefined));

@@ -1,4 +1,7 @@
-/** What users have reported of Ansible's tags, limits, batches, handlers and roles. Bare numbers are issues of ansible/ansible. */
+/**
+ * Tests problems that users have reported with Ansible's tags, limits, batches, handlers and roles. Numbers without a
+ * repository refer to issues in ansible/ansible.
+ */
 import { expect, test } from "vitest";
 import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
 import { wrongLimit } from "./names.ts";
@@ -25,14 +28,17 @@ test.each([
   ['["d?v.[!2]", "b"]', "dev.1 dev.1 b a"],
   ['["dev.*"]', "dev.1 dev.1 a b"],
   ['["all", "b"]', "a a b dev.1"],
-])("#9861: with batches and first = %s, run_once runs once, before any later step", async (first, order) => {
-  for (const members of [migrate, role("app")]) {
-    const { hosts, problems } = await project(rollout(`first = ${first}`) + members, migrate).apply("one");
-    expect([problems, hosts.join(" ")]).toEqual([[], order]);
-  }
-});
+])(
+  "#9861: runs a run_once step once and before later steps in a rollout with first = %s",
+  async (first, order) => {
+    for (const members of [migrate, role("app")]) {
+      const { hosts, problems } = await project(rollout(`first = ${first}`) + members, migrate).apply("one");
+      expect([problems, hosts.join(" ")]).toEqual([[], order]);
+    }
+  },
+);
 
-test("#4335: a limit that leaves out the first host says what does not run", async () => {
+test("#4335: warns when a limit excludes the host of a run_once step", async () => {
   const { on, problems } = await project(migrate).apply("one", { limit: ["b"] });
   expect([on("b"), problems]).toEqual([
     "app",
@@ -40,7 +46,7 @@ test("#4335: a limit that leaves out the first host says what does not run", asy
   ]);
 });
 
-test("patrickjahns/ansible-role-promtail#112: run_once in a role that the first host lacks is reported", async () => {
+test("patrickjahns/ansible-role-promtail#112: warns when a run_once step is in a module that is disabled on the first host", async () => {
   const { problems } = await project(role("app", 'when = host.name != "a"'), migrate).apply("one");
   expect(problems).toEqual([
     expect.stringContaining("on a, where its condition is false: The condition is true on b"),
@@ -50,21 +56,21 @@ test("patrickjahns/ansible-role-promtail#112: run_once in a role that the first 
 const withFacts =
   thingStep("named", 'tags = ["x"]', "host.facts.hostname") + thingStep("plain", 'tags = ["y"]');
 
-test("#57529: a step that is chosen by its tag has facts", async () => {
+test("#57529: provides facts to a step that is selected by tag", async () => {
   const made = project(withFacts);
   await made.apply("one", { tags: ["x"] });
   expect([...made.hosts.get("b")!.things]).toEqual([["named", "b"]]);
 });
 
 test.each([{ tags: ["y"] }, { skipTags: ["x"] }])(
-  "#31569: with %j no facts are read in vain",
+  "#31569: does not read unused facts with %j",
   async (names) => {
     const { plan } = await project(withFacts).apply("one", { ...names, limit: ["a"] });
     expect(plan?.changes.map(({ member }) => member)).toEqual(["plain"]);
   },
 );
 
-test("#10758: a handler keeps its place in a role that is chosen by a tag", async () => {
+test("#10758: keeps the position of a handler in a module that is selected by tag", async () => {
   const made = project(
     role("app", 'tags = ["x"]'),
     thingStep("start", notify) + thingStep("end", waits) + reload,
@@ -72,25 +78,25 @@ test("#10758: a handler keeps its place in a role that is chosen by a tag", asyn
   expect((await made.apply("one", { tags: ["x"] })).on("a")).toBe("start unit0 end");
 });
 
-test("#41313: where the step that waits for a handler does not apply, the handler runs at its place, once", async () => {
+test("#41313: runs a handler once at its usual position when the step that depends on it is disabled", async () => {
   const members = thingStep("start", notify) + thingStep("check", `when = host.name == "a"\n${waits}`);
   const { on } = await project(members + thingStep("end") + reload).apply("one");
   expect([on("a"), on("b")]).toEqual(["start unit0 check end", "start unit0 end"]);
 });
 
-test("#82531: a role that is used twice has its handler each time", async () => {
+test("#82531: runs a module's handler for each call of the module", async () => {
   const start = `step "start" {\n${notify}\nthing {\nname = var.v\ncontent = "x"\n}\n}\n`;
   const made = project(role("one", "", '"first"') + role("two", "", '"second"'), start + reload);
   expect((await made.apply("one")).on("a")).toBe("first unit0 second unit0");
 });
 
-test("#82267: a batch that fails as a whole stops nothing while failures are allowed", async () => {
+test("#82267: continues after a whole batch fails if max_failures allows it", async () => {
   const made = project(rollout('max_failures = "100%"') + thingStep("app"));
   for (const host of ["a", "b"]) made.hosts.get(host)!.fails = "put";
   expect((await made.apply("one")).hosts).toEqual(["dev.1"]);
 });
 
-test("#56265: a host that does not answer counts as failed", async () => {
+test("#56265: counts an unreachable host as failed", async () => {
   const made = project(rollout("batch = 1") + thingStep("app"));
   await made.apply("one");
   made.hosts.get("b")!.isDown = true;
@@ -98,12 +104,12 @@ test("#56265: a host that does not answer counts as failed", async () => {
   expect([hosts, outcome?.failed.map(({ host }) => host)]).toEqual([["a"], ["b"]]);
 });
 
-test("#32906: a pattern takes the hosts that fit as well as the groups", async () => {
+test("#32906: matches a pattern against both host names and group names", async () => {
   const { hosts } = await project(thingStep("app")).apply("one", { limit: ["dev*"] });
   expect(hosts.sort()).toEqual(["b", "dev.1"]);
 });
 
-test("#85278: a limit of separators alone is not all hosts", async () => {
+test("#85278: rejects a limit that contains only separators instead of selecting all hosts", async () => {
   expect(wrongLimit(",")).toContain("must not contain an empty host pattern");
   expect((await project(thingStep("app")).apply("one", { limit: [":"] })).plan).toBeUndefined();
 });

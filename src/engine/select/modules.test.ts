@@ -1,4 +1,4 @@
-/** Choosing through modules in circuits. */
+/** Tests the selection of steps in circuit modules. */
 import { expect, test } from "vitest";
 import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
 import type { SelectionNames } from "./names.ts";
@@ -40,7 +40,7 @@ test.each<[SelectionNames, string]>([
   [{ exclude: ["module.web__nginx", "motd"] }, "base"],
   [{ exclude: ["nginx/config", 'site["blog"]'] }, "base package shop report motd unit1"],
   [{}, "base package config blog shop unit0 report motd unit1"],
-])("%j on the canary, new or not: %s", async (names, expected) => {
+])("with %j, applies these steps to a new or existing canary host: %s", async (names, expected) => {
   const project = fresh();
   const chosen = async (v: string) => {
     const { problems, on } = await project.apply(v, { ...names, limit: ["canary"] });
@@ -52,7 +52,7 @@ test.each<[SelectionNames, string]>([
   expect(await chosen("two")).toEqual([[], "", expected]);
 });
 
-test("a misspelt path is answered with the nearest one", async () => {
+test("suggests the closest match for a misspelled step path", async () => {
   expect((await fresh().apply("one", { step: ["web/ngnix/config"] })).problems).toEqual([
     expect.stringContaining("Did you mean web/nginx/config?"),
   ]);

@@ -1,31 +1,44 @@
-/**
- * @module The options that select a part of the configuration, named as the flags of `conn3x plan`.
- */
+/** @module The options that select part of a configuration. They are named after the flags of `conn3x plan`. */
 import { namesIn } from "../evaluate/hosts/host-pattern.ts";
 
-/** Within a list any entry counts. Of several lists an instance must fit each; an empty or absent one asks for nothing. */
+/**
+ * The selection options of a run. An instance must match at least one entry in each list. An empty or absent list
+ * imposes no restriction.
+ */
 export interface SelectionNames {
-  /** Addresses of modules, resources or instances; with everything that they come after, as in OpenTofu. */
+  /** The addresses of modules, resources or instances to select. As in OpenTofu, their dependencies are included. */
   readonly target?: readonly string[];
-  /** Names of circuits; with everything that they come after. */
+  /** The names of circuits to select, together with their dependencies. */
   readonly circuit?: readonly string[];
-  /** Patterns of steps, handlers and modules (`web/nginx/site`, `conf*`); with what they refer to and notify. */
+  /**
+   * Patterns that select steps, handlers and modules, such as `web/nginx/site` or `conf*`. The resources that they
+   * refer to or notify are included.
+   */
   readonly step?: readonly string[];
-  /** Steps with one of these tags, or with the tag `always`; with what they refer to and notify. */
+  /**
+   * The tags of steps to select. Steps tagged `always` are included, as are the resources that the selected steps refer
+   * to or notify.
+   */
   readonly tags?: readonly string[];
-  /** Leaves out steps with one of these tags. What refers to them gets their stored values. */
+  /** The tags of steps to skip. References to a skipped step use its values from the state. */
   readonly skipTags?: readonly string[];
-  /** Leaves out addresses, steps or hosts, and what refers to them. */
+  /** The addresses, steps or hosts to exclude. Resources that refer to them are excluded too. */
   readonly exclude?: readonly string[];
-  /** Patterns of hosts and groups: `web*`, `!db1`, `&canary`. */
+  /** Patterns that select hosts and groups, such as `web*`, `!db1` or `&canary`. */
   readonly limit?: readonly string[];
-  /** Names of hosts that `on_unreachable = "skip"` leaves out, as `exclude` would. No option: see `skipUnreachableHosts`. */
+  /**
+   * The unreachable hosts to exclude because of `on_unreachable = "skip"`. This is not a flag: `skipUnreachableHosts`
+   * sets it.
+   */
   readonly skipped?: readonly string[];
-  /** Whether `step` and `tags` also bring everything that their steps and handlers come after. Default false. */
+  /**
+   * Whether `step` and `tags` also select everything that precedes the matching steps and handlers. The default is
+   * false.
+   */
   readonly withEarlier?: boolean;
 }
 
-/** Only the names, of options that have more; each with its default. */
+/** Extracts the selection options from a larger options object, and fills in their defaults. */
 export const selectionNames = (given: SelectionNames): Required<SelectionNames> => ({
   target: given.target ?? [],
   circuit: given.circuit ?? [],
@@ -38,28 +51,30 @@ export const selectionNames = (given: SelectionNames): Required<SelectionNames> 
   withEarlier: given.withEarlier ?? false,
 });
 
-/** Whether anything may be left out. */
+/** Checks whether any selection option restricts the run. */
 export const isSelective = (names: SelectionNames): boolean =>
   Object.values(selectionNames(names)).some((list) => Array.isArray(list) && list.length > 0);
 
-/** Whether steps are chosen by themselves, so that their order brings nothing along. */
+/**
+ * Checks whether `step` or `tags` is set. These options select individual steps without the steps that precede them.
+ */
 export const isExact = ({ step = [], tags = [] }: SelectionNames): boolean => step.length + tags.length > 0;
 
-/** Whether a step may be left out although a later one on its host is chosen. */
+/** Checks whether a selection can omit a step while including a later step on the same host. */
 export const mayLeaveGaps = (names: SelectionNames): boolean =>
   isExact(names) || (names.skipTags?.length ?? 0) + (names.exclude?.length ?? 0) > 0;
 
-/** The entries of options that may each hold several, with commas. */
+/** Splits comma-separated option values into a flat list of patterns. */
 export const patternsIn = (options: readonly string[]): readonly string[] =>
   options.flatMap((option) => splitOutsideQuotes(option, ","));
 
-/** What is wrong with a `-limit`: none that is empty may pass for all hosts. */
+/** Returns an error message if a `-limit` value contains an empty pattern, which must not be mistaken for all hosts. */
 export const wrongLimit = (text: string): string | undefined =>
   patternsIn([text]).some((pattern) => namesIn(pattern) === "")
     ? `must not contain an empty host pattern, but is ${JSON.stringify(text)}`
     : undefined;
 
-/** The trimmed parts of a text. A separator within a quoted key, as in `site["a,b"]`, is part of that. */
+/** Splits a string at a separator and trims the parts. Separators inside quotes, as in `site["a,b"]`, are preserved. */
 export function splitOutsideQuotes(text: string, separator: string): readonly string[] {
   const parts = [""];
   for (const [token] of text.matchAll(/"(?:[^"\\]|\\.)*"|./gs)) {

@@ -1,6 +1,6 @@
 /**
- * @module What `-skip-tags`, `-exclude` and skipped hosts leave out of a run. An exclusion spreads to whatever needs the
- * excluded part; a skipped tag does not.
+ * @module Determines the instances that `-skip-tags`, `-exclude` and skipped hosts remove from a run. `-exclude` also
+ * removes resources that refer to the excluded ones, but `-skip-tags` does not.
  */
 import { isOfHost } from "../evaluate/hosts/host-pattern.ts";
 import type { Inventory } from "../evaluate/hosts/inventory.ts";
@@ -9,7 +9,7 @@ import { byAddress, byStep, byTag, type Criterion, fitsWholly } from "./criteria
 import type { SelectionNames } from "./names.ts";
 import { Reach, type Relation, type Relations } from "./reach.ts";
 
-/** The input of a selection: the names that were given, and all that they can name. */
+/** The input for computing a selection: the selection options, and the resources and hosts that they can match. */
 export interface Choosing {
   readonly names: Required<SelectionNames>;
   readonly candidates: readonly Candidate[];
@@ -19,9 +19,9 @@ export interface Choosing {
 }
 
 interface Omissions {
-  /** Resources that are left out with all their instances. */
+  /** The resources whose instances are all excluded. */
   readonly wholly: ReadonlySet<Candidate>;
-  /** Whether an instance of another resource is left out. */
+  /** Checks whether an instance of any other resource is excluded. */
   readonly fits: Criterion["fits"];
 }
 
@@ -35,11 +35,14 @@ export function omissionsOf(choosing: Choosing): Omissions {
   };
 }
 
-/** An exclusion spreads to what refers to it. In a destroy it spreads the other way: what stays keeps what it refers to. */
+/**
+ * Returns the relation along which exclusions propagate. They normally propagate to resources that refer to the
+ * excluded one. A destroy reverses the direction, so that a remaining resource keeps its dependencies.
+ */
 const spreading = ({ destroys, relations }: Choosing): Relation =>
   destroys ? relations.used : relations.users;
 
-/** The steps and addresses that `-exclude` names, and what that spreads to. */
+/** Returns the steps and addresses that `-exclude` matches, and the resources to which the exclusion propagates. */
 function excludedSteps(choosing: Choosing): Omissions {
   const { names, candidates } = choosing;
   const criteria = [byAddress(names.exclude), byStep(names.exclude)];
@@ -57,8 +60,8 @@ function excludedSteps(choosing: Choosing): Omissions {
 }
 
 /**
- * The hosts that are excluded or skipped. A circuit that has such a host as well loses just that host; a resource elsewhere
- * that needs the host's instances is left out as a whole.
+ * Returns the exclusions that result from excluded or skipped hosts. A circuit that contains such a host loses only
+ * that host. A resource outside those circuits is excluded entirely if it needs the host's instances.
  */
 function excludedHosts(choosing: Choosing): Omissions {
   const { names, candidates, inventory } = choosing;
@@ -82,7 +85,10 @@ function excludedHosts(choosing: Choosing): Omissions {
   };
 }
 
-/** Adds the handlers that no remaining step notifies, then the facts that nothing remaining uses. */
+/**
+ * Extends the excluded resources with handlers that no remaining step notifies, and with facts that no remaining
+ * resource uses.
+ */
 function withUnneeded(
   omitted: readonly Candidate[],
   { names, candidates, relations }: Choosing,

@@ -1,27 +1,29 @@
-/**
- * @module What comes along with a resource: relations between resources, and everything that they lead to.
- */
+/** @module Defines the relations between resources, and computes the resources that are reachable through them. */
 import { storedDependencies } from "../state/stored-dependencies.ts";
 import type { Candidate, StoredResources } from "./candidates.ts";
 
 export type Hosts = "all" | readonly string[];
 
-/** The resources that one leads to. */
+/** A function that returns the resources that are related to a given resource. */
 export type Relation = (from: Candidate) => readonly Candidate[];
 
 export interface Relations {
-  /** To everything that it comes after, as configured or as stored. */
+  /** Returns all resources that precede a resource, according to the configuration or the state. */
   readonly earlier: Relation;
   readonly later: Relation;
-  /** To the resources whose values it needs. */
+  /** Returns the resources whose values a resource refers to. */
   readonly used: Relation;
   readonly users: Relation;
-  /** From a handler to the steps that notify it. */
+  /** Returns the steps that notify a handler. */
   readonly notifiers: Relation;
   readonly notified: Relation;
 }
 
-/** @param candidates by address */
+/**
+ * Builds the relations between resources.
+ *
+ * @param candidates the resources, keyed by address
+ */
 export function relationsOf(candidates: ReadonlyMap<string, Candidate>, state: StoredResources): Relations {
   const meant = storedDependencies(new Set(candidates.keys()));
   const all = (addresses: Iterable<string> = []) =>
@@ -35,7 +37,8 @@ export function relationsOf(candidates: ReadonlyMap<string, Candidate>, state: S
   const notifiers: Relation = ({ configured }) => all(configured?.notifiers);
   const notified = reversed(notifiers, candidates);
   const later = reversed(earlier, candidates);
-  // Whom a removed step notified is not configured any more. Of these handlers those run that it did.
+  // The `notify` list of a removed step is no longer available, so select all handlers of its circuit. Only those that
+  // the step notified will run.
   const handlersAfter: Relation = ({ circuit, role }) =>
     [...candidates.values()].filter(
       (one) =>
@@ -51,7 +54,7 @@ export function relationsOf(candidates: ReadonlyMap<string, Candidate>, state: S
   };
 }
 
-/** Worked out on first use. */
+/** Returns the inverse of a relation, which is computed on first use. */
 function reversed(relation: Relation, candidates: ReadonlyMap<string, Candidate>): Relation {
   let sources: Map<Candidate, Candidate[]> | undefined;
   return (to) => {
@@ -63,13 +66,14 @@ function reversed(relation: Relation, candidates: ReadonlyMap<string, Candidate>
   };
 }
 
-/** Resources, each on some hosts or on all. */
+/** A set of reachable resources, each on specific hosts or on all hosts. */
 export class Reach {
   readonly #hosts = new Map<Candidate, "all" | Set<string>>();
 
   /**
-   * Everything that a relation leads to from the seeds, directly or not; the seeds themselves only where it leads to them.
-   * Within a circuit it stays on the host, into another one it takes all hosts.
+   * Computes the resources that are reachable from the seeds through a relation. A seed is included only if it is
+   * itself reachable. An edge within a circuit keeps the same hosts, and an edge into another circuit reaches all
+   * hosts.
    */
   constructor(seeds: Iterable<readonly [Candidate, Hosts]>, relation: Relation) {
     const pending = [...seeds];
@@ -80,13 +84,13 @@ export class Reach {
     }
   }
 
-  /** @param host undefined: on all hosts */
+  /** Checks whether a resource is reachable on a host, or on all hosts if `host` is undefined. */
   has(candidate: Candidate, host: string | undefined): boolean {
     const hosts = this.#hosts.get(candidate);
     return hosts === "all" || (host !== undefined && hosts?.has(host) === true);
   }
 
-  /** @returns the hosts that are new */
+  /** Adds hosts to a resource, and returns the hosts that were not already present. */
   #add(candidate: Candidate, hosts: Hosts): Hosts {
     const known = this.#hosts.get(candidate) ?? new Set<string>();
     if (known === "all") return [];
@@ -99,6 +103,6 @@ export class Reach {
 const staysOnHost = (a: Candidate, b: Candidate): boolean =>
   a.circuit === b.circuit && !usesRunOnce(a, b) && !usesRunOnce(b, a);
 
-/** The one instance of such a step gives its values to all hosts. */
+/** Checks whether a resource refers to a `run_once` step, whose single instance provides its values to all hosts. */
 const usesRunOnce = (user: Candidate, { address, configured }: Candidate): boolean =>
   configured?.resource.origin?.runOnce === true && user.configured?.uses.includes(address) === true;

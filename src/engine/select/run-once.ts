@@ -1,6 +1,7 @@
 /**
- * @module Steps with `run_once` that run nowhere although later steps do: their one host is left out, or their `when` is false
- * there. Ansible moves such a task to the first chosen host; here a step keeps its host, and the plan says so.
+ * @module Warns about `run_once` steps that will not run on any host, because their host is not selected or their
+ * `when` is false on it. Ansible moves such a task to the first selected host. In Conn3x the step keeps its host, and
+ * the plan shows a warning.
  */
 import { hostsLocalName } from "../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -19,7 +20,10 @@ import { circuitNames, subjectOf } from "../evaluate/resources/subject.ts";
 import type { Plan } from "../plan.ts";
 import { mayLeaveGaps, type SelectionNames } from "./names.ts";
 
-/** Warnings for a plan of any engine, about the circuits in which something changes. */
+/**
+ * Returns warnings for the `run_once` steps that will not run, in circuits with planned changes. This works for any
+ * engine.
+ */
 export function runOnceWarnings(
   { mode, changes }: Plan,
   loaded: Loaded,
@@ -62,7 +66,10 @@ export function runOnceWarnings(
   });
 }
 
-/** A host on which the step's `when` is true, if it is false on its own; as far as that is known without reading any. */
+/**
+ * Finds another host on which a step's `when` is true, if it is false on the step's own host. Only values that are
+ * known without reading a host are considered.
+ */
 function appliesElsewhere(
   { resource: { body, origin }, module }: LoadedResource,
   host: string,

@@ -1,6 +1,6 @@
 /**
- * @module Which instances a run is about: all of them, or those that {@link SelectionNames} choose. What is not selected is
- * neither read nor planned, and its stored state stays as it is.
+ * @module Determines which instances a run includes, based on its {@link SelectionNames}. Unselected instances are
+ * neither read nor planned, and their state is unchanged.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isLeft } from "../evaluate/hosts/host-pattern.ts";
@@ -19,14 +19,19 @@ import { Reach, type Relation, relationsOf } from "./reach.ts";
 import { type SeenInstance, unknownNames } from "./unknown-names.ts";
 
 export interface Selection {
-  /** Whether anything may be left out. */
+  /** Whether the selection can exclude any instance. */
   readonly isPartial: boolean;
   includes(resource: string, subject: Subject): boolean;
-  /** Errors for names that fit nothing. Instances count once {@link includes} was asked about them. */
+  /**
+   * Returns errors for names that match nothing. Only instances that were passed to {@link includes} are considered.
+   */
   unknownNames(): readonly Diagnostic[];
-  /** How much was chosen of the instances asked about so far; undefined for everything. */
+  /**
+   * Counts the selected steps and hosts among the instances tested so far. Returns undefined if the selection is not
+   * partial.
+   */
   coverage(): Coverage | undefined;
-  /** The plan with its coverage, and with the instances set apart that were asked about and not chosen. */
+  /** Adds the coverage to a plan, and moves the unselected instances to `leftOut`. */
   narrow(plan: Plan): Plan;
 }
 
@@ -38,7 +43,11 @@ const everything: Selection = {
   narrow: (plan) => plan,
 };
 
-/** @param known the hosts and their groups, where more is known of them than the configuration says by itself */
+/**
+ * Creates the selection for a run.
+ *
+ * @param known the hosts and their groups, if the caller has more information than the configuration alone provides
+ */
 export function selectionOf(
   given: SelectionNames,
   loaded: Loaded,
@@ -77,7 +86,10 @@ export function selectionOf(
   };
 }
 
-/** For runs that plan nothing: shows the selection what is configured, which may be named although it is not stored yet. */
+/**
+ * Passes every configured instance to a selection. Commands that do not plan need this, so that instances which are not
+ * in the state yet count as valid names.
+ */
 export function offerConfigured(selection: Selection, loaded: Loaded): void {
   if (!selection.isPartial) return;
   const world = createWorld({ ...loaded.surroundings, fixed: new Map() }, nothingKnown, () => undefined);
@@ -88,7 +100,10 @@ export function offerConfigured(selection: Selection, loaded: Loaded): void {
   }
 }
 
-/** What is left out by name stays out, whatever would bring it along. */
+/**
+ * Returns a predicate that checks whether an instance is selected. An explicit exclusion wins over inclusion as a
+ * dependency.
+ */
 function chooser(choosing: Choosing): Criterion["fits"] {
   const { names, candidates, inventory } = choosing;
   const { target, circuit, step, tags, limit } = names;
@@ -96,7 +111,7 @@ function chooser(choosing: Choosing): Criterion["fits"] {
     ...(target.length === 0 ? [] : [byAddress(target)]),
     ...(circuit.length === 0 ? [] : [byCircuit(circuit)]),
     ...(step.length === 0 ? [] : [byStep(step)]),
-    // Nobody means to destroy what is tagged "always" along with something else.
+    // Destroying the steps with one tag must not also destroy the steps tagged "always".
     ...(tags.length === 0 ? [] : [byTag(choosing.destroys ? tags : [...tags, "always"])]),
   ];
   const named = allOf(criteria);
@@ -110,7 +125,7 @@ function chooser(choosing: Choosing): Criterion["fits"] {
   );
   return (candidate, subject) => {
     const { host } = subject;
-    // A data source is on no host of a circuit, and nothing stored could stand in for it.
+    // `-limit` does not apply to data sources, because they have no circuit host and no stored value to fall back on.
     const isLimited = limit.length > 0 && candidate.configured?.resource.mode !== "data";
     if (isLimited && (host === undefined || !isLeft(limit, host, inventory.groupsOf(host)))) return false;
     if (!isOpen(candidate) || omitted.fits(candidate, subject)) return false;
@@ -118,7 +133,7 @@ function chooser(choosing: Choosing): Criterion["fits"] {
   };
 }
 
-/** By which relations a chosen resource brings others along. */
+/** Returns the relations through which a selected resource adds other resources to the selection. */
 function bringing({ names, relations, destroys }: Choosing): readonly Relation[] {
   const order = destroys ? relations.later : relations.earlier;
   if (!isExact(names)) return [order];

@@ -1,17 +1,18 @@
 /**
- * @module Patterns of steps: `site`, `conf*`, `web/nginx/site`, `nginx` for all of a module, `site["blog"]` for one key.
+ * @module Matches step patterns, such as `site`, `conf*` or `web/nginx/site`. A module name matches all steps of the
+ * module, and `site["blog"]` matches a single key.
  */
 import { matches } from "../evaluate/hosts/host-pattern.ts";
 import { splitOutsideQuotes } from "./names.ts";
 
-/** The circuit, the modules in it from the outermost, and the step or handler. */
+/** The path of a step or handler: its circuit, the enclosing modules from outermost to innermost, and its own name. */
 export type StepPath = readonly {
   readonly name: string;
-  /** With its brackets and quotes: `["blog"]`. Empty without one. */
+  /** The key with its brackets and quotes, such as `["blog"]`, or an empty string if the segment has no key. */
   readonly key: string;
 }[];
 
-/** The parts of `web/site["blog"]/root`, or of a pattern. */
+/** Parses a step path or pattern, such as `web/site["blog"]/root`, into segments. */
 export const stepPath = (text: string): StepPath =>
   splitOutsideQuotes(text, "/").map((part) => {
     const [, name = part, key = ""] = /^(.*?)(\[".*"\])$/s.exec(part) ?? [];
@@ -19,10 +20,10 @@ export const stepPath = (text: string): StepPath =>
   });
 
 /**
- * A test for whether the parts of a pattern follow each other somewhere in a path. The circuit alone does not count: a step
- * often has the name of its circuit.
+ * Creates a predicate that checks whether a pattern's segments occur consecutively in a step path. A match on the
+ * circuit name alone does not count, because a step often has the same name as its circuit.
  *
- * @returns a test that takes the path, and whether the step's own key is left open, as it is for a whole resource
+ * @returns a predicate whose `anyOwnKey` argument ignores the step's own key, for matching a whole resource
  */
 export function stepMatcher(pattern: string): (path: StepPath, anyOwnKey: boolean) => boolean {
   const parts = stepPath(pattern);
@@ -37,5 +38,5 @@ export function stepMatcher(pattern: string): (path: StepPath, anyOwnKey: boolea
   };
 }
 
-/** `web/nginx/site` */
+/** Formats a step path as a string such as `web/nginx/site`. */
 export const stepPathText = (path: StepPath): string => path.map(({ name, key }) => name + key).join("/");

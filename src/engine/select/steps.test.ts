@@ -1,4 +1,4 @@
-/** Choosing by steps, tags and groups: from a circuit's text to what is read and done on hosts in memory. */
+/** Tests selection by step, tag and group, from the circuit source to the reads and changes on in-memory hosts. */
 import { describe, expect, test } from "vitest";
 import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
 import type { SelectionNames } from "./names.ts";
@@ -54,7 +54,7 @@ test.each<[SelectionNames, string]>([
   [{ exclude: ["key", "site"] }, "base motd"],
   [{ exclude: ["reload", 'site["blog"]'] }, "base key config a/b motd"],
   [{ exclude: ["conn3x_thing.web__key"] }, "base a/b blog motd unit0"],
-])("%j reads and does just: %s", async (names, expected) => {
+])("with %j, reads and applies only: %s", async (names, expected) => {
   const { problems, on, read } = await (await applied()).apply("two", names);
   expect([problems, on("h1")]).toEqual([[], expected]);
   expect(read).toEqual(new Set(expected.split(" ").filter((name) => name !== "" && name !== "unit0")));
@@ -67,7 +67,7 @@ test.each<[SelectionNames, string]>([
   [{ limit: ["h[2-3]", "&front"] }, "h2"],
   [{ exclude: ["canary"] }, "h2 h3"],
   [{ step: ["config"], exclude: ['conn3x_thing.web__key["h2"]'] }, "h1 h3"],
-])("%j is about %s", async (names, expected) => {
+])("with %j, selects the hosts %s", async (names, expected) => {
   const { problems, hosts } = await fresh().apply("one", names);
   expect([problems, [...new Set(hosts)].sort().join(" ")]).toEqual([[], expected]);
 });
@@ -87,13 +87,13 @@ test.each<[SelectionNames, string]>([
   [{ step: ["confi[a:g]"] }, "not a range of numbers"],
   [{ exclude: ["modt"] }, "Unknown address, step or host modt: Did you mean motd?"],
   [{ skipTags: ["secret"] }, '"config" depends on "key", which is not selected'],
-])("%j is refused", async (names, expected) => {
+])("rejects %j", async (names, expected) => {
   const { problems, hosts } = await fresh().apply("one", names);
   expect([problems, hosts]).toEqual([[expect.stringContaining(expected)], []]);
 });
 
 test.each(["normal", "refresh-only", "destroy"] as const)(
-  "a %s plan counts what it looked at",
+  "reports the selected steps and hosts of a %s plan",
   async (mode) => {
     const { plan } = await (await applied()).apply("two", { mode, tags: ["os"], limit: ["canary"] });
     expect(plan?.coverage).toEqual({ steps: { chosen: 2, all: 5 }, hosts: { chosen: 1, all: 3 } });
@@ -101,21 +101,21 @@ test.each(["normal", "refresh-only", "destroy"] as const)(
   },
 );
 
-test("always comes with any tag, unless it is skipped or things are destroyed", async () => {
+test("selects steps tagged always with any tag, unless that tag is skipped or the run is a destroy", async () => {
   const project = fresh(web(thingStep("a", 'tags = ["always"]'), thingStep("b", 'tags = ["x"]'), sites()));
   expect((await project.apply("one", { tags: ["x"] })).on("h1")).toBe("a b");
   expect((await project.apply("two", { tags: ["x"], skipTags: ["always"] })).on("h1")).toBe("b");
   expect((await project.apply("two", { tags: ["x"], mode: "destroy" })).on("h1")).toBe("b");
 });
 
-test("destroying a step takes what refers to it; excluding one keeps what it refers to", async () => {
+test("destroys the dependents of a selected step, and keeps the dependencies of an excluded step", async () => {
   const destroyed = async (names: SelectionNames) =>
     (await (await applied()).apply("one", { ...names, mode: "destroy" })).on("h1");
   expect(await destroyed({ step: ["key"] })).toBe("config key");
   expect(await destroyed({ exclude: ["config", "site"] })).toBe("motd base");
 });
 
-test("an excluded host takes along what refers to it from other circuits", async () => {
+test("excludes steps in other circuits that refer to an excluded host", async () => {
   const steps = thingStep("pool", "", 'conn3x_thing.web__key["h1"].content') + thingStep("own");
   const project = memoryProject(["h1", "h2", "h3", "lb"]);
   project.write(`${usual}circuit "lb" {\nhosts = { lb = "lb" }\n${steps}}\n`);
@@ -123,8 +123,8 @@ test("an excluded host takes along what refers to it from other circuits", async
   expect([problems, on("lb")]).toEqual([[], "own"]);
 });
 
-describe("a handler of which only some notifying steps are chosen", () => {
-  test("runs for them on a new host, and later for the others", async () => {
+describe("a handler whose notifying steps are only partly selected", () => {
+  test("runs for the selected steps on a new host, and again when the others are applied", async () => {
     const project = fresh();
     expect((await project.apply("one", { tags: ["app"] })).on("h1")).toBe("key config unit0");
     expect((await project.apply("one", { tags: ["app"] })).on("h1")).toBe("");
@@ -132,14 +132,14 @@ describe("a handler of which only some notifying steps are chosen", () => {
     expect((await project.apply("one")).on("h1")).toBe("");
   });
 
-  test("does not run for a new step that is left out", async () => {
+  test("does not run for a new step that is not selected", async () => {
     const project = await applied(web(sites()));
     project.write(web(thingStep("new", notify), sites()));
     expect(await project.apply("one", { step: ["site"] })).toMatchObject({ hosts: [], problems: [] });
     expect((await project.apply("one")).on("h1")).toBe("new unit0");
   });
 
-  test("does not run on a new host where the chosen step does not apply", async () => {
+  test("does not run on a new host where the selected step's condition is false", async () => {
     const project = fresh(web(thingStep("a", `when = host.name == "h1"\n${notify}`), sites()));
     expect(await project.apply("one", { step: ["a"] })).toMatchObject({ hosts: ["h1", "h1"], problems: [] });
   });
@@ -147,7 +147,7 @@ describe("a handler of which only some notifying steps are chosen", () => {
   test.each([
     ["a key", sites('"blog"'), "a/b unit0"],
     ["a step", "", "a/b blog unit0"],
-  ])("does not miss the removal of %s that is left out", async (_, rest, removal) => {
+  ])("does not miss the unselected removal of %s", async (_, rest, removal) => {
     const project = await applied(web(thingStep("a", notify), sites()));
     project.write(web(thingStep("a", notify), rest));
     expect((await project.apply("two", { step: ["a"] })).problems).toEqual([

@@ -1,5 +1,6 @@
 /**
- * @module Names that choose nothing. They are errors: a run with a misspelt name would do too little, or too much.
+ * @module Reports selection options that match nothing. They are errors, because a misspelled name would make a run
+ * apply too little or too much.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isLeft, rangeAdvice } from "../evaluate/hosts/host-pattern.ts";
@@ -55,7 +56,7 @@ export function unknownNames(
   ];
 }
 
-/** Names of steps with as many parts as a pattern has. */
+/** Returns the step paths to suggest for a pattern, shortened to the pattern's number of segments. */
 function stepNames(pattern: string, candidates: readonly Candidate[]): readonly string[] {
   const parts = pattern.split("/").length;
   return candidates.flatMap(({ path }) =>
@@ -63,7 +64,7 @@ function stepNames(pattern: string, candidates: readonly Candidate[]): readonly 
   );
 }
 
-/** Errors for patterns of a `-limit` that fit none of the hosts, or that leave none together. */
+/** Returns errors for `-limit` patterns that match no host, either individually or in combination. */
 export function limitProblems(
   patterns: readonly string[],
   hosts: readonly string[],

@@ -1,7 +1,7 @@
 /**
- * @module Configurations for tests, from text: `resource`, `variable`, `locals`, `output`, `provider`, `module`, `moved`,
- * `removed` and `import` blocks. A resource named `CIRCUIT__MEMBER` is taken for a circuit's step, or for a handler if it
- * has `triggers`.
+ * @module Builds test configurations from HCL with `resource`, `variable`, `locals`, `output`, `provider`, `module`,
+ * `moved`, `removed` and `import` blocks. A resource named `CIRCUIT__MEMBER` is treated as a step of a circuit, or as a
+ * handler if it has `triggers`.
  */
 
 import { declareCheck } from "../../compiler/declare/check.ts";
@@ -16,8 +16,10 @@ import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 
 /**
- * @param modules texts of the modules that it calls, and of those that these call, by `source`
- * @throws Error for a block that is not right
+ * Parses HCL into a configuration for tests.
+ *
+ * @param modules the HCL of all directly or indirectly called modules, keyed by `source`
+ * @throws Error if a block is invalid
  */
 export function configurationOf(text: string, modules: Readonly<Record<string, string>> = {}): Configuration {
   return configurationIn("main.tf", text, modules);

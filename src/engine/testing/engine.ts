@@ -1,5 +1,6 @@
 /**
- * @module Runs the engine on a text, a fake provider and a state file in a folder of its own: for tests.
+ * @module A test harness that runs the engine on an HCL string, with a fake provider and a state file in a temporary
+ * directory.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,16 +16,16 @@ import { type FakeHosts, fakeHosts, fakeProvider } from "./fake-provider.ts";
 export interface TestEngine {
   readonly statePath: string;
   readonly hosts: FakeHosts;
-  /** Events of the last plan or apply. */
+  /** The events of the last plan or apply. */
   readonly events: Event[];
   start(text: string, more?: Partial<RunOptions>): Promise<Run>;
-  /** @throws Error with all diagnostics when there is no plan */
+  /** Creates a plan. Throws an error with all diagnostics if planning fails. */
   plan(text: string, more?: Partial<RunOptions>): Promise<Plan>;
-  /** Diagnostics as `summary: detail`. */
+  /** Runs a plan that is expected to fail, and returns its diagnostics as `summary: detail` strings. */
   problems(text: string, more?: Partial<RunOptions>): Promise<readonly string[]>;
-  /** Plans and applies. The hosts' log and the events are those of the apply only. */
+  /** Creates and applies a plan. Afterwards, the host log and the events cover only the apply. */
   apply(text: string, more?: Partial<RunOptions>): Promise<ApplyOutcome>;
-  /** The state file, parsed. */
+  /** Reads and parses the state file. */
   state(): StoredState;
   remove(): void;
 }
@@ -106,7 +107,7 @@ export function testEngine(): TestEngine {
 const reported = ({ diagnostics }: Run): readonly string[] =>
   diagnostics.map(({ summary, detail }) => `${summary}: ${detail}`);
 
-/** Action and reasons of each instance, by address. */
+/** Returns the action and reasons of each planned instance as a string, keyed by address. */
 export const actionsOf = ({ changes }: Plan): Record<string, string> =>
   Object.fromEntries(
     changes.map(({ address, decision: { action, reasons } }) => [

@@ -1,9 +1,8 @@
 /**
- * @module A provider whose hosts are a map in memory: for tests of the engine.
+ * @module A fake provider for engine tests, which keeps the files of its hosts in memory.
  *
- * It has two resource types. `test_file` (path, content, mode, secret, an `ssh` block; computed `sha` and `revision`) is
- * an object on a host. `test_action` (name, triggers; computed `revision`) runs when it is created, is replaced when its
- * triggers change, and has nothing on the host.
+ * It has two resource types. `test_file` manages a file on a host. `test_action` runs when it is created, is replaced
+ * when its `triggers` change, and has no object on the host.
  */
 import type {
   ApplyRequest,
@@ -73,23 +72,26 @@ const resources = new Map([
 ]);
 
 export interface FakeHosts {
-  /** Content by `ADDRESS:PATH`. */
+  /** The file contents, keyed by `ADDRESS:PATH`. */
   readonly files: Map<string, string>;
-  /** Hosts that do not answer. */
+  /** The addresses of the unreachable hosts. */
   readonly down: Set<string>;
-  /** `apply ADDRESS:PATH` and `run ADDRESS:NAME` that fail; with `partly` what was made is returned. */
+  /**
+   * The applies that should fail, keyed by `ADDRESS:PATH` or `ADDRESS:NAME`. With `partly`, the file is written and
+   * returned along with the error.
+   */
   readonly failing: Map<string, "wholly" | "partly">;
-  /** What was done, in order: `write`, `remove`, `run`, `forget`. */
+  /** The operations performed so far, in order: `write`, `remove`, `run` or `forget`. */
   readonly log: string[];
   /** Called before each apply. */
   beforeApply: (what: string) => void | Promise<void>;
-  /** Login addresses that reads were given. */
+  /** The login addresses of the read requests so far. */
   readonly logins: (string | undefined)[];
-  /** Applies, by `ADDRESS:PATH` or `ADDRESS:NAME`, whose messages must not quote the host's answers. */
+  /** The applies that were flagged as sensitive and must not quote host output, as `ADDRESS:PATH` or `ADDRESS:NAME`. */
   readonly quiet: Set<string>;
-  /** What plans of creates were given as private data, by path. */
+  /** The private data that each plan request for a create contained, keyed by path. */
   readonly priorPrivate: Map<string, string>;
-  /** Revisions so far. */
+  /** The number of revisions generated so far. */
   minted: number;
 }
 
@@ -265,7 +267,7 @@ const failedApply = (state: Value, what: string): ApplyResponse => ({
   diagnostics: [errorDiagnostic("test-failure", "It failed", `${what} failed.`)],
 });
 
-/** The planned object with nothing unknown in it. */
+/** Returns the planned object, with a new revision if the planned revision is unknown. */
 const complete = (planned: Value, mint: () => Value): Value =>
   isUnknown(fields(planned).get("revision")!) ? withFields(planned, { revision: mint() }) : planned;
 

@@ -1,6 +1,4 @@
-/**
- * @module A circuit with a handler, and whether the handler ran wherever it had to.
- */
+/** @module Generates a test circuit with a handler, and checks that the handler ran on every changed host. */
 
 export interface Scenario {
   readonly hosts: number;
@@ -8,7 +6,7 @@ export interface Scenario {
   readonly parallelism: number;
 }
 
-/** A circuit with a handler that every step notifies. */
+/** Returns the HCL of a circuit in which every step notifies the same handler. */
 export function circuit({ hosts, steps }: Scenario, content: string): string {
   const names = Array.from({ length: hosts }, (_, i) => `"h${i}"`).join(", ");
   const step = (i: number) => `resource "test_file" "web__s${i}" {
@@ -35,11 +33,11 @@ export function circuit({ hosts, steps }: Scenario, content: string): string {
 
 export const hostNames = ({ hosts }: Scenario): readonly string[] =>
   Array.from({ length: hosts }, (_, i) => `h${i}`);
-/** What was done on a host. */
+/** Returns the log entries for one host. */
 export const entries = (log: readonly string[], host: string): readonly string[] =>
   log.filter((line) => line.includes(` ${host}:`));
 
-/** Hosts where a file was written and the handler did not run after the last one. */
+/** Returns the hosts on which the handler did not run after the last file was written. */
 export const hostsWithoutHandler = (log: readonly string[], of: Scenario): readonly string[] =>
   hostNames(of).filter((host) => {
     const lines = entries(log, host).filter((line) => !line.startsWith("forget"));

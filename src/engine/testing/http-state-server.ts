@@ -1,6 +1,4 @@
-/**
- * @module A server on the loopback that keeps a state as OpenTofu's backend `http` wants it: for tests.
- */
+/** @module A loopback test server that implements the protocol of OpenTofu's `http` state backend. */
 import { createHash } from "node:crypto";
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import { createServer as createTlsServer, type ServerOptions } from "node:https";
@@ -8,22 +6,22 @@ import type { AddressInfo } from "node:net";
 
 export interface SeenRequest {
   readonly method: string;
-  /** With its query. */
+  /** The request path, including the query string. */
   readonly path: string;
   readonly headers: IncomingMessage["headers"];
   readonly body: string;
 }
 
 export interface HttpStateServer {
-  /** `http://127.0.0.1:PORT/state`, or `https://…` */
+  /** The URL of the state: `http://127.0.0.1:PORT/state`, or its `https` equivalent. */
   readonly address: string;
   readonly seen: SeenRequest[];
   state: string | undefined;
-  /** Description of the lock, as it was given. */
+  /** The lock information as the client sent it, or undefined if the state is unlocked. */
   lock: string | undefined;
-  /** Asked first: an answer of its own, or undefined for the usual one. */
+  /** An optional hook that overrides the response to a request. It returns undefined to use the default response. */
   answer: ((request: SeenRequest) => Answer | undefined) | undefined;
-  /** Lines of a `backend "http"` block. */
+  /** The settings for a `backend "http"` block that uses this server. */
   readonly settings: string;
   close(): Promise<void>;
 }
@@ -32,13 +30,17 @@ export interface Answer {
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** Close the connection instead. */
+  /** Whether to close the connection instead of responding. */
   readonly breaks?: true;
-  /** Never answer. */
+  /** Whether to leave the connection open without ever responding. */
   readonly silent?: true;
 }
 
-/** @param tls keys and certificates; none: it speaks without */
+/**
+ * Starts a state server on a free port.
+ *
+ * @param tls the keys and certificates for HTTPS. Without them, the server uses plain HTTP.
+ */
 export async function startHttpStateServer(tls?: ServerOptions): Promise<HttpStateServer> {
   const listener: RequestListener = async (request, response) => {
     const parts: Buffer[] = [];
@@ -87,7 +89,7 @@ function usual(kept: HttpStateServer, { method, path, headers, body }: SeenReque
       kept.lock = body;
       return {};
     case "UNLOCK":
-      // Engines that end a lock by force name none: whatever it is, it goes.
+      // A forced unlock has no body and releases any lock.
       if (body !== "" && holder !== (JSON.parse(body) as { ID: string }).ID) return held(409);
       kept.lock = undefined;
       return {};

@@ -1,6 +1,6 @@
 /**
- * @module Hosts in memory behind the real provider, with two kinds of steps and the shipped service action: for tests that
- * go from a circuit's text through compiler, engine and provider.
+ * @module Simulates hosts in memory behind the real provider, with two test step kinds and the built-in service action.
+ * Tests use it to exercise the compiler, the engine and the provider together.
  */
 import { isDeepStrictEqual } from "node:util";
 import { createProvider } from "../../core/create-provider.ts";
@@ -21,7 +21,7 @@ import { string } from "../../values/schema/schema.ts";
 
 const text = { description: "" };
 
-/** Something with a content, on a host. */
+/** A test kind that manages a named string on a host. */
 const thingKind: StepKind<string> = {
   role: "step",
   name: "thing",
@@ -58,7 +58,7 @@ const thingKind: StepKind<string> = {
   remove: ({ name }) => [{ do: "script", script: script`drop ${String(name)}`, purpose: "drop", own: false }],
 };
 
-/** Something that runs when it is made and when a trigger changes. */
+/** A test kind that runs when it is created and whenever a trigger changes. */
 const runnerKind: StepKind<null, null> = {
   role: "step",
   name: "runner",
@@ -77,12 +77,15 @@ const runnerKind: StepKind<null, null> = {
   remove: () => [],
 };
 
-/** By type: `thing`, `runner`, and the shipped `service` of handlers and `facts`. */
+/**
+ * The kinds available on in-memory hosts, keyed by resource type: `thing`, `runner`, the built-in `service` handler and
+ * `facts`.
+ */
 export const memoryKinds: ReadonlyMap<string, Kind> = new Map(
   [thingKind, runnerKind, serviceActionKind, factsKind].map((kind) => [kind.type, kind as unknown as Kind]),
 );
 
-/** What `systemctl show` prints of the services that are asked about: each runs and can be reloaded. */
+/** Simulates the output of `systemctl show` for the units in a script. Every unit is running and can be reloaded. */
 const running = (asked: string): string => {
   const units = [...new Set(asked.match(/\bunit\d+\b/g))];
   return [
@@ -95,23 +98,23 @@ const running = (asked: string): string => {
 };
 
 export interface MemoryHost {
-  /** Contents by name. */
+  /** The contents of the host's `thing` objects, keyed by name. */
   readonly things: Map<string, string>;
   isDown: boolean;
-  /** What it fails at: `put t0`, `service unit0`. */
+  /** The prefix of the commands that should fail, such as `put t0` or `service unit0`. */
   fails?: string;
-  /** Without it nobody logs in; undefined: anybody does. */
+  /** The password that logins must provide. If it is undefined, every login succeeds. */
   password?: string;
 }
 
 export interface MemoryHosts {
-  /** By address. */
+  /** The hosts, keyed by address. */
   readonly hosts: ReadonlyMap<string, MemoryHost>;
-  /** What was done, in order: `h0 put t0 x`, `h0 run last`, `h0 service unit0`. */
+  /** The changes made so far, in order, such as `h0 put t0 x`, `h0 run last` or `h0 service unit0`. */
   readonly done: string[];
-  /** What was looked at, in order: `h0 look t0 t1`. */
+  /** The reads made so far, in order, such as `h0 look t0 t1`. */
   readonly looked: string[];
-  /** A provider of a run of its own. */
+  /** Creates a new provider for one run. */
   provider(): Provider;
 }
 
@@ -140,7 +143,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
         done.push(`${address} ${asked}`);
         return "";
       default:
-        // Actions have nothing on a host (C10), but a plan that will reload looks at the service.
+        // Actions have no object on a host (C10), but planning a reload reads the status of the service.
         if (asked.includes("systemctl show")) return running(asked);
         if (asked === askFacts.text) return `uname ${address} 6.1 x86_64\nreboot no\n`;
         if (!asked.includes("/etc/machine-id")) throw new Error(`asked for ${asked}`);
@@ -163,7 +166,8 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
       counters: { flushes: 0, requests: 0, channels: 0 },
       ask: (asked) => respond(() => answer(address, asked.text)),
       act: (asked) => respond(() => answer(address, asked.text), asked.text),
-      // Only actions have a channel of their own here; their units are named `unit0`. Watching one does nothing.
+      // Only service actions use a separate channel here. Their units have names like `unit0`, and monitoring a unit is
+      // a no-op.
       run: (asked) => {
         if (!asked.script.includes("daemon-reload")) return respond(() => "", "watch");
         const doing = `service ${/\bunit\d+\b/.exec(asked.script)![0]}`;

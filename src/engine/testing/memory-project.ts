@@ -1,6 +1,4 @@
-/**
- * @module A configuration directory with its state, planned and applied on hosts in memory: for tests.
- */
+/** @module A temporary test project that is planned and applied against in-memory hosts. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -10,15 +8,18 @@ import { startRun } from "../run.ts";
 import type { RunOptions } from "../run-options.ts";
 import { memoryHosts, memoryKinds } from "./memory-hosts.ts";
 
-/** A step that puts `var.v` into a thing of its own name. */
+/** Returns the HCL of a step that manages a `thing` with the step's name. The content defaults to `var.v`. */
 export const thingStep = (name: string, more = "", content = "var.v"): string =>
   `step "${name}" {\n${more}\nthing {\nname = "${name}"\ncontent = ${content}\n}\n}\n`;
 
-/** A handler that restarts `unitN`. */
+/** Returns the HCL of a handler that restarts the service `unitN`. */
 export const unitHandler = (name: string, unit: number): string =>
   `handler "${name}" {\nservice {\nname = "unit${unit}"\naction = "restart"\n}\n}\n`;
 
-/** Call it in a test: the directory is removed when that ends. */
+/**
+ * Creates a project in a temporary directory. Call it inside a test, because the directory is removed when the test
+ * ends.
+ */
 export function memoryProject(addresses: readonly string[]) {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-project-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -27,7 +28,7 @@ export function memoryProject(addresses: readonly string[]) {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), text);
   };
-  /** Plans with a value of `var.v`, and applies the plan if there is one. */
+  /** Plans with the given value for `var.v`, and applies the plan if planning succeeds. */
   const apply = async (v: string, more: Partial<RunOptions> = {}) => {
     write(`variable "v" {\ndefault = "${v}"\n}\n`, "variables.tf");
     const run = await startRun({
@@ -51,12 +52,12 @@ export function memoryProject(addresses: readonly string[]) {
       problems: [...run.diagnostics, ...(outcome?.diagnostics ?? [])].map(
         (one) => `${one.summary}: ${one.detail}`,
       ),
-      /** The host of everything that was done, in order. */
+      /** The host of each change, in order. */
       hosts: done.map(([host]) => host!),
-      /** Names of the things and units that something was done to on a host, in order. */
+      /** Returns the names of the objects and units that were changed on a host, in order. */
       on: (host: string): string =>
         done.flatMap(([where, , name]) => (where === host ? [name] : [])).join(" "),
-      /** Names of the things that were read. */
+      /** The names of the objects that were read. */
       read: new Set(fleet.looked.splice(0).flatMap((line) => line.split(" ").slice(2))),
     };
   };

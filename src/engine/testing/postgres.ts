@@ -1,6 +1,4 @@
-/**
- * @module A PostgreSQL server of its own on the loopback, where this machine has the programs: for tests.
- */
+/** @module Starts a temporary PostgreSQL server on the loopback interface for tests, if PostgreSQL is installed. */
 import { spawn, spawnSync } from "node:child_process";
 import {
   chownSync,
@@ -17,9 +15,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 export interface PostgresServer {
-  /** Connection string of a database `state`, without encryption. */
+  /** The connection string for the database `state`, with TLS disabled. */
   readonly connection: string;
-  /** The password in it. */
+  /** The password that the connection string contains. */
   readonly password: string;
   readonly port: number;
   close(): Promise<void>;
@@ -27,12 +25,14 @@ export interface PostgresServer {
 
 const versions = "/usr/lib/postgresql";
 
-/** Directory of the programs; undefined, and reported aloud, where there are none. */
+/**
+ * Returns the directory of the PostgreSQL binaries. Prints a warning and returns undefined if they are not installed.
+ */
 export function findPostgres(): string | undefined {
   const [newest] = existsSync(versions) ? readdirSync(versions).sort((a, b) => Number(b) - Number(a)) : [];
   const programs = newest === undefined ? undefined : join(versions, newest, "bin");
   if (programs !== undefined && existsSync(join(programs, "initdb"))) return programs;
-  console.warn("NO PostgreSQL HERE: the tests of the backend pg ARE SKIPPED (apt-get install postgresql)");
+  console.warn("Skipping the pg backend tests: PostgreSQL is not installed (apt-get install postgresql)");
   return undefined;
 }
 
@@ -89,13 +89,13 @@ export async function startPostgres(programs: string): Promise<PostgresServer> {
           rmSync(directory, { recursive: true, force: true });
           resolve();
         });
-        // At once, whoever is connected.
+        // SIGQUIT stops the server immediately, even if clients are connected.
         server.kill("SIGQUIT");
       }),
   };
 }
 
-/** It refuses to run as root. */
+/** Returns the IDs of the user `nobody` if this process runs as root, because PostgreSQL refuses to run as root. */
 function accountFor(): { readonly uid: number; readonly gid: number } | undefined {
   if (process.getuid?.() !== 0) return undefined;
   const [, uid, gid] = /^nobody:[^:]*:(\d+):(\d+):/m.exec(readFileSync("/etc/passwd", "utf8")) ?? [];

@@ -1,6 +1,5 @@
 /**
- * @module A file system of which it is known what would be left of it if the power failed: for a test that replaces
- * `node:fs` with it.
+ * @module Wraps `node:fs` to track which data would survive a power failure. Tests install it as a mock:
  *
  * ```ts
  * vi.mock("node:fs", async (original) => watchFiles(await original()));
@@ -10,12 +9,13 @@ import type * as NodeFs from "node:fs";
 
 type Files = typeof NodeFs;
 
-/** Contents by name. */
+/** The contents of the files in a directory, keyed by file name. */
 export type Folder = ReadonlyMap<string, Buffer>;
 
 /**
- * What a power failure takes of what was not flushed: `all` of it; `contents` only, so that names are as they were last;
- * or all but removals (`additions`), since the order of changes need not be kept. A real one is somewhere in between.
+ * The unflushed changes that a simulated power failure loses. `all` loses every change. `contents` loses file data but
+ * keeps directory entries. `additions` loses everything except removals, because a file system may reorder changes. A
+ * real failure falls between these extremes.
  */
 export type Loss = "all" | "contents" | "additions";
 
@@ -23,9 +23,12 @@ export const losses: readonly Loss[] = ["all", "contents", "additions"];
 
 interface Watched {
   readonly files: Files;
-  /** By the file's identity, as of the last flush. */
+  /** The contents of each file at its last flush, keyed by file identity. */
   readonly contents: Map<string, Buffer>;
-  /** By the folder's identity, as of its last flush: identities by name. */
+  /**
+   * The entries of each directory at its last flush, keyed by directory identity. Each entry maps a name to a file
+   * identity.
+   */
   readonly names: Map<string, ReadonlyMap<string, string>>;
   readonly paths: Map<number, string>;
   flushes: number;
@@ -39,15 +42,15 @@ function theWatched(): Watched {
   return watched;
 }
 
-/** How often a file's data were flushed so far. */
+/** Returns the number of `fdatasync` calls so far. */
 export const flushes = (): number => theWatched().flushes;
 
-/** Calls back whenever what would be left has changed. */
+/** Registers a callback that runs whenever the data that would survive a power failure changes. */
 export function onChange(call: () => void): void {
   theWatched().changed = call;
 }
 
-/** What would be left in a folder. */
+/** Returns the files in a directory that would survive a power failure now. */
 export function leftAfterPowerFailure(folder: string, loss: Loss): Folder {
   const { files, contents, names } = theWatched();
   const now = namesIn(files, folder);
@@ -58,7 +61,7 @@ export function leftAfterPowerFailure(folder: string, loss: Loss): Folder {
   return new Map(left.map(([name, file]) => [name, contents.get(file) ?? Buffer.alloc(0)]));
 }
 
-/** @returns `node:fs` with watched flushes and renames */
+/** Returns a copy of `node:fs` that tracks flushes and renames. */
 export function watchFiles(files: Files): Files {
   const own: Watched = {
     files,
@@ -76,7 +79,7 @@ export function watchFiles(files: Files): Files {
   };
   const fdatasync = (file: number, callback: (error: Error | null) => void): void => {
     const flushed = own.paths.get(file)!;
-    // What is written while it is under way may be left out.
+    // Data that is written during the flush is not guaranteed to be durable, so capture the contents first.
     const keep = keeping(own, flushed);
     own.flushes++;
     setImmediate(() => {
@@ -97,7 +100,7 @@ export function watchFiles(files: Files): Files {
   return { ...files, openSync, fdatasync: fdatasync as Files["fdatasync"], promises };
 }
 
-/** Takes what a file or folder is now. @returns makes that durable */
+/** Captures the current contents of a file or directory, and returns a function that marks them as durable. */
 function keeping(own: Watched, path: string): () => void {
   const { files, contents, names } = own;
   const key = identity(files, path);
@@ -115,7 +118,7 @@ function keeping(own: Watched, path: string): () => void {
   };
 }
 
-/** Numbers of files are used again, together with the time of their making they are not. */
+/** Returns a unique identity for a file. It includes the creation time, because inode numbers are reused. */
 function identity(files: Files, path: string): string {
   const { ino, birthtimeNs } = files.statSync(path, { bigint: true });
   return `${ino} ${birthtimeNs}`;

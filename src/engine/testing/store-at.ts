@@ -1,6 +1,4 @@
-/**
- * @module Storing instances in a backend, as a run does, for tests of backends.
- */
+/** @module Helpers for backend tests that store instances in the same way as a run. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { openStore } from "../state/open-store.ts";
 import type { StateInstance } from "../state/state.ts";
@@ -8,7 +6,7 @@ import type { StateBackend } from "../state/state-backend.ts";
 
 export const lockTerms = { operation: "OperationTypeApply", timeout: 0 };
 
-/** An instance of `conn3x_file.a`. */
+/** Returns an instance of `conn3x_file.a` with the given key. */
 export const storedInstance = (key: string): StateInstance => ({
   key,
   tainted: false,
@@ -20,7 +18,7 @@ export const storedInstance = (key: string): StateInstance => ({
   createBeforeDestroy: false,
 });
 
-/** Locks, stores instances, and closes. @returns what was reported */
+/** Locks the state, stores one instance per key, and releases the lock. Returns the resulting diagnostics. */
 export async function storeAt(
   backend: StateBackend,
   ...keys: readonly string[]
@@ -33,7 +31,7 @@ export async function storeAt(
   return [...(await opened.store.close()), ...(await lock.release())];
 }
 
-/** Keys of the instances in the text of a state. */
+/** Returns the instance keys in a serialized state. */
 export const keysIn = (text: string | undefined): readonly string[] =>
   JSON.parse(text!).resources.flatMap(({ instances }: { instances: readonly { index_key: string }[] }) =>
     instances.map(({ index_key }) => index_key),

@@ -1,6 +1,6 @@
 /**
- * @module Finds series: steps of one family that follow each other in a circuit, with nothing between them that could tell
- * whether the hosts wait for each other.
+ * @module Finds step batches. A step batch is a sequence of adjacent steps of the same family that each host can apply
+ * without waiting for other hosts between the steps.
  */
 import { instanceAddress } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
@@ -12,19 +12,22 @@ import type { SeriesWork, WorkToOrder } from "../work.ts";
 
 interface Series {
   readonly family: string;
-  /** Address of its first resource. */
+  /** The address of the first resource in the step batch. */
   readonly head: string;
-  /** Addresses of its resources, and of all that is done when it begins. */
+  /** The addresses of the resources in the step batch, and of all resources that finish before the batch starts. */
   readonly covered: Set<string>;
-  /** Addresses of its resources that have work. */
+  /** The addresses of the resources in the step batch that have planned changes. */
   readonly changing: Set<string>;
-  /** Hosts of their instances, by address. */
+  /** The host of each changing instance, keyed by instance address. */
   readonly hosts: Map<string, string | undefined>;
 }
 
 /**
- * @param withWork instances that have work, by resource
- * @returns for the first resource of each series all its instances in order, for its other resources none
+ * Finds the step batches in a plan.
+ *
+ * @param withWork the instances with planned changes, keyed by resource address
+ * @returns a map from the first resource of each step batch to all of the batch's instances in order. The batch's other
+ *   resources map to empty lists.
  */
 export function findSeries(
   work: WorkToOrder,
@@ -59,7 +62,7 @@ export function findSeries(
   return found;
 }
 
-/** One task for each host. */
+/** Splits the instances of a step batch into one task per host. */
 export function seriesTasks(all: readonly PlannedInstance[]): readonly SeriesWork[] {
   const byHost = [...groupBy(all, ({ subject }) => subject.host).values()];
   return byHost.map((instances) => ({
@@ -78,7 +81,10 @@ const begin = (family: string, { resource, allAfter }: LoadedResource): Series =
   hosts: new Map(),
 });
 
-/** Undefined unless all instances have the same, and the engine has nothing to decide between one step and the next. */
+/**
+ * Returns the step family that all instances of a resource share. Returns undefined if they differ, or if the engine
+ * must evaluate something between this step and the next.
+ */
 function familyOf(
   { series }: WorkToOrder,
   { resource, lifecycle }: LoadedResource,
@@ -93,7 +99,10 @@ function familyOf(
   return family !== undefined && instances.every((one) => of(one) === family) ? family : undefined;
 }
 
-/** Whether it waits for nothing else than the series does, and refers to none of its work on another host. */
+/**
+ * Checks whether a resource can join a step batch. The resource must add no new dependencies, and must not refer to the
+ * batch's changes on another host.
+ */
 function follows(
   { head, covered, changing, hosts }: Series,
   { after, allAfter }: LoadedResource,

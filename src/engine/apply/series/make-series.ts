@@ -1,6 +1,6 @@
 /**
- * @module Makes one host's instances of a series: as many at a time as the provider can send together. Each is journalled,
- * stored and reported by itself.
+ * @module Applies a step batch on one host, sending as many instances together as the provider accepts. Each instance
+ * is still journaled, saved and reported individually.
  */
 import type { SeriesListener } from "../../../core/index.ts";
 import { defect } from "../../../diagnostics/defect.ts";
@@ -10,12 +10,19 @@ import { type FinalPlan, unchangedPlan } from "../final-plan.ts";
 import { applyRequest, conclude, currentSelf } from "../make-instance.ts";
 import type { SeriesWork } from "../work.ts";
 
-/** Most instances that are sent together: what a first ^C waits for, and what a kill leaves open in the journal. */
+/**
+ * The maximum number of instances to send together. It limits the wait after the first Ctrl-C, and the number of
+ * journal entries that a killed run leaves open.
+ */
 const mostTogether = 32;
-/** Instances that are read ahead where the last attempt sent none. */
+/** The minimum number of instances to read ahead, which applies after attempts that sent nothing. */
 const fewestAhead = 4;
 
-/** @param makeAlone makes an instance by itself, or reports why it is held back; never rejects */
+/**
+ * Applies one host's instances of a step batch.
+ *
+ * @param makeAlone applies a single instance or reports why it is skipped, and never rejects
+ */
 export async function makeSeries(
   acting: Acting,
   { instances, hosts }: SeriesWork,
@@ -26,18 +33,18 @@ export async function makeSeries(
   for (let next = 0; next < instances.length; ) {
     const { sent, left } = await makeTogether(acting, mayBegin(acting, instances.slice(next, next + ahead)));
     for (const instance of left) await makeAlone(instance);
-    // What cannot be sent together, such as large files, still runs beside the other instances of its step.
+    // Instances that cannot be batched, such as large files, still run concurrently with other instances of their step.
     const { resource } = instances[next]!;
     const alone =
       sent > 0 ? [] : instances.slice(next, next + share).filter((one) => one.resource === resource);
     await Promise.all(alone.map(makeAlone));
     next += sent + alone.length;
-    // What is read ahead and not sent is read again, so that must stay in proportion.
+    // Instances that were read ahead but not sent must be read again, so scale the window to the number that were sent.
     ahead = Math.min(mostTogether, Math.max(fewestAhead, Math.ceil(ahead * 0.75), 4 * sent));
   }
 }
 
-/** The leading instances that nothing holds back. */
+/** Returns the instances that precede the first one that must be skipped. */
 function mayBegin(acting: Acting, instances: readonly PlannedInstance[]): readonly PlannedInstance[] {
   const { isolation } = acting;
   const end = instances.findIndex(
@@ -48,7 +55,12 @@ function mayBegin(acting: Acting, instances: readonly PlannedInstance[]): readon
   return end < 0 ? instances : instances.slice(0, end);
 }
 
-/** @returns how many of the leading instances the provider took, and those among them that were not begun on the host */
+/**
+ * Offers instances to the provider as one batch.
+ *
+ * @returns `sent`, the number of leading instances that the provider accepted, and `left`, the accepted instances that
+ *   never started on the host
+ */
 async function makeTogether(acting: Acting, instances: readonly PlannedInstance[]) {
   const left: PlannedInstance[] = [];
   if (instances.length < 2) return { sent: 0, left };
@@ -64,7 +76,7 @@ async function makeTogether(acting: Acting, instances: readonly PlannedInstance[
       withdrawals[i]!();
       left.push(instance);
     } else {
-      // That a later one has begun is only known with its answer.
+      // For every instance but the first, the response is the earliest evidence that it started.
       const making = { instance, self: currentSelf(acting, instance), plan: plans[i]! };
       conclude(acting, { ...making, ended: i === 0 ? endFirst! : start(instance) }, response);
     }
@@ -81,13 +93,17 @@ async function makeTogether(acting: Acting, instances: readonly PlannedInstance[
     const requests = instances.map((one, i) => applyRequest(acting, one, plans[i]!));
     await acting.provider.series!.apply(requests, { begin, ended });
   } catch (error) {
-    // Their entries stay in the journal, as after a kill.
+    // The journal entries of these instances stay open, as if the process had been killed.
     for (const one of instances.slice(answered, withdrawals.length || 1)) fail(acting, one, [defect(error)]);
   }
   return { sent: withdrawals.length, left };
 }
 
-/** Records that the instance begins. @returns takes that back, unless an earlier run has left the same entry */
+/**
+ * Records in the journal that an instance is starting.
+ *
+ * @returns a function that removes the entry, unless an earlier run had already left it open
+ */
 function journal(acting: Acting, instance: PlannedInstance, plan: FinalPlan): () => void {
   const { store } = acting;
   const { resource, key, decision } = instance;

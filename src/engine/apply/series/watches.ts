@@ -1,6 +1,7 @@
 /**
- * @module Handlers that have run and still watch their service. The next handlers of the same circuit and kind begin meanwhile,
- * so that several services are watched together; all other work waits for the result.
+ * @module Tracks handlers that have run and are still monitoring their service. Later handlers of the same circuit and
+ * kind may start in the meantime, so that several services are monitored concurrently. All other dependent work waits
+ * for the result.
  */
 import type { Decided } from "../../plan/decided.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
@@ -8,19 +9,21 @@ import type { Work } from "../work.ts";
 
 export interface Watches {
   /**
-   * Carries out the work when the watches that it depends on are over.
+   * Runs a task after the service watches that it depends on have finished.
    *
-   * @param carryOut never rejects; gets `onWatching` where a handler follows that need not wait
-   * @returns resolves when the work is done, or only watches
+   * @param carryOut runs the task and never rejects. It receives `onWatching` if the next handler may start early.
+   * @returns a promise that resolves when the task has finished or is only monitoring its service
    */
   around(work: Work, carryOut: (onWatching?: () => void) => Promise<void>): Promise<void>;
-  /** Resolves when all are over. */
+  /** Resolves when all service watches have finished. */
   over(): Promise<unknown>;
 }
 
 export function createWatches(decided: Pick<Decided, "others" | "fleets">): Watches {
   const followed = followedHandlers(decided);
-  /** By resource: one of its instances, and the end of all its watches. */
+  /**
+   * For each handler resource, one of its instances and a promise that resolves when all of its watches have finished.
+   */
   const open = new Map<string, { readonly handler: PlannedInstance; readonly over: Promise<unknown> }>();
   return {
     async around(work, carryOut) {
@@ -48,7 +51,7 @@ function waitsFor(work: Work, handler: PlannedInstance): boolean {
   );
 }
 
-/** Handlers whose host has one of the same kind to do next. */
+/** Returns the handlers that are directly followed on their host by another handler of the same kind. */
 function followedHandlers({
   others,
   fleets,
@@ -58,7 +61,8 @@ function followedHandlers({
   for (const instance of others) {
     const { circuit = "", host } = instance.subject;
     const fleet = fleets.get(circuit);
-    // There a failure has to stop other hosts, or no host waits for the watches of others.
+    // With `on_failure = "stop"`, a failure must stop other hosts in time. With `order = "host"`, a host must not wait
+    // for the watches of other hosts.
     if (instance.decision.action === "none" || fleet?.onFailure === "stop" || fleet?.order === "host")
       continue;
     const before = latest.get(`${circuit}/${host}`);
