@@ -31,4 +31,5 @@ export interface CodeUse {
 
 export function parseSources(pattern: RegExp): readonly ParsedSource[];
 export function findDiagnosticCodes(): readonly CodeUse[];
-export function diagnosticsPage(uses: readonly CodeUse[]): string;
+export function codesModule(uses: readonly CodeUse[]): string;
+export function diagnosticsPage(uses: readonly CodeUse[], links: ReadonlyMap<string, string>): string;

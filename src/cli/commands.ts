@@ -235,6 +235,22 @@ const otherCommands: readonly Command[] = [
     options: [],
     load: async () => (await import("./commands/kinds.ts")).runKinds,
   }),
+  command({
+    name: "explain",
+    summary: "Explain an error or warning and how to fix it",
+    description:
+      "An error that has an explanation ends with the command that shows it. The code of every error and warning is also included in -json output. This command does not need a configuration.",
+    args: [
+      {
+        name: "CODE",
+        description:
+          "Diagnostic code such as host-key-changed, or the ID of a built-in analyzer rule (default: list the codes that have an explanation)",
+      },
+    ],
+    options: [],
+    isWithoutConfiguration: true,
+    load: async () => (await import("./commands/explain.ts")).runExplain,
+  }),
   ...circuitsCommands,
   command({
     name: "demo",

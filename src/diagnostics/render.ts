@@ -19,9 +19,10 @@ export interface RenderOptions {
 /**
  * With colours, lines stand in OpenTofu's box (`╷ │ ╵`); without, they are plain.
  *
+ * @param hint a final paragraph that follows the detail
  * @returns whole lines, with an empty one before and a line end after
  */
-export function renderDiagnostic(whole: Diagnostic, options: RenderOptions): string {
+export function renderDiagnostic(whole: Diagnostic, options: RenderOptions, hint = ""): string {
   const diagnostic = withoutConcealed(whole);
   const { colors } = options;
   const boxed = colors.isColorSupported;
@@ -31,6 +32,7 @@ export function renderDiagnostic(whole: Diagnostic, options: RenderOptions): str
     `${colors.bold(tint(`${word}: `))}${colors.bold(nameLine(diagnostic.summary))}`,
     ...section(locationLines(diagnostic, { colors, width: options.width - (boxed ? 2 : 0) })),
     ...section(wrap(shortWords(visible(diagnostic.detail), longestValue), options.width - (boxed ? 2 : 0))),
+    ...section(wrap(hint, options.width - (boxed ? 2 : 0))),
   ];
   if (!boxed) return `\n${lines.join("\n")}\n`;
   const framed = lines.map((line) => `${tint("│")} ${line}`);

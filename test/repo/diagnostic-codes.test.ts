@@ -1,11 +1,13 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import {
+  codesModule,
   diagnosticsPage,
   findDiagnosticCodes,
   parseSources,
   type SyntaxNode,
 } from "../../scripts/diagnostic-codes.mjs";
+import { explanationLinks } from "../../src/cli/reference/errors-page.ts";
 
 describe("diagnostic codes", () => {
   const uses = findDiagnosticCodes();
@@ -18,7 +20,12 @@ describe("diagnostic codes", () => {
   // Users match on codes. If the difference removes a code, that is a breaking change and belongs in the changelog.
   test("match the published list, which npm run docs regenerates", () => {
     const published = readFileSync(new URL("../../docs/reference/diagnostics.md", import.meta.url), "utf8");
-    expect(diagnosticsPage(uses)).toBe(published);
+    expect(diagnosticsPage(uses, explanationLinks())).toBe(published);
+  });
+
+  test("match the list of conn3x explain, which npm run docs regenerates", () => {
+    const path = new URL("../../src/cli/explain/diagnostic-codes.generated.ts", import.meta.url);
+    expect(codesModule(uses)).toBe(readFileSync(path, "utf8"));
   });
 
   test("exist for every error of the external engines that is translated", () => {

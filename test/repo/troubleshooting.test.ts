@@ -1,40 +1,57 @@
 /**
- * Holds docs/troubleshooting.md to the messages: what a heading quotes is the first line of an error or a warning.
+ * Checks that the explanations of `conn3x explain` and docs/troubleshooting.md refer only to things that exist.
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { commandSet } from "../../src/cli/commands.ts";
+import { diagnosticCodes } from "../../src/cli/explain/diagnostic-codes.generated.ts";
+import { explainedCodes } from "../../src/cli/explain/explained-codes.ts";
+import { topics } from "../../src/cli/explain/topics.ts";
 
-const root = join(import.meta.dirname, "../..");
-const page = readFileSync(join(root, "docs/troubleshooting.md"), "utf8");
-const headings = [...page.matchAll(/^## (.+)$/gm)].map(([, heading]) => heading!);
+const docs = join(import.meta.dirname, "../../docs");
+const explanations = topics.flatMap((topic) => topic.explanations);
+const { commands, globals } = commandSet;
 
-/** Headings that say what one sees, and quote nothing. */
-const sights = [
-  "A path leads through what others can change",
-  "A path can be modified by another user",
-  "A run was interrupted",
-  "A stored object cannot be used",
-  "destroy kept something",
-  "A plan shows a change again and again",
-];
+/** The inline code and the lines of shell examples. */
+const snippets = [
+  readFileSync(join(docs, "troubleshooting.md"), "utf8").replaceAll("```sh\n", "`").replaceAll("\n```", "`"),
+  ...explanations.flatMap(({ cause, fix, notes = [] }) => [...cause, ...fix, ...notes]),
+]
+  .flatMap((text) => [...text.matchAll(/`([^`]+)`/g)].map(([, snippet]) => snippet!))
+  .concat(explanations.flatMap(({ example }) => (example.language === "sh" ? example.text.split("\n") : [])));
 
-const sources = ["src", "provider"]
-  .flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)),
-  )
-  .filter((name) => name.endsWith(".ts") && !name.endsWith(".test.ts") && !name.includes("testing"))
-  .map((name) => readFileSync(join(root, name), "utf8"))
-  .join("\n");
+const optionName = (word: string): string => word.slice(1).split("=")[0]!;
 
-test.each(headings.filter((heading) => !sights.includes(heading)))("%s", (heading) => {
-  expect(sources).toContain(`"${heading}"`);
+test("every explained code exists", () => {
+  expect(explainedCodes.filter((code) => !diagnosticCodes.includes(code))).toEqual([]);
 });
 
-test("what is seen has a heading", () => {
-  expect(sights.filter((sight) => !headings.includes(sight))).toEqual([]);
+test("every code that has a hint has exactly one explanation", () => {
+  expect(explanations.flatMap(({ codes }) => codes).sort()).toEqual(explainedCodes);
 });
 
-test("each heading is there once", () => {
-  expect(headings.filter((heading, i) => headings.indexOf(heading) !== i)).toEqual([]);
+test("every linked guide exists", () => {
+  expect(explanations.filter(({ guide }) => guide !== undefined && !existsSync(join(docs, guide)))).toEqual(
+    [],
+  );
+});
+
+const commandLines = new Set(snippets.flatMap((snippet) => /(?:^| )conn3x (.+)/.exec(snippet)?.[1] ?? []));
+
+test.each([...commandLines])("conn3x %s uses an existing command and its options", (line) => {
+  const words = line.split(" -- ")[0]!.split(" ");
+  const operands = words.filter((word) => !word.startsWith("-"));
+  const command = commands.find(({ name }) => name.split(" ").every((word, i) => word === operands[i]));
+  expect(command).toBeDefined();
+  const options = [...globals, ...command!.options].map(({ name }) => name);
+  expect(words.filter((word) => word.startsWith("-") && !options.includes(optionName(word)))).toEqual([]);
+  if (command!.name === "explain" && operands[1] !== undefined) expect(explainedCodes).toContain(operands[1]);
+});
+
+test("every option that is mentioned without a command exists", () => {
+  const options = [...globals, ...commands.flatMap(({ options }) => options)].map(({ name }) => name);
+  const mentioned = snippets.filter((snippet) => snippet.startsWith("-")).map(optionName);
+  expect(mentioned).toContain("lock-timeout");
+  expect(mentioned.filter((name) => !options.includes(name))).toEqual([]);
 });

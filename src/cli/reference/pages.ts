@@ -10,6 +10,7 @@ import { dataSources, documentedKinds } from "../../resources/index.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import { commandSet } from "../commands.ts";
 import { commandPage, commandPath } from "./command-page.ts";
+import { errorsPage } from "./errors-page.ts";
 import { firstSentence, isFacts, kindPage, kindPath, kindTitle } from "./kind-page.ts";
 import { code, fenced, page, table } from "./markdown.ts";
 import { rulePages } from "./rule-pages.ts";
@@ -30,6 +31,7 @@ export function referencePages(): ReadonlyMap<string, string> {
     ],
     ["drift.md", page("# The `drift` block", driftBlock.description, settingsTable(driftBlock))],
     ...rulePages(),
+    ["errors.md", errorsPage()],
     ["data.md", dataPage()],
     ["functions.md", functionsPage()],
     ...all.map((kind): [string, string] => [kindPath(kind), kindPage(kind)]),
@@ -51,7 +53,7 @@ function indexPage(all: readonly KindReference[]): string {
     "Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block. The `ssh` block of a circuit has the same settings. [The circuit language](../language.md) describes the rest of the syntax.",
     "[`host.facts`](facts.md) contains information that Conn3x gathers from each host. You can reference it without adding a step.",
     "[Data sources](data.md) read files, command output and facts from hosts. [Provider functions](functions.md) load hosts from Ansible inventories and `ssh_config` files.",
-    "[Rules](rules.md) lists the checks of `conn3x lint` and the built-in analyzers. [Diagnostic codes](diagnostics.md) identify errors and warnings in `-json` output.",
+    "[Rules](rules.md) lists the checks of `conn3x lint` and the built-in analyzers. [Diagnostic codes](diagnostics.md) identify errors and warnings in `-json` output. [Errors and warnings explained](errors.md) describes common causes and how to fix them.",
     "## Commands",
     table(
       ["Command", "Description"],

@@ -10,6 +10,7 @@ import { traceOf } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
 import { escapeCiCommands, escapeCiCommandsInJson, visible } from "../../diagnostics/visible.ts";
+import { createHints } from "../explain/hints.ts";
 import { type Output, processOutput } from "./output.ts";
 
 /**
@@ -48,6 +49,7 @@ export function processTerminal(color: boolean): Terminal {
   const wanted = color && (env.NO_COLOR ?? "") === "" && env.TERM !== "dumb";
   const colors = colorsOf(stdout, wanted);
   const errorColors = colorsOf(stderr, wanted);
+  const nextHint = createHints();
   const out = (text: string): void => output.out(escapeCiCommands(text));
   const err = (text: string): void => output.err(escapeCiCommands(text));
   return {
@@ -73,7 +75,7 @@ export function processTerminal(color: boolean): Terminal {
       for (const diagnostic of diagnostics) {
         const width = stdout.columns || plainWidth;
         if (diagnostic.severity === "warning") out(renderDiagnostic(diagnostic, { colors, width }));
-        else err(renderDiagnostic(diagnostic, { colors: errorColors, width }));
+        else err(renderDiagnostic(diagnostic, { colors: errorColors, width }, nextHint(diagnostic)));
         const trace = env.CONN3X_TRACE === "1" ? traceOf(diagnostic) : undefined;
         if (trace !== undefined) err(`${visible(trace)}\n`);
       }

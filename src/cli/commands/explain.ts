@@ -1,0 +1,51 @@
+/**
+ * @module `conn3x explain`
+ */
+import { shippedAnalyzers } from "../../analyzers/forms/shipped.ts";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { didYouMean } from "../../diagnostics/nearest.ts";
+import { wrapped } from "../../diagnostics/visible.ts";
+import type { Context, ExitCode } from "../command.ts";
+import { diagnosticCodes } from "../explain/diagnostic-codes.generated.ts";
+import { explanationList, explanationText, ruleText } from "../explain/explanation-text.ts";
+import { topics } from "../explain/topics.ts";
+
+export async function runExplain({ terminal, args: [code] }: Context): Promise<ExitCode> {
+  const { width } = terminal;
+  if (code === undefined) {
+    terminal.out(`${explanationList(topics, width)}\nRun "conn3x explain CODE" to read an explanation.\n`);
+    return 0;
+  }
+  const text = explain(code, width);
+  if (text === undefined) {
+    terminal.report([unknownCode(code)]);
+    return 1;
+  }
+  terminal.out(text);
+  return 0;
+}
+
+const rules = [...shippedAnalyzers].flatMap(([analyzer, rules]) =>
+  rules.map((rule) => ({ id: `${analyzer}/${rule.id}`, rule })),
+);
+
+/** Returns the text for a diagnostic code or a rule ID, or undefined if neither exists. */
+function explain(code: string, width: number): string | undefined {
+  const explanation = topics
+    .flatMap(({ explanations }) => explanations)
+    .find(({ codes }) => codes.some((candidate) => candidate === code));
+  if (explanation !== undefined) return explanationText(code, explanation, width);
+  if (diagnosticCodes.includes(code))
+    return `${wrapped(`${code} is a valid diagnostic code, but it has no explanation beyond its message.`, width)}\n`;
+  const found = rules.find(({ id, rule }) => id === code || rule.id === code);
+  return found && ruleText(found.id, found.rule, width);
+}
+
+function unknownCode(code: string) {
+  const names = [...diagnosticCodes, ...rules.flatMap(({ id, rule }) => [id, rule.id])];
+  return errorDiagnostic(
+    "unknown-diagnostic-code",
+    "Unknown diagnostic code",
+    `${JSON.stringify(code)} is not a diagnostic code or the ID of a built-in analyzer rule.${didYouMean(code, names)} Run "conn3x explain" to list the codes that have an explanation.`,
+  );
+}
