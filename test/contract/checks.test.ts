@@ -32,8 +32,8 @@ const provider = createProvider({
 const wrongEverywhere: readonly [PlainObject, string][] = [
   [{ user: "$(id)" }, "user"],
   [{ host_key_algorithms: "ssh-ed25519,,x" }, "host_key_algorithms"],
-  [{ kex_algorithms: "no-such-exchange" }, "kex_algorithms"],
-  [{ ciphers: "no-such-cipher" }, "ciphers"],
+  [{ kex_algorithms: "curve25519-sha256," }, "kex_algorithms"],
+  [{ ciphers: "aes256-ctr aes128-ctr" }, "ciphers"],
   [{ macs: "no such mac" }, "macs"],
   [{ pubkey_accepted_algorithms: "ssh ed25519" }, "pubkey_accepted_algorithms"],
   [{ required_rsa_size: 100 }, "required_rsa_size"],

@@ -56,7 +56,7 @@ const algorithms = (keyword: string, purpose: string): AttributeSchema =>
     hostEffect: false,
     description: `The algorithms that are allowed for ${purpose}, in the syntax of \`${keyword}\` in \`ssh_config\`. Use \`a,b\` to replace the default list, \`+a\` to add to it, \`-a\` to remove from it, or \`^a\` to prefer an algorithm. Defaults to OpenSSH's algorithms without those that use SHA-1. Allowing a weaker algorithm causes a warning.`,
     check: (list) =>
-      /^[-+^]?[!-+.-~]+(,[!-+.-~]+)*$/.test(list)
+      /^(?![-+^]$)[!-+\--~]+(,[!-+\--~]+)*$/.test(list)
         ? undefined
         : "must be a comma-separated list of algorithm names",
   });
