@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import type { Login } from "../../src/host/ssh/login/login.ts";
-import type { Answer, Session, SessionPool } from "../../src/host/ssh/session.ts";
+import type { CommandResult, Session, SessionPool } from "../../src/host/ssh/session.ts";
 import { noAccess } from "../../src/host/ssh/testing/no-access.ts";
 
 interface SimulatedFile {
@@ -79,7 +79,7 @@ const describe = (bytes: Buffer, mode: number | undefined): SimulatedFile => ({
   mode: (mode ?? 0o644).toString(8),
 });
 
-const answer = (stdout: string): Answer => ({
+const answer = (stdout: string): CommandResult => ({
   status: 0,
   stdout: Buffer.from(stdout),
   stderr: Buffer.alloc(0),

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { includedFiles } from "../../src/host/ssh/config/include-files.ts";
+import { expandIncludePattern } from "../../src/host/ssh/config/include-files.ts";
 import { compileFnmatch } from "../../src/lang/regexp/glob.ts";
 
 const names = ["!", "-", "1", "]", "^", "a", "b", "z", "é", "[a]", "a\\b", "ab", "café"];
@@ -45,7 +45,7 @@ test.each(patterns)("Include %s reads the same files as in OpenSSH", (pattern) =
   const output = run("ssh", "-G", "-T", "-F", config, "example");
   const read = names.filter((_, index) => output.includes(`sendenv FILE_${index}\n`));
   expect(
-    includedFiles(`${files()}/${pattern}`)
+    expandIncludePattern(`${files()}/${pattern}`)
       .map((path) => basename(path))
       .sort(),
   ).toEqual(read.sort());

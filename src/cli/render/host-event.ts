@@ -2,7 +2,7 @@
  * @module Events of a connection as text: in full for `-log`, as one line for `-v`.
  */
 import { visible, visibleLine } from "../../diagnostics/visible.ts";
-import type { Answered, Asked, HostEvent } from "../../host/ssh/index.ts";
+import type { HostEvent, RequestEvent, ResponseEvent } from "../../host/ssh/index.ts";
 
 /** Characters that a line of `-v` has of a text. */
 const longestPart = 120;
@@ -76,10 +76,10 @@ function part(text: string): string {
   return line.length > longestPart ? `${line.slice(0, longestPart - 1)}…` : line;
 }
 
-const askedTitle = ({ id, request, purpose }: Asked): string =>
+const askedTitle = ({ id, request, purpose }: RequestEvent): string =>
   `#${id} ${request}${purpose === undefined ? "" : ` to ${visibleLine(purpose)}`}`;
 
-function answeredTitle({ id, request, milliseconds, status, error }: Answered): string {
+function answeredTitle({ id, request, milliseconds, status, error }: ResponseEvent): string {
   const outcome = error === undefined ? "finished" : "failed";
   const reported = status === undefined ? "" : `, status ${status}`;
   return `#${id} ${request} ${outcome} after ${seconds(milliseconds)}${reported}`;

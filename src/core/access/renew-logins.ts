@@ -4,7 +4,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { type Access, HostError, type Session } from "../../host/ssh/index.ts";
+import { HostError, type Session, type SessionAccess } from "../../host/ssh/index.ts";
 import type { RenewLogins } from "../../resources/framework/operation.ts";
 
 export type Note = Report | undefined;
@@ -18,10 +18,10 @@ export const renewLogins = (session: Session, { user }: RenewLogins, note: Note)
  */
 export async function renewWhere(
   { login, access }: Session,
-  isAffected: (access: Access) => boolean,
+  isAffected: (access: SessionAccess) => boolean,
   note: Note,
 ): Promise<void> {
-  const renew = async (one: Access): Promise<void> => {
+  const renew = async (one: SessionAccess): Promise<void> => {
     try {
       await one.logInAgain();
     } catch (error) {

@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { script } from "../../host/shell/script.ts";
-import type { Runner, RunRequest, Session } from "../../host/ssh/session.ts";
+import type { CommandOwner, RunRequest, Session } from "../../host/ssh/session.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import type { Failure } from "../context.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { outwaitLeftRunning } from "./left-running.ts";
 
 /** Says so many times that it runs. */
-function busy(times: number, runner: Runner = "ours"): { session: Session; asked: RunRequest[][] } {
+function busy(times: number, runner: CommandOwner = "ours"): { session: Session; asked: RunRequest[][] } {
   const asked: RunRequest[][] = [];
   let left = times;
   return {

@@ -4,7 +4,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Runner, RunRequest, Session } from "../../host/ssh/index.ts";
+import type { CommandOwner, RunRequest, Session } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { pause as standardPause } from "../concurrency.ts";
 import { Failure } from "../context.ts";
@@ -67,26 +67,26 @@ function limitOf({ login }: Session, requests: readonly RunRequest[]): number | 
   return limits.includes(0) ? undefined : Math.max(...limits) + grace;
 }
 
-const whose: Readonly<Record<Runner, { readonly run: string; readonly it: string }>> = {
+const whose: Readonly<Record<CommandOwner, { readonly run: string; readonly it: string }>> = {
   ours: { run: "an interrupted run", it: "a command from an interrupted run" },
   others: { run: "another project's run", it: "a command from another project's run" },
 };
 
-const waited = ({ login }: Session, runner: Runner, purposes: string, seconds: number): Diagnostic =>
+const waited = ({ login }: Session, runner: CommandOwner, purposes: string, seconds: number): Diagnostic =>
   warningDiagnostic(
     "waited-for-earlier-command",
     `Waited for ${whose[runner].run}`,
     `${login.host}: ${whose[runner].it} was still running (${purposes}). Conn3x waited ${Math.ceil(seconds)} s for it to finish before continuing.`,
   );
 
-const stopped = ({ login }: Session, runner: Runner, purposes: string): Diagnostic =>
+const stopped = ({ login }: Session, runner: CommandOwner, purposes: string): Diagnostic =>
   errorDiagnostic(
     "run-interrupted",
     "Run interrupted",
     `${login.host}: the run was interrupted while waiting for ${whose[runner].it} (${purposes}).`,
   );
 
-const endless = ({ login }: Session, runner: Runner, purposes: string, seconds: number): Diagnostic =>
+const endless = ({ login }: Session, runner: CommandOwner, purposes: string, seconds: number): Diagnostic =>
   errorDiagnostic(
     "earlier-command-still-running",
     "Earlier command is still running",

@@ -5,7 +5,12 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
-import { type Chain, newChain, type RunRequest, type Session } from "../../host/ssh/index.ts";
+import {
+  createRequestPipeline,
+  type RequestPipeline,
+  type RunRequest,
+  type Session,
+} from "../../host/ssh/index.ts";
 import type {
   CommandAnswer,
   CommandOperation,
@@ -64,7 +69,7 @@ export async function perform(
   for (const group of concurrentGroups(operations)) {
     const onQueued =
       group.length === 1 && answers.length === operations.length - 1 ? onLastQueued : undefined;
-    const chain = isChained(group[0]) ? newChain() : undefined;
+    const chain = isChained(group[0]) ? createRequestPipeline() : undefined;
     const ready = isConcurrent(group[0]) ? await withSmallContents(group) : group;
     const [sent] = performAtOnce(session, [{ operations: ready, progress }], chain, onQueued);
     answers.push(...(await sent!));
@@ -86,7 +91,7 @@ interface Job {
 export function performAtOnce(
   session: Session,
   jobs: readonly Job[],
-  chain: Chain | undefined,
+  chain: RequestPipeline | undefined,
   onQueued?: () => void,
 ): readonly Promise<readonly CommandAnswer[]>[] {
   const all = jobs.flatMap(({ operations, progress }) =>

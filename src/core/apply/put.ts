@@ -3,11 +3,11 @@
  */
 
 import {
-  ChainBroken,
-  type ChainLink,
   HostError,
+  hiddenFromLog,
   type NewFilePut,
-  notWritten,
+  PipelineAbortedError,
+  type PipelineSlot,
   type Session,
 } from "../../host/ssh/index.ts";
 import type { PutOperation } from "../../resources/framework/operation.ts";
@@ -16,7 +16,7 @@ import { localContent } from "./local-content.ts";
 /** How an operation is ordered with other requests to the fact shell. */
 export interface Queueing {
   readonly onQueued?: (() => void) | undefined;
-  readonly link?: ChainLink | undefined;
+  readonly link?: PipelineSlot | undefined;
 }
 
 export async function put(
@@ -25,7 +25,7 @@ export async function put(
   isQuiet: boolean,
   { onQueued, link }: Queueing,
 ): Promise<void> {
-  const written = isQuiet ? { written: notWritten } : {};
+  const written = isQuiet ? { written: hiddenFromLog } : {};
   try {
     const bytes = Buffer.isBuffer(content) ? content : await localContent(content);
     await session.put({ ...request, ...written, ...(link && { link }), content: bytes }, onQueued);
@@ -47,16 +47,16 @@ const quietly = ({ code, host, started, failureCause }: HostError, path: string)
     started,
   );
 
-/** @returns for each file what {@link put} would; those after one that is refused reject with `ChainBroken` */
+/** @returns for each file what {@link put} would; those after one that is refused reject with `PipelineAbortedError` */
 export function putNew(
   session: Session,
   files: readonly NewFilePut[],
-  link: ChainLink | undefined,
+  link: PipelineSlot | undefined,
 ): readonly Promise<undefined>[] {
   const result = session.putNew(files, link);
   return files.map(async (_, i) => {
     const { placed, error } = await result;
-    if (i >= placed) throw i === placed ? error : new ChainBroken(session.login.host);
+    if (i >= placed) throw i === placed ? error : new PipelineAbortedError(session.login.host);
     return undefined;
   });
 }

@@ -6,18 +6,18 @@
 import { raw } from "../../host/shell/script.ts";
 import {
   HostError,
+  hiddenFromLog,
   type Login,
-  notWritten,
+  type LogOptions,
   type Session,
   type SessionPool,
-  type Written,
 } from "../../host/ssh/index.ts";
 import type { CommandAnswer, Question } from "../../resources/framework/operation.ts";
 import { askUrl } from "./ask-url.ts";
 
 export interface Asking {
   /** What a log may show of it, if not all. */
-  readonly written?: Written;
+  readonly written?: LogOptions;
   /** Aborted when the answer is no longer needed. */
   readonly stopping?: AbortSignal | undefined;
   /** Whether it shares the time that the host has for what is read there. Default false. */
@@ -51,11 +51,11 @@ export function askHost(
 }
 
 /** For answers with contents of files: more people may read a log than those files. */
-export const withoutAnswer: Written = { output: () => "(file contents hidden)" };
+export const withoutAnswer: LogOptions = { output: () => "(file contents hidden)" };
 
 /** Everything, or nothing if the configuration has sensitive values in it. */
-export const writtenUnless = (isQuiet: boolean, purpose: string): Written =>
-  isQuiet ? { ...notWritten, purpose } : { purpose };
+export const writtenUnless = (isQuiet: boolean, purpose: string): LogOptions =>
+  isQuiet ? { ...hiddenFromLog, purpose } : { purpose };
 
 /** Probes whether a host cannot be reached at all. A host that refuses the login or presents another key counts as reachable. */
 export async function isUnreachable(sessions: SessionPool, login: Login): Promise<boolean> {

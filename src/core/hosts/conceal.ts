@@ -4,7 +4,7 @@
  */
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
-import { createConcealer, type SessionPool } from "../../host/ssh/index.ts";
+import { createRedactor, type SessionPool } from "../../host/ssh/index.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at, type Path, within } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
@@ -40,7 +40,7 @@ export function createSecrets(
   { conceal, maskLogins = (text) => text }: Pick<SessionPool, "conceal" | "maskLogins">,
   lacksSensitivePaths = false,
 ): Secrets {
-  const everywhere = createConcealer(mask);
+  const everywhere = createRedactor(mask);
   /** Learned and not looked for yet: most runs have nothing to report. */
   const learned = new Set<string>();
   return {
@@ -66,7 +66,7 @@ export function createSecrets(
       if (diagnostics.length === 0) return diagnostics;
       for (const text of learned) everywhere.add(text);
       learned.clear();
-      const here = createConcealer(mask);
+      const here = createRedactor(mask);
       for (const text of [...own, ...secretParts(own)]) here.add(text);
       const without = (text: string): string => everywhere.conceal(here.conceal(text));
       return diagnostics.map((diagnostic) => {

@@ -2,7 +2,7 @@
  * @module Operations that are sent without waiting for each other. The host runs each only if all before it have succeeded.
  */
 
-import { travelsInline } from "../../host/ssh/index.ts";
+import { canSendInline } from "../../host/ssh/index.ts";
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
 import { smallLocalContent } from "../apply/local-content.ts";
 
@@ -34,4 +34,4 @@ export const isInlinePut = (one: Operation): one is PutOperation & { readonly co
   one.do === "put" &&
   one.validate === undefined &&
   Buffer.isBuffer(one.content) &&
-  travelsInline(one.content);
+  canSendInline(one.content);

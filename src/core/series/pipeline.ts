@@ -3,7 +3,7 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { ChainBroken, HostError, newChain } from "../../host/ssh/index.ts";
+import { createRequestPipeline, HostError, PipelineAbortedError } from "../../host/ssh/index.ts";
 import type { CommandAnswer } from "../../resources/framework/operation.ts";
 import { resolvedKey } from "../../resources/framework/series.ts";
 import { type After, afterOperations, asFound, readAgain } from "../apply/converge.ts";
@@ -24,7 +24,7 @@ export async function* pipeline(members: readonly Member[]): AsyncIterable<Outco
     const result = await results.get(member);
     if (result !== undefined) {
       isBroken ||= result.status === "rejected";
-      const isSkipped = result.status === "rejected" && result.reason instanceof ChainBroken;
+      const isSkipped = result.status === "rejected" && result.reason instanceof PipelineAbortedError;
       yield isSkipped && work.progress.done === 0 ? undefined : result;
     } else if (isBroken || found.state !== "present") yield undefined;
     else yield settled(Promise.resolve().then(() => asFound(work, want, found.facts)));
@@ -34,7 +34,7 @@ export async function* pipeline(members: readonly Member[]): AsyncIterable<Outco
 async function send(
   writes: readonly Write[],
 ): Promise<ReadonlyMap<Member, Promise<PromiseSettledResult<After>>>> {
-  const chain = newChain();
+  const chain = createRequestPipeline();
   const results = new Map<Member, Promise<PromiseSettledResult<After>>>();
   for (const group of verifiedTogether(writes)) {
     const jobs = group.map(({ members: [first], operations }) => ({
@@ -62,7 +62,9 @@ async function verify({ work, want }: Member, performed: Promise<readonly Comman
 /** For a member whose edit an earlier one writes. A write that is refused is the failure of that one alone. */
 async function along({ work }: Member, performed: Promise<readonly CommandAnswer[]>) {
   const answers = await performed.catch((error: unknown) => {
-    throw error instanceof HostError && error.started ? error : new ChainBroken(work.session.login.host);
+    throw error instanceof HostError && error.started
+      ? error
+      : new PipelineAbortedError(work.session.login.host);
   });
   work.progress.done++;
   return answers;

@@ -2,11 +2,11 @@
  * @module A session that answers from a list, for tests of what is asked and done.
  */
 import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
-import type { Answer, FilePut, Session } from "../../host/ssh/session.ts";
+import type { CommandResult, FilePut, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
 
 export type Reply =
-  | Partial<{ status: number; stdout: string; stderr: string; cause: NonNullable<Answer["cause"]> }>
+  | Partial<{ status: number; stdout: string; stderr: string; cause: NonNullable<CommandResult["cause"]> }>
   | Error;
 
 export interface ScriptedSession extends Session {
@@ -18,7 +18,7 @@ export interface ScriptedSession extends Session {
 export function scriptedSession(replies: readonly Reply[] = []): ScriptedSession {
   const left = [...replies];
   const log: string[] = [];
-  const answer = async (entry: string): Promise<Answer> => {
+  const answer = async (entry: string): Promise<CommandResult> => {
     log.push(entry);
     const reply = left.shift() ?? {};
     if (reply instanceof Error) throw reply;

@@ -9,7 +9,7 @@ import { script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import type { Login } from "../../host/ssh/login/login.ts";
 import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
-import type { Answer, Session } from "../../host/ssh/session.ts";
+import type { CommandResult, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
 import { askFacts, factsKind } from "../../resources/data/facts/facts.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
@@ -152,7 +152,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
   };
   const session = (login: Login): Session => {
     const { address } = login;
-    const respond = async (reported: () => string, doing = ""): Promise<Answer> => {
+    const respond = async (reported: () => string, doing = ""): Promise<CommandResult> => {
       const { isDown, fails, password = login.password } = hosts.get(address)!;
       if (isDown) throw new HostError("unreachable", address, "no answer");
       if (login.password !== password)

@@ -9,7 +9,7 @@ import { at, type Path } from "../../values/path.ts";
 import { fromPlain, isPlainObject, type Plain, type PlainObject, toPlain } from "../../values/plain.ts";
 import { dynamicType, stringType, type Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
-import { configuredHosts, UnusableFile } from "../ssh/index.ts";
+import { listConfiguredHosts, SshConfigError } from "../ssh/index.ts";
 import { ansibleHosts, type HostOptions } from "./ansible/hosts.ts";
 import { InventoryError } from "./inventory-error.ts";
 
@@ -35,7 +35,7 @@ export interface ProviderFunction {
    * @param args known, not null, of the parameters' types
    * @param directory that relative paths start from
    * @returns a value for a circuit's `hosts`
-   * @throws InventoryError, UnusableFile
+   * @throws InventoryError, SshConfigError
    */
   readonly hosts: (args: readonly Plain[], directory: string) => PlainObject;
 }
@@ -88,7 +88,7 @@ const sshConfigHosts: ProviderFunction = {
   ],
   hosts([path, pattern], directory) {
     const file = resolve(directory, expandHome(String(path)));
-    const names = configuredHosts(file, String(pattern).split(/[\s,]+/), homedir());
+    const names = listConfiguredHosts(file, String(pattern).split(/[\s,]+/), homedir());
     // The path as it was written: it is stored, and an absolute one would differ from checkout to checkout.
     return Object.fromEntries(names.map((name) => [name, { address: name, ssh_config_file: String(path) }]));
   },
@@ -105,7 +105,7 @@ export function callProviderFunction(
   try {
     return fromPlain(hosts(args.map(toPlain), directory), dynamicType);
   } catch (error) {
-    if (error instanceof InventoryError || error instanceof UnusableFile) return { error: error.message };
+    if (error instanceof InventoryError || error instanceof SshConfigError) return { error: error.message };
     throw error;
   }
 }

@@ -4,7 +4,7 @@
 
 import { isPlainObject, type Plain, toPlain } from "../../values/plain.ts";
 import { Unknown, type Value } from "../../values/value.ts";
-import type { Bastion, GivenLogin, Login } from "../ssh/index.ts";
+import type { Bastion, Login, PartialLogin } from "../ssh/index.ts";
 import { isJumpPathSetting, jumpHostSecretName, jumpPathSettings } from "./jump-path.ts";
 
 /** Why there is no login: whole sentences. */
@@ -17,7 +17,7 @@ export interface NoLogin {
 /**
  * @param blocks `ssh` blocks and maps of their settings as values, null ones among them, the most general first: a later one's settings win
  */
-export function loginSettings(...blocks: readonly (Value | undefined)[]): GivenLogin | NoLogin {
+export function loginSettings(...blocks: readonly (Value | undefined)[]): PartialLogin | NoLogin {
   const settings = new Map<string, Plain>();
   for (const block of blocks) {
     const plain = block === undefined ? null : toPlain(block);

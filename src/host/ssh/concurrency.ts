@@ -21,15 +21,15 @@ export function deferred<T>(): Deferred<T> {
 }
 
 /** What `setTimeout` can hold (24.8 days); more would be no delay at all. */
-const longestDelay = 2 ** 31 - 1;
+const maxTimerDelayMs = 2 ** 31 - 1;
 
 /** Converts seconds to a delay that timers accept. */
-export function milliseconds(seconds: number): number {
-  return Math.min(seconds * 1000, longestDelay);
+export function toTimerDelay(seconds: number): number {
+  return Math.min(seconds * 1000, maxTimerDelayMs);
 }
 
 /** A shared resource that is released when its last user is done. */
-export interface Used {
+export interface RefCounted {
   users: number;
 }
 
@@ -39,7 +39,7 @@ export interface Used {
  * @param end called when nobody is left
  * @returns lets go; may be called more than once
  */
-export function use(shared: Used, end: () => void): () => void {
+export function retain(shared: RefCounted, end: () => void): () => void {
   shared.users++;
   let held = true;
   return () => {

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { createGate } from "./gate.ts";
+import { createSemaphore } from "./gate.ts";
 
 it("lets no more in than its limit, and the others in their order", async () => {
-  const gate = createGate(2);
+  const gate = createSemaphore(2);
   const log: string[] = [];
   const visit = async (name: string): Promise<() => void> => {
-    const leave = await gate.enter();
+    const leave = await gate.acquire();
     log.push(name);
     return leave;
   };

@@ -2,31 +2,31 @@
  * @module At most N of something at a time, first come first served.
  */
 
-export interface Gate {
+export interface Semaphore {
   /** Waits for a turn; the function that comes back gives it up and may be called more than once. */
-  enter(): Promise<() => void>;
+  acquire(): Promise<() => void>;
 }
 
 /** @param limit how many may be inside together */
-export function createGate(limit: number): Gate {
-  let inside = 0;
+export function createSemaphore(limit: number): Semaphore {
+  let active = 0;
   const waiting: (() => void)[] = [];
 
-  const leave = (): void => {
+  const release = (): void => {
     const next = waiting.shift();
     if (next) next();
-    else inside--;
+    else active--;
   };
 
   return {
-    async enter() {
-      if (inside < limit) inside++;
-      else await new Promise<void>((turn) => waiting.push(turn));
-      let left = false;
+    async acquire() {
+      if (active < limit) active++;
+      else await new Promise<void>((resolve) => waiting.push(resolve));
+      let isReleased = false;
       return () => {
-        if (left) return;
-        left = true;
-        leave();
+        if (isReleased) return;
+        isReleased = true;
+        release();
       };
     },
   };

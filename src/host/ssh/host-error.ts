@@ -77,38 +77,38 @@ export class HostError extends Error {
   }
 }
 
-/** @param what of the login would start a program on this machine */
-export const programRefused = (host: string, what: string): HostError =>
+/** @param subject of the login would start a program on this machine */
+export const programRefusedError = (host: string, subject: string): HostError =>
   new HostError(
     "program_refused",
     host,
-    `${what} requires running a local program, which -no-exec does not allow`,
+    `${subject} requires running a local program, which -no-exec does not allow`,
     "Review the program and then run without -no-exec, or configure another way to reach the host.",
   );
 
 /** sudo wants a terminal (`requiretty`): with one, the same may succeed. */
-export class TerminalWanted extends HostError {}
+export class TerminalRequiredError extends HostError {}
 
 /** The host reported nothing of a command in time, not even that it was stopped. */
-export class SilentHost extends HostError {}
+export class UnresponsiveHostError extends HostError {}
 
 /** A request of a chain did not run: an earlier one has failed, or ran in a shell that has ended. */
-export class ChainBroken extends HostError {
+export class PipelineAbortedError extends HostError {
   constructor(host: string) {
     super("lost", host, `The shell on ${host} exited while a change was being applied`);
   }
 }
 
 /** A private key without its passphrase: an agent may have it unlocked. */
-export class LockedKey extends HostError {}
+export class LockedKeyError extends HostError {}
 
 /** Advice for a host that is not heard of any more. */
-export const lookAtIt =
+export const unresponsiveHostAdvice =
   "Check that the host is running and reachable. The keepalive setting controls how long Conn3x waits for a response.";
 
-/** The host sent more than an answer may have. @param what it did, one line */
-export const tooMuch = (host: string, what: string, advice = ""): HostError =>
-  new HostError("too_much", host, what, advice, true);
+/** The host sent more than an answer may have. @param message it did, one line */
+export const excessOutputError = (host: string, message: string, advice = ""): HostError =>
+  new HostError("too_much", host, message, advice, true);
 
 /** The same error for another request, which may have begun or not. */
 export function withStarted(error: HostError, started: boolean): HostError {
@@ -119,17 +119,17 @@ export function withStarted(error: HostError, started: boolean): HostError {
 }
 
 /** Longest excerpt. */
-const longestExcerpt = 300;
+const maxExcerptLength = 300;
 
 /** Returns the end of a host's output for a message: on one line, and without control characters. */
-export function printable(text: string): string {
+export function printableExcerpt(text: string): string {
   const clean = text.replace(/[^\p{L}\p{N}\p{P}\p{S} ]+/gu, " ").trim();
-  return clean.length > longestExcerpt ? `…${lastWords(clean, longestExcerpt)}` : clean;
+  return clean.length > maxExcerptLength ? `…${tailAtWordBoundary(clean, maxExcerptLength)}` : clean;
 }
 
 /**
  * Returns at most the last `length` characters of a text. A word that the cut goes through is dropped, because it may be the
  * end of a secret, which could no longer be recognised and masked.
  */
-export const lastWords = (text: string, length: number): string =>
+export const tailAtWordBoundary = (text: string, length: number): string =>
   text.length > length ? text.slice(-length - 1).replace(/^\S*\s?/, "") : text;

@@ -2,31 +2,31 @@
  * @module One login's session: facts through a queue, commands and large files on channels of their own.
  */
 
-import { deferred, milliseconds } from "./concurrency.ts";
-import { putError, putJob, putNewJob, putResult } from "./files/put-file.ts";
-import { HostError, SilentHost, TerminalWanted, withStarted } from "./host-error.ts";
+import { deferred, toTimerDelay } from "./concurrency.ts";
+import { createPutJob, createPutNewJob, parsePutResult, putError } from "./files/put-file.ts";
+import { HostError, TerminalRequiredError, UnresponsiveHostError, withStarted } from "./host-error.ts";
 import type { Login } from "./login/login.ts";
-import { createRenewableLink, newServer, type Server } from "./login/renewable-link.ts";
-import { createReadingTime } from "./reading-time.ts";
-import type { Answer, RunRequest, Session } from "./session.ts";
-import { createAskQueue } from "./shell/ask-queue.ts";
-import { createLeftovers } from "./shell/leftovers.ts";
-import { newRun } from "./shell/operation-mark.ts";
+import { createRenewableLink, createServerState, type SharedServerState } from "./login/renewable-link.ts";
+import { createReadBudget } from "./reading-time.ts";
+import type { CommandResult, RunRequest, Session } from "./session.ts";
+import { createRequestQueue } from "./shell/ask-queue.ts";
+import { createOrphanTracker } from "./shell/leftovers.ts";
+import { createRunId } from "./shell/operation-mark.ts";
 import { runCommand } from "./shell/run-command.ts";
 import type { Environment } from "./shell/shell-lines.ts";
 import type { Transport } from "./transport/transport.ts";
 
 /** Ends a request from this side. */
-type Close = (error: HostError) => void;
+type AbortRequest = (error: HostError) => void;
 
 /** Seconds for everything that is read in one phase, where a login's command_timeout is not longer. */
-const readingSeconds = 300;
+const defaultReadBudgetSeconds = 300;
 
-const readingLimit = ({ commandTimeout }: Login, seconds = readingSeconds): number =>
-  milliseconds(Math.max(seconds, commandTimeout));
+const readBudgetMs = ({ commandTimeout }: Login, seconds = defaultReadBudgetSeconds): number =>
+  toTimerDelay(Math.max(seconds, commandTimeout));
 
 /** @param first the question that was not answered in time, if that is it */
-function notRead({ host }: Login, first?: HostError): HostError {
+function readTimeoutError({ host }: Login, first?: HostError): HostError {
   return new HostError(
     "unreachable",
     host,
@@ -54,76 +54,76 @@ export interface HostSession extends Session {
 export function createHostSession(
   login: Login,
   transport: Transport,
-  run: string = newRun(),
+  run: string = createRunId(),
   reading?: number,
-  server: Server = newServer(),
+  server: SharedServerState = createServerState(),
 ): HostSession {
   const counters = { flushes: 0, requests: 0, channels: 0 };
   /** Ends of the commands that run. */
-  const running = new Set<Close>();
+  const running = new Set<AbortRequest>();
   let closed = false;
   /** Requests without their answer. */
-  let busy = 0;
+  let pendingRequests = 0;
   const awaitingIdle: (() => void)[] = [];
-  const counted =
+  const trackBusy =
     <Given extends readonly unknown[], T>(request: (...given: Given) => Promise<T>) =>
-    async (...given: Given): Promise<T> => {
-      busy++;
+    async (...args: Given): Promise<T> => {
+      pendingRequests++;
       try {
-        return await request(...given);
+        return await request(...args);
       } finally {
-        busy--;
-        if (busy === 0) for (const then of awaitingIdle.splice(0)) then();
+        pendingRequests--;
+        if (pendingRequests === 0) for (const then of awaitingIdle.splice(0)) then();
       }
     };
 
-  const time = createReadingTime(readingLimit(login, reading));
+  const time = createReadBudget(readBudgetMs(login, reading));
   /** Why the host is not asked anything any more. */
-  let given: HostError | undefined;
+  let fatalError: HostError | undefined;
 
   const link = createRenewableLink(login, transport, time, server, {
-    whenIdle: (then) => (busy === 0 ? then() : awaitingIdle.push(then)),
+    whenIdle: (then) => (pendingRequests === 0 ? then() : awaitingIdle.push(then)),
     channel: () => counters.channels++,
     unstarted(requests) {
       const late = requests.filter(({ reads }) => reads && time.isExhausted());
-      for (const request of late) request.reject(notRead(login));
+      for (const request of late) request.reject(readTimeoutError(login));
       queue.again(requests.filter((request) => !late.includes(request)));
     },
     flooded(error) {
-      given = error;
+      fatalError = error;
       queue.fail(error);
       void link.end();
     },
   });
-  const queue = createAskQueue(link.facts, (requests) => {
+  const queue = createRequestQueue(link.facts, (requests) => {
     counters.flushes++;
     counters.requests += requests;
   });
-  const leftovers = createLeftovers(run, ({ text }) => queue.ask(text));
+  const leftovers = createOrphanTracker(run, ({ text }) => queue.ask(text));
   const closedError = (): HostError =>
     new HostError("closed", login.host, `The session with ${login.host} was closed`);
-  const refuseWhenClosed = (): void => {
+  const assertOpen = (): void => {
     if (closed) throw closedError();
-    if (given) throw withStarted(given, false);
+    if (fatalError) throw withStarted(fatalError, false);
   };
-  const refuseWhenLate = (): void => {
-    if (time.isExhausted()) throw notRead(login);
+  const assertReadTimeLeft = (): void => {
+    if (time.isExhausted()) throw readTimeoutError(login);
   };
   /** Before anything is queued: no shell could be given it. */
-  const refuseNul = (script: string): void => {
+  const assertNoNul = (script: string): void => {
     if (script.includes("\0")) throw new RangeError("a script cannot contain a NUL character");
   };
 
-  const runOn = async (
+  const runOnOwnChannel = async (
     request: RunRequest,
     environment: Environment,
-    onClose?: (close: Close) => void,
-  ): Promise<Answer> => {
-    refuseWhenClosed();
-    refuseNul(request.script);
+    onClose?: (close: AbortRequest) => void,
+  ): Promise<CommandResult> => {
+    assertOpen();
+    assertNoNul(request.script);
     const { openTemporary } = await link.channels();
-    let end: Close | undefined;
-    const began = (close: Close): void => {
+    let end: AbortRequest | undefined;
+    const began = (close: AbortRequest): void => {
       end = close;
       running.add(close);
       onClose?.(close);
@@ -134,32 +134,32 @@ export function createHostSession(
       return await runCommand(openTemporary, login, request, { environment, terminal, mark, onClose: began });
     } catch (error) {
       if (mark !== undefined && error instanceof HostError && error.started) leftovers.lost(mark);
-      if (!(error instanceof TerminalWanted) || terminal) throw error;
-      link.giveTerminal();
-      return await runOn(request, environment, onClose);
+      if (!(error instanceof TerminalRequiredError) || terminal) throw error;
+      link.enableTerminal();
+      return await runOnOwnChannel(request, environment, onClose);
     } finally {
       if (end) running.delete(end);
     }
   };
 
   /** What is read on a channel of its own: its end is in time, or not waited for. */
-  const readInTime = async (request: RunRequest, environment: Environment): Promise<Answer> => {
-    refuseWhenLate();
+  const readWithinBudget = async (request: RunRequest, environment: Environment): Promise<CommandResult> => {
+    assertReadTimeLeft();
     const late = deferred<never>();
-    let close: Close | undefined;
+    let close: AbortRequest | undefined;
     time.begin();
     const timer = setTimeout(() => {
       time.exhaust();
-      late.reject(notRead(login));
-      close?.(notRead(login));
+      late.reject(readTimeoutError(login));
+      close?.(readTimeoutError(login));
     }, time.left());
     try {
-      const work = runOn(request, environment, (end) => {
+      const work = runOnOwnChannel(request, environment, (end) => {
         close = end;
       });
       return await Promise.race([work, late.promise]);
     } catch (error) {
-      if (error instanceof SilentHost) time.exhaust();
+      if (error instanceof UnresponsiveHostError) time.exhaust();
       throw error;
     } finally {
       clearTimeout(timer);
@@ -172,51 +172,51 @@ export function createHostSession(
     counters,
     access: link.access,
     async ask(script, _written, most) {
-      refuseWhenClosed();
-      refuseWhenLate();
-      refuseNul(script.text);
+      assertOpen();
+      assertReadTimeLeft();
+      assertNoNul(script.text);
       try {
         return await queue.askOnce(script.text, { most, isTidy: script.isTidy });
       } catch (error) {
         const isLate = error instanceof HostError && error.code === "timeout" && time.isExhausted();
-        throw isLate ? notRead(login, error) : error;
+        throw isLate ? readTimeoutError(login, error) : error;
       }
     },
-    async act(script, _written, chainLink) {
-      refuseWhenClosed();
-      refuseNul(script.text);
-      return queue.act(script.text, chainLink);
+    async act(script, _written, pipelineSlot) {
+      assertOpen();
+      assertNoNul(script.text);
+      return queue.act(script.text, pipelineSlot);
     },
     run(request) {
       const environment = request.ours ? "facts" : "host";
-      return request.reads ? readInTime(request, environment) : runOn(request, environment);
+      return request.reads ? readWithinBudget(request, environment) : runOnOwnChannel(request, environment);
     },
     async leftRunning(requests) {
-      refuseWhenClosed();
-      return leftovers.include(requests);
+      assertOpen();
+      return leftovers.findOwner(requests);
     },
     async put(request, onQueued) {
-      refuseWhenClosed();
-      const job = putJob(login, request);
+      assertOpen();
+      const job = createPutJob(login, request);
       // What the user supplies never runs in the fact shell.
       const ownChannel =
         job.stdin !== undefined || (request.validate !== undefined && !request.isValidationBuiltIn);
-      const work = ownChannel ? runOn(job, "facts") : queue.act(job.script, request.link);
+      const work = ownChannel ? runOnOwnChannel(job, "facts") : queue.act(job.script, request.link);
       if (!ownChannel) onQueued?.();
-      const answer = await work;
-      if (answer.status !== 0) throw putError(login, request, answer);
+      const result = await work;
+      if (result.status !== 0) throw putError(login, request, result);
     },
-    async putNew(files, chainLink) {
-      refuseWhenClosed();
-      return putResult(login, files, await queue.act(putNewJob(login, files), chainLink));
+    async putNew(files, pipelineSlot) {
+      assertOpen();
+      return parsePutResult(login, files, await queue.act(createPutNewJob(login, files), pipelineSlot));
     },
     async reset() {
       time.reset();
-      given = undefined;
+      fatalError = undefined;
       await link.end();
     },
     async rest() {
-      if (busy > 0 || closed) return false;
+      if (pendingRequests > 0 || closed) return false;
       await link.end();
       return true;
     },
@@ -229,11 +229,11 @@ export function createHostSession(
   };
   return {
     ...session,
-    ask: counted(session.ask),
-    act: counted(session.act),
-    run: counted(session.run),
-    leftRunning: counted(session.leftRunning),
-    put: counted(session.put),
-    putNew: counted(session.putNew),
+    ask: trackBusy(session.ask),
+    act: trackBusy(session.act),
+    run: trackBusy(session.run),
+    leftRunning: trackBusy(session.leftRunning),
+    put: trackBusy(session.put),
+    putNew: trackBusy(session.putNew),
   };
 }

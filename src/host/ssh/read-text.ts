@@ -5,12 +5,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isShortage } from "../../diagnostics/system-error.ts";
 import { readLoginFile } from "../../platform/files/read-regular.ts";
-import { createGate } from "./gate.ts";
+import { createSemaphore } from "./gate.ts";
 
 /** As many as Node reads at the same time anyway. */
-const reading = createGate(4);
+const readSlots = createSemaphore(4);
 /** Milliseconds until a shortage is looked at again, and after which it is no passing one. */
-const [pause, longest] = [50, 20_000];
+const [retryDelayMs, retryTimeoutMs] = [50, 20_000];
 
 const pending = new Map<string, Promise<string>>();
 
@@ -22,15 +22,15 @@ export function readText(path: string): Promise<string> {
   if (!pending.has(path))
     pending.set(
       path,
-      readPatiently(path).finally(() => pending.delete(path)),
+      readWithRetries(path).finally(() => pending.delete(path)),
     );
   return pending.get(path)!;
 }
 
-async function readPatiently(path: string): Promise<string> {
-  const leave = await reading.enter();
+async function readWithRetries(path: string): Promise<string> {
+  const release = await readSlots.acquire();
   try {
-    for (const end = Date.now() + longest; ; await sleep(pause)) {
+    for (const end = Date.now() + retryTimeoutMs; ; await sleep(retryDelayMs)) {
       try {
         return (await readLoginFile(path)).toString("utf8");
       } catch (error) {
@@ -38,6 +38,6 @@ async function readPatiently(path: string): Promise<string> {
       }
     }
   } finally {
-    leave();
+    release();
   }
 }

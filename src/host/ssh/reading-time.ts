@@ -3,7 +3,7 @@
  * after another, and each of them could be answered in the last moment.
  */
 
-export interface ReadingTime {
+export interface ReadBudget {
   /** A question waits. To be called as often as {@link end}. */
   begin(): void;
   end(): void;
@@ -19,7 +19,7 @@ export interface ReadingTime {
 }
 
 /** @param limit milliseconds for one phase; only the time in which something waits counts, once however much that is */
-export function createReadingTime(limit: number, now: () => number = () => performance.now()): ReadingTime {
+export function createReadBudget(limit: number, now: () => number = () => performance.now()): ReadBudget {
   let spent = 0;
   let waiting = 0;
   let since = 0;

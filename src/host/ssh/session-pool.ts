@@ -4,20 +4,20 @@
 
 import { shortestHidden } from "../../diagnostics/hidden-texts.ts";
 import { secretParts } from "../../values/secrets/secret-registry.ts";
-import { advisedSession } from "./advised-session.ts";
-import { type Ask, createPassphrases } from "./auth/asked-passphrases.ts";
+import { withRefusalAdvice } from "./advised-session.ts";
+import { createPassphraseProvider, type SecretPrompt } from "./auth/asked-passphrases.ts";
 import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
 import type { Login } from "./login/login.ts";
-import { newServer, type Server } from "./login/renewable-link.ts";
+import { createServerState, type SharedServerState } from "./login/renewable-link.ts";
 import type { SessionPool } from "./session.ts";
-import { newRun } from "./shell/operation-mark.ts";
-import { createConcealer } from "./trace/concealer.ts";
-import { type HostEvent, mapTexts, type Tracing } from "./trace/host-event.ts";
+import { createRunId } from "./shell/operation-mark.ts";
+import { createRedactor } from "./trace/concealer.ts";
+import { type HostEvent, mapEventStrings, type Tracing } from "./trace/host-event.ts";
 import { tracedSession } from "./trace/traced-session.ts";
 import { tracedTransport } from "./trace/traced-transport.ts";
 import { createTransport } from "./transport/choose-transport.ts";
-import { openFilesLimit, sparingTransport } from "./transport/sparing-transport.ts";
+import { createConnectionLimiter, openFilesLimit } from "./transport/sparing-transport.ts";
 import type { LoginWarning, Transport } from "./transport/transport.ts";
 
 export interface SessionPoolOptions {
@@ -26,7 +26,7 @@ export interface SessionPoolOptions {
   /** How many hosts may be connected to and logged in to at the same time; 64. For the default transport. */
   readonly connections?: number;
   /** Asks a person for something that is not shown: passphrases of keys, each once. */
-  readonly ask?: Ask;
+  readonly ask?: SecretPrompt;
   /** For logins that become another user and have no password for it. Secret. */
   readonly becomePassword?: string;
   /** Seconds that a host has for everything that is read there in one phase, unless its command_timeout is longer; 300. */
@@ -45,65 +45,68 @@ export interface SessionPoolOptions {
  */
 export function createSessionPool(options: SessionPoolOptions = {}): SessionPool {
   const { tracing, reading } = options;
-  const trace = tracing && concealing(tracing);
+  const trace = tracing && createRedactingTracer(tracing);
   const sessions = new Map<string, HostSession>();
-  const loginMask = createConcealer("(sensitive value)");
+  const loginMask = createRedactor("(sensitive value)");
   /** Logins that are not in `loginMask` yet: most runs have no message to mask. */
   const pending: Login[] = [];
   const maskLogins = (text: string): string => {
     for (const secret of pending.splice(0).flatMap(sensitiveStrings)) loginMask.add(secret);
     return loginMask.conceal(text);
   };
-  const reached =
+  const baseTransport =
     options.transport ??
     createTransport({
       ...(trace && { report: trace.report }),
       ...(options.connections === undefined ? {} : { handshakes: options.connections }),
       ...(options.warn && {
-        warn: onceEach((warning) => options.warn?.({ ...warning, text: maskLogins(warning.text) })),
+        warn: deduplicateWarnings((warning) =>
+          options.warn?.({ ...warning, text: maskLogins(warning.text) }),
+        ),
       }),
-      passphrases: createPassphrases(options.ask),
+      passphrases: createPassphraseProvider(options.ask),
     });
-  const sparing = sparingTransport(reached, openFilesLimit());
-  const transport = trace ? tracedTransport(sparing.transport, trace.report) : sparing.transport;
+  const limiter = createConnectionLimiter(baseTransport, openFilesLimit());
+  const transport = trace ? tracedTransport(limiter.transport, trace.report) : limiter.transport;
   const create = (login: Login): HostSession => {
     const { refusalAdvice } = login;
     pending.push(login);
     const session = createTraced(login);
-    return refusalAdvice === undefined ? session : advisedSession(session, refusalAdvice);
+    return refusalAdvice === undefined ? session : withRefusalAdvice(session, refusalAdvice);
   };
-  const servers = new Map<string, Server>();
-  const serverOf = ({
+  const servers = new Map<string, SharedServerState>();
+  const getServerState = ({
     address,
     port,
     bastions = [],
     proxyJump,
     proxyCommand,
     sshConfigFile,
-  }: Login): Server => {
+  }: Login): SharedServerState => {
     const jumpHosts = bastions.map((jumpHost) => [jumpHost.address, jumpHost.port]);
     const key = JSON.stringify([address, port, jumpHosts, proxyJump, proxyCommand, sshConfigFile]);
-    if (!servers.has(key)) servers.set(key, newServer());
+    if (!servers.has(key)) servers.set(key, createServerState());
     return servers.get(key)!;
   };
   const createTraced = (login: Login): HostSession => {
-    if (trace === undefined) return createHostSession(login, transport, run, reading, serverOf(login));
-    for (const secret of [...secretsOf(login), ...sensitiveStrings(login)]) trace.add(secret);
+    if (trace === undefined) return createHostSession(login, transport, run, reading, getServerState(login));
+    for (const secret of [...loginSecrets(login), ...sensitiveStrings(login)]) trace.add(secret);
     // A host without a name is labelled with its address, which may be sensitive.
     const logName = trace.nameOf(login) ?? trace.conceal(login.host);
-    const session = createHostSession({ ...login, logName }, transport, run, reading, serverOf(login));
+    const session = createHostSession({ ...login, logName }, transport, run, reading, getServerState(login));
     return tracedSession(session, trace);
   };
-  sparing.holders = () => sessions.values();
-  const run = newRun(options.project ?? `${process.cwd()} ${process.env.TF_WORKSPACE ?? ""}`);
+  limiter.holders = () => sessions.values();
+  const run = createRunId(options.project ?? `${process.cwd()} ${process.env.TF_WORKSPACE ?? ""}`);
   return {
     ...(trace && { conceal: trace.add }),
     maskLogins,
-    session(given) {
+    session(requested) {
       const { becomePassword } = options;
-      const lacks = given.become && given.becomePassword === undefined && becomePassword !== undefined;
-      const login = lacks ? { ...given, becomePassword } : given;
-      const key = identity(login);
+      const needsPassword =
+        requested.become && requested.becomePassword === undefined && becomePassword !== undefined;
+      const login = needsPassword ? { ...requested, becomePassword } : requested;
+      const key = connectionKey(login);
       const session = sessions.get(key) ?? create(login);
       sessions.set(key, session);
       return session;
@@ -115,8 +118,8 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
 }
 
 /** Removes secrets from every report, whatever part of the session makes it. */
-function concealing({ report, nameOf = () => undefined, hidesCommands = false }: Tracing) {
-  const { add, conceal, hasShort } = createConcealer();
+function createRedactingTracer({ report, nameOf = () => undefined, hidesCommands = false }: Tracing) {
+  const { add, conceal, hasShortSecret: hasShort } = createRedactor();
   // The hash of a short secret gives it away, and a machine's id is its own affair (machine-id(5)).
   const hide = (text: string, isCut?: boolean): string =>
     conceal(text, isCut).replace(/\b(?:[0-9a-f]{32}|[0-9a-f]{64})\b/g, "(hash)");
@@ -125,12 +128,12 @@ function concealing({ report, nameOf = () => undefined, hidesCommands = false }:
     nameOf,
     conceal: hide,
     hidesCommands: () => hidesCommands || hasShort(),
-    report: (event: HostEvent) => report(mapTexts(event, (text) => hide(text))),
+    report: (event: HostEvent) => report(mapEventStrings(event, (text) => hide(text))),
   };
 }
 
 /** The secrets of a login and of its jump hosts. */
-function secretsOf(login: Login): readonly string[] {
+function loginSecrets(login: Login): readonly string[] {
   const { becomePassword, bastions = [] } = login;
   const all = [login, ...bastions].flatMap(({ password, passphrase, privateKey }) => [
     password,
@@ -140,7 +143,7 @@ function secretsOf(login: Login): readonly string[] {
   return [...all, becomePassword].filter((secret) => secret !== undefined);
 }
 
-function onceEach(report: (warning: LoginWarning) => void): (warning: LoginWarning) => void {
+function deduplicateWarnings(report: (warning: LoginWarning) => void): (warning: LoginWarning) => void {
   const reported = new Set<string>();
   return (warning) => {
     if (reported.has(warning.text)) return;
@@ -150,7 +153,7 @@ function onceEach(report: (warning: LoginWarning) => void): (warning: LoginWarni
 }
 
 /** Equal for logins that may share a connection: every setting but the label. */
-function identity(login: Login): string {
+function connectionKey(login: Login): string {
   const { host: _label, ...settings } = login;
   return JSON.stringify(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)));
 }

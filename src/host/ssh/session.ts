@@ -7,11 +7,11 @@ import type { PutRequest } from "../shell/put-request.ts";
 import type { Script } from "../shell/script.ts";
 import type { HostError } from "./host-error.ts";
 import type { Login } from "./login/login.ts";
-import type { ChainLink } from "./shell/chain.ts";
-import type { Authenticated } from "./transport/transport.ts";
+import type { PipelineSlot } from "./shell/chain.ts";
+import type { AuthenticatedLogin } from "./transport/transport.ts";
 
 /** The answer of a command. Bytes are exact. */
-export interface Answer {
+export interface CommandResult {
   /** Exit status; 128 + N when signal N ended the command. */
   readonly status: number;
   readonly stdout: Buffer;
@@ -23,10 +23,10 @@ export interface Answer {
 }
 
 /** Bytes that the answer to one request may have, where no more are asked for: both streams together. */
-export const mostBytes = 16 * 1024 * 1024;
+export const maxResponseBytes = 16 * 1024 * 1024;
 
 /** What a log may show of a request and its answer: everything, unless this says less. */
-export interface Written {
+export interface LogOptions {
   /** What it is for: `run the command`. */
   readonly purpose?: string;
   /** Shown instead of the request's text: without its secrets. */
@@ -61,11 +61,11 @@ export interface RunRequest {
   readonly sharedWork?: readonly string[];
   /** Whether it only looks: it shares the time that the host has for {@link Session.ask}. Default false. */
   readonly reads?: boolean;
-  readonly written?: Written;
+  readonly written?: LogOptions;
 }
 
 /** Who began something that runs: this project, or another one. */
-export type Runner = "ours" | "others";
+export type CommandOwner = "ours" | "others";
 
 /** Content that is read while it is sent: a file that may be larger than memory. */
 export interface StreamedContent {
@@ -80,13 +80,13 @@ export interface StreamedContent {
 /** A whole file that is put in place atomically. */
 export interface FilePut extends PutRequest {
   readonly content: Buffer | StreamedContent;
-  /** As in {@link Session.act}; only without a validation, and for content that `travelsInline`. */
-  readonly link?: ChainLink;
+  /** As in {@link Session.act}; only without a validation, and for content that `canSendInline`. */
+  readonly link?: PipelineSlot;
   /** Its `text` stands for the validation: content is never written into a log. */
-  readonly written?: Written;
+  readonly written?: LogOptions;
 }
 
-/** A file that is expected not to be there yet, with content that `travelsInline`. */
+/** A file that is expected not to be there yet, with content that `canSendInline`. */
 export interface NewFilePut extends Omit<PutRequest, "validate"> {
   readonly content: Buffer;
 }
@@ -107,27 +107,27 @@ export interface Session {
   /**
    * Runs one of *our own* short scripts in the fact shell, as the become user: in English, from `/`, with umask 022,
    * without what in the host's environment changes tools, and with nothing to read. Never for anything a user supplies.
-   * @param most bytes that the answer may have, where it is content of a known size; else {@link mostBytes}
+   * @param maxBytes bytes that the answer may have, where it is content of a known size; else {@link maxResponseBytes}
    * @throws HostError when the host cannot be reached or the connection is lost, when it sends more than that, or has
    *   had its time for reading
    */
-  ask(script: Script, written?: Written, most?: number): Promise<Answer>;
+  ask(script: Script, written?: LogOptions, maxBytes?: number): Promise<CommandResult>;
   /**
    * As {@link ask}, for a script that changes the host: it runs also where an equal one waits, and whatever is asked after
    * it is answered after it.
    * @param link makes it run only if all earlier requests of that chain have succeeded
-   * @throws HostError as {@link ask}; `ChainBroken` when it did not run
+   * @throws HostError as {@link ask}; `PipelineAbortedError` when it did not run
    */
-  act(script: Script, written?: Written, link?: ChainLink): Promise<Answer>;
+  act(script: Script, written?: LogOptions, link?: PipelineSlot): Promise<CommandResult>;
   /** @throws HostError as {@link ask}, and with code `timeout` when the command took too long */
-  run(request: RunRequest): Promise<Answer>;
+  run(request: RunRequest): Promise<CommandResult>;
   /**
    * Whether one of these requests still runs on the host for nobody here: begun by an earlier run of this project, or by this
    * one before the connection was lost; or, where the work is shared, by a run of another project. Found by
    * {@link RunRequest.work}, and only where the host has `/proc`.
    * @throws HostError as {@link ask}
    */
-  leftRunning(requests: readonly RunRequest[]): Promise<Runner | undefined>;
+  leftRunning(requests: readonly RunRequest[]): Promise<CommandOwner | undefined>;
   /**
    * Writes a file atomically: temporary file in the target's directory, SHA-256 verified on the host, owner
    * and mode set, then renamed over the target.
@@ -142,21 +142,21 @@ export interface Session {
    * @param link as in {@link act}
    * @throws HostError as {@link act}, and with code `write` when it was killed on the host
    */
-  putNew(files: readonly NewFilePut[], link?: ChainLink): Promise<PutResult>;
+  putNew(files: readonly NewFilePut[], link?: PipelineSlot): Promise<PutResult>;
   /**
    * Ends the connection, if there is one, and forgets a login that failed: the next request connects anew. For a host
    * that was rebooted. What still waits fails with code `closed`.
    */
   reset(): Promise<void>;
-  readonly access: Access;
+  readonly access: SessionAccess;
   /** Counters for benchmarks and `-v`. */
   readonly counters: SessionCounters;
 }
 
 /** How a session is logged in. Groups, shell and sshd's settings are fixed at login: a change of them takes a new one. */
-export interface Access {
+export interface SessionAccess {
   /** Undefined before the first connection, and without SSH. */
-  current(): Authenticated | undefined;
+  current(): AuthenticatedLogin | undefined;
   /** Whether the session logs in as that user, or becomes it. */
   actsAs(user: string): boolean;
   /**
@@ -165,9 +165,9 @@ export interface Access {
    * @param port where sshd listens now, if it has moved: after a success all sessions of the run with it connect there
    * @throws HostError when the login fails
    */
-  logInAgain(script?: Script, port?: number): Promise<Answer>;
+  logInAgain(script?: Script, port?: number): Promise<CommandResult>;
   /** The run's sessions that have logged in to the same sshd, this one included. */
-  all(): readonly Access[];
+  all(): readonly SessionAccess[];
 }
 
 export interface SessionCounters {

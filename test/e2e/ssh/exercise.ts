@@ -3,10 +3,10 @@
  */
 import { expect } from "vitest";
 import { raw, script } from "../../../src/host/shell/script.ts";
-import type { Answer, Session } from "../../../src/host/ssh/session.ts";
+import type { CommandResult, Session } from "../../../src/host/ssh/session.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 
-export const text = ({ status, stdout, stderr }: Answer): [number, string, string] => [
+export const text = ({ status, stdout, stderr }: CommandResult): [number, string, string] => [
   status,
   stdout.toString("latin1"),
   stderr.toString("latin1"),

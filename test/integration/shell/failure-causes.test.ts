@@ -27,7 +27,7 @@ import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { extractFailureCause } from "../../../src/diagnostics/failure-cause.ts";
 import { lines, type Script } from "../../../src/host/shell/script.ts";
 import { walk } from "../../../src/host/shell/walk/go.ts";
-import { putError, putJob } from "../../../src/host/ssh/files/put-file.ts";
+import { createPutJob, putError } from "../../../src/host/ssh/files/put-file.ts";
 import type { Session } from "../../../src/host/ssh/index.ts";
 import { enter } from "../../../src/resources/framework/directories/enter.ts";
 import { reportedInPlan, showingUnsafePath } from "../../../src/resources/framework/obstacles.ts";
@@ -99,7 +99,7 @@ function localSession(edit: (script: string) => string): Session {
     act: ({ text }) => run(text),
     run: ({ script }) => run(script),
     async put(request) {
-      const answer = await run(putJob(session.login, request).script);
+      const answer = await run(createPutJob(session.login, request).script);
       if (answer.status !== 0) throw putError(session.login, request, answer);
     },
   };

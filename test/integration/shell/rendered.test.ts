@@ -205,7 +205,7 @@ test("ShellCheck accepts the shell code of a session", () => {
     { script: "true", link: { chain: 0, position: 0 } },
   ];
   const commands = [
-    shellLines.counted(1, shellLines.inSubshell("true", "channel")),
+    shellLines.withInputLength(1, shellLines.inSubshell("true", "channel")),
     shellLines.inOwnShell("true", "nothing", "mark"),
     shellLines.withTimeLimit("true", "channel", 1),
     shellLines.withTimeLimit("true", "nothing", 1, "mark"),

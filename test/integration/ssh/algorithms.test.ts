@@ -6,12 +6,12 @@ import { afterAll, describe, expect, it } from "vitest";
 import {
   type AlgorithmKind,
   algorithmKinds,
-  algorithmsOf,
   isWeak,
+  resolveAlgorithms,
 } from "../../../src/host/ssh/config/algorithms.ts";
-import { reachedLogin } from "../../../src/host/ssh/config/reached-login.ts";
+import { loadEffectiveLogin } from "../../../src/host/ssh/config/reached-login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
-import { weaknessesOf } from "../../../src/host/ssh/transport/offered-algorithms.ts";
+import { weakAlgorithmWarnings } from "../../../src/host/ssh/transport/offered-algorithms.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-algorithms-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -21,7 +21,7 @@ function ofOpenSsh(kind: AlgorithmKind, text: string): readonly string[] {
   const args = ["-F", "none", "-G", "-o", `${kind}=${text}`, "x"];
   const printed = execFileSync("ssh", args, { encoding: "utf8", stdio: "pipe" });
   const line = printed.split("\n").find((one) => one.toLowerCase().startsWith(`${kind.toLowerCase()} `))!;
-  const known = algorithmsOf(kind, "*");
+  const known = resolveAlgorithms(kind, "*");
   return line
     .split(" ")[1]!
     .split(",")
@@ -43,7 +43,7 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("lists as ssh read
     ["pubkeyAcceptedAlgorithms", "-ecdsa*"],
     ["macs", "hmac-sha2-512,hmac-sha1"],
   ])("%s=%s", (kind, text) => {
-    const ours = algorithmsOf(kind, text);
+    const ours = resolveAlgorithms(kind, text);
     const theirs = ofOpenSsh(kind, text);
     // Their default order is another one.
     if (/^[-+]/.test(text)) expect([...ours].sort()).toEqual([...theirs].sort());
@@ -54,8 +54,8 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("lists as ssh read
 
   it.each(algorithmKinds)("the default of %s is theirs without SHA-1", (kind) => {
     const theirs = ofOpenSsh(kind, "-nothing").filter((name) => !/sha1/.test(name));
-    expect([...algorithmsOf(kind, undefined)].sort()).toEqual([...theirs].sort());
-    expect(algorithmsOf(kind, undefined).filter((name) => isWeak(kind, name))).toEqual([]);
+    expect([...resolveAlgorithms(kind, undefined)].sort()).toEqual([...theirs].sort());
+    expect(resolveAlgorithms(kind, undefined).filter((name) => isWeak(kind, name))).toEqual([]);
   });
 });
 
@@ -70,7 +70,7 @@ it("come from the login, else from the file", async () => {
     ciphers: "aes128-ctr",
     requiredRsaSize: 2048,
   });
-  const { algorithms, warnings } = await reachedLogin(login);
+  const { algorithms, warnings } = await loadEffectiveLogin(login);
   expect(warnings).toEqual([]);
   expect(algorithms).toMatchObject({
     ciphers: ["aes128-ctr"],
@@ -80,7 +80,9 @@ it("come from the login, else from the file", async () => {
   });
   expect(algorithms.macs).toContain("hmac-sha1");
   expect(algorithms.pubkeyAcceptedAlgorithms).toContain("ssh-rsa");
-  expect((await reachedLogin(resolveLogin({ address: "web1", sshConfigFile }))).algorithms).toMatchObject({
+  expect(
+    (await loadEffectiveLogin(resolveLogin({ address: "web1", sshConfigFile }))).algorithms,
+  ).toMatchObject({
     ciphers: ["aes256-ctr"],
     requiredRsaSize: 3072,
   });
@@ -102,7 +104,7 @@ describe("what is weak is warned of", () => {
     const sshConfigFile = join(directory, `weak-${keyword}`);
     writeFileSync(sshConfigFile, `Host web*\n  ${keyword} ${value}\n`);
     const of = async (more: object): Promise<readonly string[]> =>
-      weaknessesOf(await reachedLogin(resolveLogin({ address: "web1", ...more })));
+      weakAlgorithmWarnings(await loadEffectiveLogin(resolveLogin({ address: "web1", ...more })));
     const inLogin = await of({ ...setting, sshConfigFile: "none" });
     expect(inLogin).toHaveLength(1);
     expect(inLogin[0]).toContain(what);
@@ -124,6 +126,8 @@ describe("what is weak is warned of", () => {
   ])("and what is not weak is not: %s", async (line) => {
     const sshConfigFile = join(directory, "strong");
     writeFileSync(sshConfigFile, `${line}\n`);
-    expect(weaknessesOf(await reachedLogin(resolveLogin({ address: "web1", sshConfigFile })))).toEqual([]);
+    expect(
+      weakAlgorithmWarnings(await loadEffectiveLogin(resolveLogin({ address: "web1", sshConfigFile }))),
+    ).toEqual([]);
   });
 });

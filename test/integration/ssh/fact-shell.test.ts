@@ -7,7 +7,7 @@ import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { lines, raw, script } from "../../../src/host/shell/script.ts";
 import { reportSlowRead } from "../../../src/host/shell/slowly.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
-import type { Answer, Session, SessionPool } from "../../../src/host/ssh/session.ts";
+import type { CommandResult, Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { settlesImmediately } from "../../support/timing.ts";
 
@@ -25,7 +25,7 @@ afterAll(async () => {
 });
 
 /** Status and streams as text, byte per character. */
-const text = ({ status, stdout, stderr }: Answer): [number, string, string] => [
+const text = ({ status, stdout, stderr }: CommandResult): [number, string, string] => [
   status,
   stdout.toString("latin1"),
   stderr.toString("latin1"),

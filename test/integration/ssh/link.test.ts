@@ -4,7 +4,7 @@ import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
-import type { Answer } from "../../../src/host/ssh/session.ts";
+import type { CommandResult } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import type { FaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
 import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
@@ -22,7 +22,7 @@ describe("a lost connection", () => {
   });
   afterAll(() => proxy.close());
 
-  const outcome = (answer: Promise<Answer>): Promise<Answer | HostError> =>
+  const outcome = (answer: Promise<CommandResult>): Promise<CommandResult | HostError> =>
     answer.catch((error: HostError) => error);
 
   it("fails what waits, and the next question connects anew", async () => {

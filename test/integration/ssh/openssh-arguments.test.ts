@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { reachedLogin } from "../../../src/host/ssh/config/reached-login.ts";
+import { loadEffectiveLogin } from "../../../src/host/ssh/config/reached-login.ts";
 import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { opensshArguments } from "../../../src/host/ssh/transport/openssh-arguments.ts";
@@ -16,7 +16,7 @@ async function effectiveSettings(config: string, settings: Partial<Login> = {}):
   const sshConfigFile = join(directory, "config");
   writeFileSync(sshConfigFile, `${config}\n`);
   const login = resolveLogin({ address: "web1", transport: "openssh", sshConfigFile, ...settings });
-  const args = opensshArguments(login, await reachedLogin(login), {
+  const args = opensshArguments(login, await loadEffectiveLogin(login), {
     agentSocket: undefined,
     hostKey: undefined,
   });

@@ -8,12 +8,15 @@ import { script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { type ContractHost, transportContract } from "../../../src/host/ssh/testing/transport-contract.ts";
+import {
+  type ContractHost,
+  describeTransportContract,
+} from "../../../src/host/ssh/testing/transport-contract.ts";
 import { createTransport } from "../../../src/host/ssh/transport/choose-transport.ts";
 import { createLocalTransport } from "../../../src/host/ssh/transport/local-transport.ts";
 import { createOpensshTransport } from "../../../src/host/ssh/transport/openssh-transport.ts";
 
-transportContract("local", async () => ({
+describeTransportContract("local", async () => ({
   transport: createLocalTransport(),
   login: resolveLogin({ address: "localhost", transport: "local" }),
   close: async () => {},
@@ -36,7 +39,7 @@ async function opensshHost(): Promise<ContractHost> {
 }
 
 describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("with the system's ssh", () => {
-  transportContract("openssh", opensshHost, { exitWithStreams: true, signals: false });
+  describeTransportContract("openssh", opensshHost, { exitWithStreams: true, signals: false });
 
   it("does what a session needs: facts, commands, files; and notices the loss", async () => {
     const host = await opensshHost();

@@ -3,11 +3,11 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { putNewJob, putResult } from "../../../src/host/ssh/files/put-file.ts";
+import { createPutNewJob, parsePutResult } from "../../../src/host/ssh/files/put-file.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { NewFilePut, PutResult } from "../../../src/host/ssh/session.ts";
-import { newChain } from "../../../src/host/ssh/shell/chain.ts";
+import { createRequestPipeline } from "../../../src/host/ssh/shell/chain.ts";
 import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
 
 const demo = demoSession();
@@ -89,7 +89,7 @@ test.each<[string, readonly Given[], number, string?]>([
 
 test("a refusal ends the chain", async () => {
   reset("mkdir b");
-  const chain = newChain();
+  const chain = createRequestPipeline();
   const [, later] = await Promise.allSettled(
     [
       ["a", "b"],
@@ -113,9 +113,9 @@ function traced(shell: string, failing: string) {
     writeFileSync(join(bin, tool), text, { mode: 0o755 });
   }
   const files = filesOf(["a", "b", "c"]);
-  const input = putNewJob(login, files);
+  const input = createPutNewJob(login, files);
   const { status, stdout, stderr } = spawnSync(shell, { input, env: { PATH: `${bin}:${process.env.PATH}` } });
-  const { placed, error } = putResult(login, files, { status: status!, stdout, stderr });
+  const { placed, error } = parsePutResult(login, files, { status: status!, stdout, stderr });
   const calls = readFileSync(join(bin, "calls"), "utf8").trim().split("\n");
   return { placed, error: error?.message, calls, left: sh("ls -A").trim().split("\n").join(" ") };
 }

@@ -6,32 +6,32 @@ import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
 import { createOpensshTransport } from "../../../src/host/ssh/transport/openssh-transport.ts";
-import { mayTryAgain, pauseAfter, wasRefused } from "../../../src/host/ssh/transport/retries.ts";
+import { canRetry, retryDelay, wasRefused } from "../../../src/host/ssh/transport/retries.ts";
 import { createSsh2Transport } from "../../../src/host/ssh/transport/ssh2-transport.ts";
 import { settlesImmediately } from "../../support/timing.ts";
 
 const never = new AbortController().signal;
 
 test("without a number only what was closed early is tried again, for ever", () => {
-  expect(mayTryAgain({}, "dropped", 1000)).toBe(true);
-  expect(mayTryAgain({}, "refused", 1)).toBe(false);
+  expect(canRetry({}, "dropped", 1000)).toBe(true);
+  expect(canRetry({}, "refused", 1)).toBe(false);
 });
 
 test("a number counts what comes after the first attempt", () => {
   for (const failure of ["dropped", "refused"] as const) {
-    expect([1, 2, 3].map((attempts) => mayTryAgain({ retries: 2 }, failure, attempts))).toEqual([
+    expect([1, 2, 3].map((attempts) => canRetry({ retries: 2 }, failure, attempts))).toEqual([
       true,
       true,
       false,
     ]);
-    expect(mayTryAgain({ retries: 0 }, failure, 1)).toBe(false);
+    expect(canRetry({ retries: 0 }, failure, 1)).toBe(false);
   }
 });
 
 test("pauses grow up to some seconds", () => {
-  expect(pauseAfter(1)).toBeLessThanOrEqual(250);
-  expect(pauseAfter(5)).toBeGreaterThanOrEqual(2400);
-  expect(pauseAfter(50)).toBeLessThanOrEqual(4000);
+  expect(retryDelay(1)).toBeLessThanOrEqual(250);
+  expect(retryDelay(5)).toBeGreaterThanOrEqual(2400);
+  expect(retryDelay(50)).toBeLessThanOrEqual(4000);
 });
 
 test("what may pass is told by the cause, through all that wraps it", () => {

@@ -6,7 +6,7 @@ import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
-import type { Answer } from "../../../src/host/ssh/session.ts";
+import type { CommandResult } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 
 let host: DemoHost;
@@ -17,7 +17,7 @@ afterAll(() => host.close());
 
 describe("something else than a shell", () => {
   /** Asks one thing of a host whose login shell is this script. */
-  async function withLoginShell(body: string, connectTimeout = 10): Promise<Answer | HostError> {
+  async function withLoginShell(body: string, connectTimeout = 10): Promise<CommandResult | HostError> {
     const file = join(host.root, `login-${Math.random().toString(36).slice(2)}`);
     await writeFile(file, `#!/bin/sh\n${body}\n`);
     await chmod(file, 0o755);
@@ -61,7 +61,7 @@ describe("something else than a shell", () => {
 
 describe("become", () => {
   /** Asks one thing of a host with this `sudo`. */
-  async function withSudo(body: string, connectTimeout = 10): Promise<Answer | HostError> {
+  async function withSudo(body: string, connectTimeout = 10): Promise<CommandResult | HostError> {
     const sudoHost = await startDemoHost();
     await writeFile(join(sudoHost.root, "bin/sudo"), `#!/bin/sh\n${body}\n`);
     await chmod(join(sudoHost.root, "bin/sudo"), 0o755);

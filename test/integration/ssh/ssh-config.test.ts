@@ -7,10 +7,10 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { lookUp } from "../../../src/host/ssh/config/config-lookup.ts";
+import { lookUpHostConfig } from "../../../src/host/ssh/config/config-lookup.ts";
 import { isKeyword } from "../../../src/host/ssh/config/keywords.ts";
-import type { ReachedLogin } from "../../../src/host/ssh/config/reached-login.ts";
-import { reachedLogin } from "../../../src/host/ssh/config/reached-login.ts";
+import type { EffectiveLogin } from "../../../src/host/ssh/config/reached-login.ts";
+import { loadEffectiveLogin } from "../../../src/host/ssh/config/reached-login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 
 let directory: string;
@@ -77,8 +77,8 @@ function ofOpenSsh(file: string, host: string, user?: string): Settings {
   };
 }
 
-async function ofOurs(file: string, host: string, user?: string): Promise<[Settings, ReachedLogin]> {
-  const login = await reachedLogin(resolveLogin({ address: host, user, sshConfigFile: file }));
+async function ofOurs(file: string, host: string, user?: string): Promise<[Settings, EffectiveLogin]> {
+  const login = await loadEffectiveLogin(resolveLogin({ address: host, user, sshConfigFile: file }));
   const unset = (name: "connectTimeout" | "keepalive", value: string): string =>
     resolveLogin({ address: host })[name] === login[name] ? value : String(login[name]);
   const checking = { strict: "true", "accept-new": "accept-new", off: "false" }[login.hostKeyChecking];
@@ -113,7 +113,7 @@ function askIsStrict(settings: Settings): Settings {
   return settings.stricthostkeychecking === "ask" ? { ...settings, stricthostkeychecking: "true" } : settings;
 }
 
-async function compare(text: string, host: string, user?: string): Promise<ReachedLogin> {
+async function compare(text: string, host: string, user?: string): Promise<EffectiveLogin> {
   const file = config(text);
   const [ours, login] = await ofOurs(file, host, user);
   expect(ours).toEqual(askIsStrict(ofOpenSsh(file, host, user)));
@@ -285,7 +285,7 @@ describe("what is not honoured", () => {
     ],
   ])("is an error of the host: %s", async (_, file, message) => {
     const login = resolveLogin({ address: "web", sshConfigFile: file() });
-    await expect(reachedLogin(login)).rejects.toMatchObject({
+    await expect(loadEffectiveLogin(login)).rejects.toMatchObject({
       code: "login_settings",
       hostDown: true,
       message: expect.stringContaining(message),
@@ -307,12 +307,12 @@ describe("what the login itself says", () => {
       proxyJump: "none",
       sshConfigFile: file,
     });
-    const { port, user, hostKeyChecking, keepalive, proxyJump } = await reachedLogin(login);
+    const { port, user, hostKeyChecking, keepalive, proxyJump } = await loadEffectiveLogin(login);
     expect([port, user, hostKeyChecking, keepalive, proxyJump]).toEqual([22, "deploy", "strict", 15, "none"]);
   });
 
   it("may be that there is no file", async () => {
-    expect(await reachedLogin(resolveLogin({ address: "web1", sshConfigFile: "none" }))).toMatchObject({
+    expect(await loadEffectiveLogin(resolveLogin({ address: "web1", sshConfigFile: "none" }))).toMatchObject({
       address: "web1",
       port: 22,
       identityFiles: ["~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa"],
@@ -327,14 +327,14 @@ it("looks for relative names of Include below the user's directory", async () =>
   writeFileSync(at("home/.ssh/conf.d/one"), "Host web1\n  Port 5\n");
   writeFileSync(at("home/.ssh/last"), "HostName db1\n");
   const query = { host: "web1", localUser: "me", home: at("home") };
-  const { values, hostName } = await lookUp([at("home/.ssh/config")], query);
+  const { values, hostName } = await lookUpHostConfig([at("home/.ssh/config")], query);
   expect([values.get("port")?.[0]?.words, hostName]).toEqual([["5"], "db1"]);
 });
 
 describe("what nobody reads", () => {
   const warningsOf = async (text: string): Promise<readonly string[]> => {
     writeFileSync(at("odd"), text);
-    return (await reachedLogin(resolveLogin({ address: "web1", sshConfigFile: at("odd") }))).warnings;
+    return (await loadEffectiveLogin(resolveLogin({ address: "web1", sshConfigFile: at("odd") }))).warnings;
   };
 
   it("is told, unless it is meant for others", async () => {
@@ -354,6 +354,6 @@ describe("what nobody reads", () => {
   it("without public keys only what the login names is offered", async () => {
     writeFileSync(at("no-keys"), "PubkeyAuthentication no\nIdentityFile /keys/a\n");
     const login = resolveLogin({ address: "web1", sshConfigFile: at("no-keys"), privateKeyFile: "/keys/b" });
-    expect(await reachedLogin(login)).toMatchObject({ identityFiles: [], privateKeyFile: "/keys/b" });
+    expect(await loadEffectiveLogin(login)).toMatchObject({ identityFiles: [], privateKeyFile: "/keys/b" });
   });
 });

@@ -4,11 +4,11 @@ import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
-import { transportContract } from "../../../src/host/ssh/testing/transport-contract.ts";
+import { describeTransportContract } from "../../../src/host/ssh/testing/transport-contract.ts";
 import { createSsh2Transport } from "../../../src/host/ssh/transport/ssh2-transport.ts";
-import { ChannelRefused } from "../../../src/host/ssh/transport/transport.ts";
+import { ChannelRefusedError } from "../../../src/host/ssh/transport/transport.ts";
 
-transportContract("ssh2", async () => {
+describeTransportContract("ssh2", async () => {
   const host = await startDemoHost();
   return { transport: createSsh2Transport(), login: resolveLogin(host.login), close: host.close };
 });
@@ -20,7 +20,7 @@ it("tells a refused channel from a lost connection", async () => {
   const host = await startDemoHost({ maxSessions: 1 });
   const connection = await createSsh2Transport().connect(resolveLogin(host.login), never);
   await connection.open("sleep 5", silent);
-  await expect(connection.open("true", silent)).rejects.toBeInstanceOf(ChannelRefused);
+  await expect(connection.open("true", silent)).rejects.toBeInstanceOf(ChannelRefusedError);
   host.drop();
   expect(await connection.ended).toMatchObject({ code: "lost" });
   await expect(connection.open("true", silent)).rejects.toMatchObject({ code: "lost" });

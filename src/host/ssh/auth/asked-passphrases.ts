@@ -1,36 +1,36 @@
 /**
  * @module Passphrases that a person is asked for, each once, however many hosts share the key.
  */
-import type { ReachedLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-text.ts";
-import { agentMayHold } from "./agent-keys.ts";
-import { lacksPassphrase, parseKeyText } from "./private-key.ts";
+import { canAgentProvideKey } from "./agent-keys.ts";
+import { isMissingPassphraseError, parseKeyText } from "./private-key.ts";
 
 /** Asks a person something that is not shown; undefined when there is no answer. */
-export type Ask = (question: string) => Promise<string | undefined>;
+export type SecretPrompt = (question: string) => Promise<string | undefined>;
 
 /** Gives the passphrase that a login needs and does not have; undefined when it needs none, or nobody knows it. */
-export type Passphrases = (login: ReachedLogin) => Promise<string | undefined>;
+export type PassphraseProvider = (login: EffectiveLogin) => Promise<string | undefined>;
 
 /** How often a passphrase is asked for: as often as `ssh` does it. */
-const attempts = 3;
+const maxAttempts = 3;
 
 /** @param ask undefined when there is nobody to be asked */
-export function createPassphrases(ask: Ask | undefined): Passphrases {
+export function createPassphraseProvider(ask: SecretPrompt | undefined): PassphraseProvider {
   if (ask === undefined) return async () => undefined;
-  const known = new Map<string, Promise<string | undefined>>();
-  let before: Promise<unknown> = Promise.resolve();
+  const passphrasesByPath = new Map<string, Promise<string | undefined>>();
+  let previousPrompt: Promise<unknown> = Promise.resolve();
   return async (login) => {
-    const locked = await lockedKey(login);
+    const locked = await findLockedKey(login);
     if (locked === undefined) return undefined;
-    const already = known.get(locked.path);
-    if (already !== undefined) return already;
+    const cached = passphrasesByPath.get(locked.path);
+    if (cached !== undefined) return cached;
     // One question after another.
-    const answer = before.then(() => askFor(locked, ask));
-    before = answer.catch(() => {});
-    known.set(locked.path, answer);
-    return answer;
+    const passphrase = previousPrompt.then(() => promptForPassphrase(locked, ask));
+    previousPrompt = passphrase.catch(() => {});
+    passphrasesByPath.set(locked.path, passphrase);
+    return passphrase;
   };
 }
 
@@ -39,8 +39,8 @@ interface KeyFile {
   readonly text: string;
 }
 
-async function askFor({ path, text }: KeyFile, ask: Ask): Promise<string | undefined> {
-  for (let attempt = 1; attempt <= attempts; attempt++) {
+async function promptForPassphrase({ path, text }: KeyFile, ask: SecretPrompt): Promise<string | undefined> {
+  for (let attempt = 1; attempt <= maxAttempts; attempt++) {
     const passphrase = await ask(
       `${attempt === 1 ? "" : "Incorrect passphrase. "}Enter passphrase for ${path}: `,
     );
@@ -51,7 +51,7 @@ async function askFor({ path, text }: KeyFile, ask: Ask): Promise<string | undef
 }
 
 /** The key file that keeps the login from being tried; undefined where something else may do. */
-async function lockedKey(login: ReachedLogin): Promise<KeyFile | undefined> {
+async function findLockedKey(login: EffectiveLogin): Promise<KeyFile | undefined> {
   if (login.passphrase !== undefined || login.privateKey !== undefined) return undefined;
   const { privateKeyFile, identityFiles } = login;
   const paths = privateKeyFile === undefined ? identityFiles : [privateKeyFile];
@@ -63,10 +63,10 @@ async function lockedKey(login: ReachedLogin): Promise<KeyFile | undefined> {
   if (locked === undefined) return undefined;
   const usable = files.some(({ text }) => !(parseKeyText(text) instanceof Error));
   if (privateKeyFile === undefined && (usable || login.password !== undefined)) return undefined;
-  return (await agentMayHold(login)) ? undefined : locked;
+  return (await canAgentProvideKey(login)) ? undefined : locked;
 }
 
 const isLocked = (text: string): boolean => {
   const key = parseKeyText(text);
-  return key instanceof Error && lacksPassphrase(key);
+  return key instanceof Error && isMissingPassphraseError(key);
 };

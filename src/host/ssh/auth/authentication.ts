@@ -4,19 +4,19 @@
 import type { AnyAuthMethod, ParsedKey } from "ssh2";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
-import type { ReachedLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
 import type { HostError } from "../host-error.ts";
-import { LockedKey } from "../host-error.ts";
-import { agentMayHold, type KnownAgent, knownAgent, oneOf } from "./agent-keys.ts";
-import { keyOffers, mostNotes, type Offer, type Offers, passwordOffers } from "./offer.ts";
+import { LockedKeyError } from "../host-error.ts";
+import { type CachedAgent, canAgentProvideKey, createCachedAgent, isOneOfKeys } from "./agent-keys.ts";
+import { type AuthOffer, keyOffers, maxNotes, type OfferStage, passwordOffers } from "./offer.ts";
 import {
-  certificatesBeside,
-  identityFiles,
-  namedKey,
-  namedPublicKeys,
+  findCertificateFiles,
+  loadConfiguredKey,
+  loadConfiguredPublicKeys,
+  loadIdentityFiles,
   type PrivateKey,
 } from "./private-key.ts";
-import { refusedLogin } from "./refused-login.ts";
+import { loginRefusedError } from "./refused-login.ts";
 
 /** The offers of one connection attempt. */
 export interface Authentication {
@@ -27,11 +27,11 @@ export interface Authentication {
    */
   next(accepted: readonly string[] | null, partial: boolean): Promise<AnyAuthMethod | undefined>;
   /** What was offered last, in words. */
-  offered(): string;
+  lastOfferLabel(): string;
   /** The public key of what was offered last, in wire form, if that was a key. */
-  offeredKey(): Buffer | undefined;
+  lastOfferedKey(): Buffer | undefined;
   /** The error that says what was tried and what the host accepts. */
-  refused(reason?: string): HostError;
+  refusalError(reason?: string): HostError;
 }
 
 /**
@@ -39,36 +39,36 @@ export interface Authentication {
  * of the agent; default identities; what of these has another signature; password. A host lets only some be tried.
  * @throws HostError with code `login_settings`
  */
-export async function createAuthentication(login: ReachedLogin): Promise<Authentication> {
+export async function createAuthentication(login: EffectiveLogin): Promise<Authentication> {
   const tried: string[] = [];
   const accepted: string[] = [];
   const notes: string[] = [];
   let hostAccepts: readonly string[] | null = null;
-  const stages = await stagesOf(login, notes);
-  const certificates = await certificatesBeside(login);
+  const stages = await createOfferStages(login, notes);
+  const certificates = await findCertificateFiles(login);
 
   let waiting = [...stages];
-  let found: Offer[] = [];
-  let last: Offer | undefined;
+  let found: AuthOffer[] = [];
+  let last: AuthOffer | undefined;
 
-  const isWanted = ({ method, label }: Pick<Offer, "method" | "label">): boolean => {
+  const isWanted = ({ method, label }: Pick<AuthOffer, "method" | "label">): boolean => {
     // The same wrong password twice would count twice where accounts are locked.
     const again = method === "keyboard-interactive" && tried.includes("password");
     if (accepted.includes(label) || (again && hostAccepts?.includes("password"))) return false;
     if (hostAccepts === null || hostAccepts.includes(method)) return true;
     // A host that took one key has reported enough about the others.
-    if (notes.length < mostNotes && (method !== "publickey" || accepted.length === 0)) {
+    if (notes.length < maxNotes && (method !== "publickey" || accepted.length === 0)) {
       notes.push(`${label}: the host does not accept ${method}`);
     }
     return false;
   };
-  const following = async (): Promise<Offer | undefined> => {
+  const nextOffer = async (): Promise<AuthOffer | undefined> => {
     for (;;) {
       const offer = found.shift();
       if (offer !== undefined) return offer;
       const stage = waiting.shift();
       if (stage === undefined) return undefined;
-      if (!stage.asOne || isWanted(stage)) found = [...(await stage.find())];
+      if (!stage.isReportedAsGroup || isWanted(stage)) found = [...(await stage.find())];
     }
   };
 
@@ -80,65 +80,67 @@ export async function createAuthentication(login: ReachedLogin): Promise<Authent
         // What came too early for the host may be what it wants now.
         [waiting, found] = [[...stages], []];
       }
-      for (let offer = await following(); offer !== undefined; offer = await following()) {
+      for (let offer = await nextOffer(); offer !== undefined; offer = await nextOffer()) {
         if (!isWanted(offer)) continue;
         last = offer;
         if (!tried.includes(offer.label)) tried.push(offer.label);
-        return offer.made;
+        return offer.authMethod;
       }
       last = undefined;
       return undefined;
     },
-    offered: () => last?.label ?? "nothing",
-    offeredKey: () => last?.publicKey,
-    refused: (reason) =>
-      refusedLogin(login, { tried, accepted, notes, methods: hostAccepts ?? [], certificates, reason }),
+    lastOfferLabel: () => last?.label ?? "nothing",
+    lastOfferedKey: () => last?.publicKey,
+    refusalError: (reason) =>
+      loginRefusedError(login, { tried, accepted, notes, methods: hostAccepts ?? [], certificates, reason }),
   };
 }
 
-async function stagesOf(login: ReachedLogin, notes: string[]): Promise<readonly Offers[]> {
-  const agent = knownAgent(login);
+async function createOfferStages(login: EffectiveLogin, notes: string[]): Promise<readonly OfferStage[]> {
+  const agent = createCachedAgent(login);
   const seen: ParsedKey[] = [];
-  const late: Offer[] = [];
-  const offersOf = (key: ParsedKey, label: string, from?: KnownAgent): readonly Offer[] => {
+  const fallbackOffers: AuthOffer[] = [];
+  const createOffers = (key: ParsedKey, label: string, from?: CachedAgent): readonly AuthOffer[] => {
     if (seen.some((other) => other.getPublicSSH().equals(key.getPublicSSH()))) return [];
     seen.push(key);
     const [first, ...more] = keyOffers(login, key, label, notes, from?.agent);
-    late.push(...more);
+    fallbackOffers.push(...more);
     return first === undefined ? [] : [first];
   };
-  const fromAgent = async (isMeant: (key: ParsedKey) => boolean): Promise<readonly Offer[]> => {
-    const held = await agent?.held();
-    if (held === undefined || held instanceof Error) return [];
-    return held.filter(isMeant).flatMap((key) => offersOf(key, agentLabel(key), agent));
+  const fromAgent = async (isSelected: (key: ParsedKey) => boolean): Promise<readonly AuthOffer[]> => {
+    const agentKeys = await agent?.listKeys();
+    if (agentKeys === undefined || agentKeys instanceof Error) return [];
+    return agentKeys.filter(isSelected).flatMap((key) => createOffers(key, agentLabel(key), agent));
   };
-  const fromFile = async (path: string): Promise<readonly Offer[]> =>
-    fromAgent(oneOf(await namedPublicKeys(login, [path])));
+  const fromFile = async (path: string): Promise<readonly AuthOffer[]> =>
+    fromAgent(isOneOfKeys(await loadConfiguredPublicKeys(login, [path])));
 
-  const { key: named, trouble: lacking } = await theNamedKey(login);
+  const { key: named, trouble: keyProblem } = await tryLoadConfiguredKey(login);
   const files =
-    login.privateKey !== undefined || login.privateKeyFile !== undefined ? [] : await identityFiles(login);
-  const ofFiles = files.map((file): Offers => {
+    login.privateKey !== undefined || login.privateKeyFile !== undefined
+      ? []
+      : await loadIdentityFiles(login);
+  const fileStages = files.map((file): OfferStage => {
     const { path, key, trouble } = file;
     return keyStage(`key ${path}`, async () => {
-      if (key !== undefined) return offersOf(key.key, `key ${key.label}`);
+      if (key !== undefined) return createOffers(key.key, `key ${key.label}`);
       const offers = await fromFile(path);
       if (offers.length === 0 && trouble !== undefined) notes.push(trouble);
       return offers;
     });
   });
-  const others = keyStage("agent", async () => {
-    const held = await agent?.held();
-    if (held instanceof Error) notes.push(`agent: ${systemReason(held)}`);
-    if (held === undefined || held instanceof Error) return [];
-    const meant = oneOf(await namedPublicKeys(login));
-    if (lacking !== undefined && !held.some(meant)) notes.push(lacking);
+  const agentStage = keyStage("agent", async () => {
+    const agentKeys = await agent?.listKeys();
+    if (agentKeys instanceof Error) notes.push(`agent: ${systemReason(agentKeys)}`);
+    if (agentKeys === undefined || agentKeys instanceof Error) return [];
+    const isConfigured = isOneOfKeys(await loadConfiguredPublicKeys(login));
+    if (keyProblem !== undefined && !agentKeys.some(isConfigured)) notes.push(keyProblem);
     const offers = [
-      ...(await fromAgent(meant)),
+      ...(await fromAgent(isConfigured)),
       ...(login.identitiesOnly ? [] : await fromAgent(() => true)),
     ];
-    if (held.length === 0) notes.push("agent: it has no keys");
-    else if (login.identitiesOnly && !held.some(meant))
+    if (agentKeys.length === 0) notes.push("agent: it has no keys");
+    else if (login.identitiesOnly && !agentKeys.some(isConfigured))
       notes.push("agent: it has none of the configured keys");
     return offers;
   });
@@ -147,20 +149,25 @@ async function stagesOf(login: ReachedLogin, notes: string[]): Promise<readonly 
   return [
     ...(named === undefined
       ? []
-      : [keyStage(`key ${named.label}`, async () => offersOf(named.key, `key ${named.label}`))]),
-    ...(login.identitiesNamed ? ofFiles : []),
-    ...(agent === undefined ? [] : [{ ...others, ...asOne }]),
-    ...(login.identitiesNamed ? [] : ofFiles),
-    keyStage("other signatures", async () => late),
+      : [keyStage(`key ${named.label}`, async () => createOffers(named.key, `key ${named.label}`))]),
+    ...(login.identitiesNamed ? fileStages : []),
+    ...(agent === undefined ? [] : [{ ...agentStage, ...asOne }]),
+    ...(login.identitiesNamed ? [] : fileStages),
+    keyStage("other signatures", async () => fallbackOffers),
     ...passwords.map(
-      (offer): Offers => ({ method: offer.method, label: offer.label, find: async () => [offer], ...asOne }),
+      (offer): OfferStage => ({
+        method: offer.method,
+        label: offer.label,
+        find: async () => [offer],
+        ...asOne,
+      }),
     ),
   ];
 }
 
 /** Keys are looked for once. */
-function keyStage(label: string, find: () => Promise<readonly Offer[]>): Offers {
-  let found: Promise<readonly Offer[]> | undefined;
+function keyStage(label: string, find: () => Promise<readonly AuthOffer[]>): OfferStage {
+  let found: Promise<readonly AuthOffer[]> | undefined;
   return {
     method: "publickey",
     label,
@@ -174,13 +181,13 @@ function keyStage(label: string, find: () => Promise<readonly Offer[]>): Offers 
 const agentLabel = (key: ParsedKey): string => `key ${fingerprint(key.getPublicSSH())} (agent)`;
 
 /** A key that only its passphrase keeps from use, or of which there is only the public part, may be in the agent. */
-async function theNamedKey(
-  login: ReachedLogin,
+async function tryLoadConfiguredKey(
+  login: EffectiveLogin,
 ): Promise<{ readonly key?: PrivateKey | undefined; readonly trouble?: string }> {
   try {
-    return { key: await namedKey(login) };
+    return { key: await loadConfiguredKey(login) };
   } catch (error) {
-    if (!(error instanceof LockedKey) || !(await agentMayHold(login))) throw error;
+    if (!(error instanceof LockedKeyError) || !(await canAgentProvideKey(login))) throw error;
     return { trouble: error.message };
   }
 }

@@ -17,9 +17,9 @@ export interface BecomeDialogue {
    * between single quotes alike.
    */
   readonly command: string;
-  take(stream: Stream, chunk: Buffer): void;
+  push(stream: Stream, chunk: Buffer): void;
   /** Whether the password has been sent. */
-  answered(): boolean;
+  hasSentPassword(): boolean;
   /** No more events are reported. */
   close(): void;
 }
@@ -32,7 +32,7 @@ export interface BecomeEvents {
 }
 
 /** Milliseconds for which a line without an end stands before it counts as a question. */
-const questionPause = 200;
+const promptPauseMs = 200;
 
 /** What follows sudo's prompt in its command line. */
 const afterPrompt = " -H";
@@ -49,33 +49,33 @@ export function createBecomeDialogue(
 ): BecomeDialogue {
   const nonce = randomBytes(12).toString("hex");
   const prompt = `conn3x-${nonce}-password:`;
-  const here = `conn3x-${nonce}-up`;
-  let heard = "";
-  let standard: Buffer = Buffer.alloc(0);
+  const readyMarker = `conn3x-${nonce}-up`;
+  let output = "";
+  let stdout: Buffer = Buffer.alloc(0);
   let sent = false;
-  let over = false;
+  let isClosed = false;
   let timer: NodeJS.Timeout | undefined;
 
-  const asked = (): void => {
-    if (over) return;
+  const onPrompt = (): void => {
+    if (isClosed) return;
     if (sent || login.becomePassword === undefined) {
-      over = true;
-      events.refused(sent ? refusedPassword(login) : noPassword(login));
+      isClosed = true;
+      events.refused(sent ? rejectedPasswordError(login) : missingPasswordError(login));
       return;
     }
     sent = true;
     events.send(`${login.becomePassword}\n`);
   };
   /** How often sudo has asked. A login shell with `set -x` prints our command line, where more follows than sudo prints. */
-  const questions = (): number =>
-    heard
+  const countPrompts = (): number =>
+    output
       .split(prompt)
       .slice(1)
       .filter((after) => !after.startsWith(afterPrompt)).length;
   /** After our mark, a line that has been begun and not ended. */
-  const isQuestion = (): boolean => {
-    const at = heard.indexOf(prompt);
-    const line = heard
+  const isAtPrompt = (): boolean => {
+    const at = output.indexOf(prompt);
+    const line = output
       .slice(at + prompt.length)
       .split("\n")
       .at(-1)!;
@@ -83,38 +83,38 @@ export function createBecomeDialogue(
   };
 
   return {
-    command: becomeCommand(login, environment, terminal, prompt, here),
-    answered: () => sent,
+    command: becomeCommand(login, environment, terminal, prompt, readyMarker),
+    hasSentPassword: () => sent,
     close() {
-      over = true;
+      isClosed = true;
       clearTimeout(timer);
     },
-    take(stream, chunk) {
-      if (over) return;
+    push(stream, chunk) {
+      if (isClosed) return;
       if (stream === "stdout") {
-        standard = Buffer.concat([standard, chunk]);
-        const at = standard.indexOf(`${here}`);
-        const end = at < 0 ? -1 : standard.indexOf(0x0a, at);
+        stdout = Buffer.concat([stdout, chunk]);
+        const at = stdout.indexOf(`${readyMarker}`);
+        const end = at < 0 ? -1 : stdout.indexOf(0x0a, at);
         if (end >= 0) {
-          over = true;
+          isClosed = true;
           clearTimeout(timer);
           // Its `read` takes this line, unless it had to take a password that nobody asked for.
           events.send(":\n");
-          return events.up(standard.subarray(end + 1));
+          return events.up(stdout.subarray(end + 1));
         }
       }
       if ((stream === "stderr") === terminal) return;
-      heard += chunk.toString("latin1");
+      output += chunk.toString("latin1");
       if (login.becomeMethod === "sudo") {
-        if (questions() > (sent ? 1 : 0)) asked();
+        if (countPrompts() > (sent ? 1 : 0)) onPrompt();
         return;
       }
       clearTimeout(timer);
-      if (!isQuestion()) return;
+      if (!isAtPrompt()) return;
       timer = setTimeout(() => {
-        heard = sent ? heard : `${prompt}\n`;
-        asked();
-      }, questionPause);
+        output = sent ? output : `${prompt}\n`;
+        onPrompt();
+      }, promptPauseMs);
     },
   };
 }
@@ -124,25 +124,25 @@ function becomeCommand(
   environment: Environment,
   terminal: boolean,
   prompt: string,
-  here: string,
+  readyMarker: string,
 ): string {
   // A shell on a terminal would take it for a person's: it reads from a pipe instead.
   // So does `read`: from a terminal bash takes more than its line.
   const shell = "IFS= read -r conn3x_x; unset conn3x_x; exec /bin/sh";
-  const inner = `'echo ${here}; ${terminal ? `cat | (${shell})` : shell}'`;
-  const english = environment === "facts" ? "env LC_ALL=C " : "";
-  const asking = becomePassword === undefined ? "-n" : `-S -p ${prompt}`;
+  const inner = `'echo ${readyMarker}; ${terminal ? `cat | (${shell})` : shell}'`;
+  const localePrefix = environment === "facts" ? "env LC_ALL=C " : "";
+  const promptOptions = becomePassword === undefined ? "-n" : `-S -p ${prompt}`;
   switch (becomeMethod) {
     case "sudo":
-      return `exec ${english}sudo ${asking}${afterPrompt} -u ${user} /bin/sh -c ${inner}`;
+      return `exec ${localePrefix}sudo ${promptOptions}${afterPrompt} -u ${user} /bin/sh -c ${inner}`;
     case "doas":
-      return `echo ${prompt}; exec ${english}doas -u ${user} /bin/sh -c ${inner}`;
+      return `echo ${prompt}; exec ${localePrefix}doas -u ${user} /bin/sh -c ${inner}`;
     case "su":
-      return `echo ${prompt} >&2; exec ${english}su -s /bin/sh ${user} -c ${inner}`;
+      return `echo ${prompt} >&2; exec ${localePrefix}su -s /bin/sh ${user} -c ${inner}`;
   }
 }
 
-function noPassword({ host, user, becomeMethod }: Login): HostError {
+function missingPasswordError({ host, user, becomeMethod }: Login): HostError {
   return new HostError(
     "become_refused",
     host,
@@ -152,7 +152,7 @@ function noPassword({ host, user, becomeMethod }: Login): HostError {
 }
 
 /** @param reported what was printed, if it says more */
-export function refusedPassword({ host, user, becomeMethod }: Login, reported = ""): HostError {
+export function rejectedPasswordError({ host, user, becomeMethod }: Login, reported = ""): HostError {
   return new HostError(
     "become_refused",
     host,

@@ -30,7 +30,7 @@ const keyFields: ReadonlyMap<string, number> = new Map([
  * @param wire a key or a certificate in SSH wire format
  * @returns undefined for a plain key, an unsupported key type or a truncated certificate
  */
-export function certificateKeys(wire: Buffer): CertificateKeys | undefined {
+export function parseCertificateKeys(wire: Buffer): CertificateKeys | undefined {
   const type = keyType(wire);
   const plainType = type.slice(0, -certificateSuffix.length);
   const fieldCount = keyFields.get(plainType);
@@ -58,4 +58,4 @@ export function certificateKeys(wire: Buffer): CertificateKeys | undefined {
 }
 
 /** Returns the certified key of a certificate, or a plain key unchanged. Revoking a certificate revokes this key in OpenSSH. */
-export const plainKey = (wire: Buffer): Buffer => certificateKeys(wire)?.subject ?? wire;
+export const toPlainKey = (wire: Buffer): Buffer => parseCertificateKeys(wire)?.subject ?? wire;

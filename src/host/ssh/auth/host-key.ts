@@ -9,17 +9,17 @@ import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/bo
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { appendFile } from "../../../platform/files/write.ts";
 import { fingerprint, hashHostName, keyType } from "../../shell/ssh-keys.ts";
-import type { ReachedLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { readText } from "../read-text.ts";
-import { certificateKeys } from "./certificate.ts";
+import { parseCertificateKeys } from "./certificate.ts";
 import type { KnownKey } from "./known-hosts.ts";
 import {
-  certifying,
-  judgeHostKey,
-  keysOfHost,
-  knownTypes,
+  classifyHostKey,
+  findCertificateAuthority,
+  findHostEntries,
+  knownKeyTypes,
   lookupName,
   parseKnownHosts,
 } from "./known-hosts.ts";
@@ -35,7 +35,7 @@ export interface HostKeyPolicy {
    * positive, and what it sends itself meanwhile it neither holds back nor encrypts with the new keys.
    * @param key in SSH wire form
    */
-  judge(key: Buffer): HostError | undefined;
+  verify(key: Buffer): HostError | undefined;
   /**
    * Resolves once a key that was accepted as new is in the file.
    * @throws HostError with code `login_settings`
@@ -64,46 +64,52 @@ export function keyTypeRounds(login: Login): readonly (readonly string[])[] {
 }
 
 /** Reads what is known about the login's host. A key that is too small is refused, also if it is known. */
-export async function hostKeyPolicy(login: ReachedLogin): Promise<HostKeyPolicy> {
+export async function loadHostKeyPolicy(login: EffectiveLogin): Promise<HostKeyPolicy> {
   const revokedKeys = await readRevokedKeys(login, login.revokedKeysFiles);
-  const policy = await policyOf(login, revokedKeys);
+  const policy = await loadBasePolicy(login, revokedKeys);
   const judge = (key: Buffer): HostError | undefined => {
     const by = revokedKeys.find((one) => one.key.equals(key));
-    return by === undefined ? (tooSmall(login, key) ?? policy.judge(key)) : revoked(login, key, by);
+    return by === undefined
+      ? (checkRsaKeySize(login, key) ?? policy.verify(key))
+      : revokedKeyError(login, key, by);
   };
-  return { ...policy, judge };
+  return { ...policy, verify: judge };
 }
 
-async function policyOf(login: ReachedLogin, revokedKeys: readonly RevokedKey[]): Promise<HostKeyPolicy> {
-  if (login.hostKey !== undefined) return pinned(login, login.hostKey);
-  if (login.hostKeyChecking === "off") return { preferred: [], judge: () => undefined, recorded };
+async function loadBasePolicy(
+  login: EffectiveLogin,
+  revokedKeys: readonly RevokedKey[],
+): Promise<HostKeyPolicy> {
+  if (login.hostKey !== undefined) return pinnedKeyPolicy(login, login.hostKey);
+  if (login.hostKeyChecking === "off")
+    return { preferred: [], verify: () => undefined, recorded: nothingToRecord };
   const files = [...login.knownHostsFiles, ...login.globalKnownHostsFiles];
   // OpenSSH does not parse an alias as an address, so an instance ID such as 12345678 keeps its spelling.
   const name = login.hostKeyAlias?.toLowerCase() ?? lookupName(login.address, login.port);
   const known = await Promise.all(files.map((path) => readKnownHosts(login, path)));
-  const keys = known.flatMap((all) => keysOfHost(all, name));
+  const keys = known.flatMap((all) => findHostEntries(all, name));
   let accepted: Buffer | undefined;
   let recording = Promise.resolve();
-  const preferred = knownTypes(keys, name);
+  const preferred = knownKeyTypes(keys, name);
   const revocations = [...revokedKeys, ...keys.filter(({ marker }) => marker === "revoked")];
   const acceptsNewKey = login.hostKeyChecking === "accept-new" && preferred.length === 0;
   return {
     preferred,
     ...(acceptsNewKey &&
       revocations.length > 0 && {
-        checkCertificate: (certificate) => revokedCertificate(login, certificate, revocations),
+        checkCertificate: (certificate) => checkCertificateRevocation(login, certificate, revocations),
       }),
-    judge(key) {
+    verify(key) {
       // Asked again whenever keys are exchanged anew.
       if (accepted?.equals(key)) return undefined;
-      const verdict = judgeHostKey(keys, name, key);
+      const verdict = classifyHostKey(keys, name, key);
       if (verdict.kind === "known") return undefined;
-      if (verdict.kind === "changed") return changed(login, key, verdict.known);
-      if (verdict.kind === "revoked") return revoked(login, key, verdict.by);
+      if (verdict.kind === "changed") return changedKeyError(login, key, verdict.known);
+      if (verdict.kind === "revoked") return revokedKeyError(login, key, verdict.by);
       if (login.hostKeyChecking === "strict" || login.knownHostsCommandAt)
-        return unknown(login, name, key, keys);
+        return unknownKeyError(login, name, key, keys);
       accepted = key;
-      recording = record(login, name, key);
+      recording = recordHostKey(login, name, key);
       // Whoever waits for it gets the error.
       recording.catch(() => {});
       return undefined;
@@ -113,10 +119,10 @@ async function policyOf(login: ReachedLogin, revokedKeys: readonly RevokedKey[])
 }
 
 /** Where nothing is. */
-const recorded = async (): Promise<void> => {};
+const nothingToRecord = async (): Promise<void> => {};
 
 /** Only the key (or the fingerprint) that the login names is accepted. */
-function pinned(login: Login, hostKey: string): HostKeyPolicy {
+function pinnedKeyPolicy(login: Login, hostKey: string): HostKeyPolicy {
   const words = hostKey.trim().split(/\s+/);
   if (words[0] === "") {
     throw new HostError(
@@ -130,8 +136,8 @@ function pinned(login: Login, hostKey: string): HostKeyPolicy {
     const wanted = words[0]!.replace(/=+$/, "");
     return {
       preferred: [],
-      recorded,
-      judge: (key) => (fingerprint(key) === wanted ? undefined : notPinned(login, key, wanted)),
+      recorded: nothingToRecord,
+      verify: (key) => (fingerprint(key) === wanted ? undefined : pinMismatchError(login, key, wanted)),
     };
   }
   const wanted = Buffer.from(words[1] ?? "", "base64");
@@ -145,12 +151,12 @@ function pinned(login: Login, hostKey: string): HostKeyPolicy {
   }
   return {
     preferred: [words[0]],
-    recorded,
-    judge: (key) => (key.equals(wanted) ? undefined : notPinned(login, key, fingerprint(wanted))),
+    recorded: nothingToRecord,
+    verify: (key) => (key.equals(wanted) ? undefined : pinMismatchError(login, key, fingerprint(wanted))),
   };
 }
 
-function tooSmall(login: ReachedLogin, key: Buffer): HostError | undefined {
+function checkRsaKeySize(login: EffectiveLogin, key: Buffer): HostError | undefined {
   const { requiredRsaSize } = login.algorithms;
   const bits = rsaBits(key);
   if (bits === undefined || bits >= requiredRsaSize) return undefined;
@@ -162,7 +168,7 @@ function tooSmall(login: ReachedLogin, key: Buffer): HostError | undefined {
   );
 }
 
-function notPinned(login: Login, key: Buffer, wanted: string): HostError {
+function pinMismatchError(login: Login, key: Buffer, wanted: string): HostError {
   return new HostError(
     "host_key_changed",
     login.host,
@@ -171,7 +177,7 @@ function notPinned(login: Login, key: Buffer, wanted: string): HostError {
   );
 }
 
-function changed(login: Login, key: Buffer, known: readonly KnownKey[]): HostError {
+function changedKeyError(login: Login, key: Buffer, known: readonly KnownKey[]): HostError {
   const first = known[0]!;
   return new HostError(
     "host_key_changed",
@@ -183,7 +189,7 @@ function changed(login: Login, key: Buffer, known: readonly KnownKey[]): HostErr
   );
 }
 
-function revoked(login: Login, key: Buffer, by: Pick<KnownKey, "file" | "line">): HostError {
+function revokedKeyError(login: Login, key: Buffer, by: Pick<KnownKey, "file" | "line">): HostError {
   return new HostError(
     "host_key_changed",
     login.host,
@@ -192,12 +198,12 @@ function revoked(login: Login, key: Buffer, by: Pick<KnownKey, "file" | "line">)
   );
 }
 
-function revokedCertificate(
+function checkCertificateRevocation(
   login: Login,
   certificate: Buffer,
   revocations: readonly RevokedKey[],
 ): HostError | undefined {
-  const keys = certificateKeys(certificate);
+  const keys = parseCertificateKeys(certificate);
   const revocation =
     keys && revocations.find(({ key }) => key.equals(keys.authority) || key.equals(keys.subject));
   if (revocation === undefined) return undefined;
@@ -209,9 +215,14 @@ function revokedCertificate(
   );
 }
 
-function unknown(login: ReachedLogin, name: string, key: Buffer, keys: readonly KnownKey[]): HostError {
+function unknownKeyError(
+  login: EffectiveLogin,
+  name: string,
+  key: Buffer,
+  keys: readonly KnownKey[],
+): HostError {
   const file = login.knownHostsFiles[0];
-  const authority = certifying(keys, name);
+  const authority = findCertificateAuthority(keys, name);
   const add =
     file === undefined
       ? "No known_hosts file is configured. Set known_hosts_file or host_key."
@@ -233,18 +244,18 @@ function unknown(login: ReachedLogin, name: string, key: Buffer, keys: readonly 
 }
 
 /** Appends with one write, so that many hosts recorded side by side do not mix. */
-async function record(login: ReachedLogin, name: string, key: Buffer): Promise<void> {
+async function recordHostKey(login: EffectiveLogin, name: string, key: Buffer): Promise<void> {
   const file = login.knownHostsFiles[0];
   if (file === undefined) return;
-  const text = await readIfThere(login, file);
-  const glue = text === "" || text.endsWith("\n") ? "" : "\n";
+  const text = await readFileOrEmpty(login, file);
+  const separator = text === "" || text.endsWith("\n") ? "" : "\n";
   const names = login.hashKnownHosts ? hashHostName(name, randomBytes(20)) : name;
   const line = `${names} ${keyType(key)} ${key.toString("base64")}`;
   try {
     // This also excludes the default file: the checkout chooses the name, and through a jump host the key.
     checkConfiguredPath(file, "write");
     makeDirectory(dirname(file), 0o700);
-    await appendFile(file, `${glue}${line}\n`, { mode: 0o600 });
+    await appendFile(file, `${separator}${line}\n`, { mode: 0o600 });
   } catch (error) {
     throw new HostError(
       "login_settings",
@@ -258,15 +269,16 @@ async function record(login: ReachedLogin, name: string, key: Buffer): Promise<v
 }
 
 /** By path. A file has a line for each host of a fleet, and is parsed again only when its text has changed. */
-const parsed = new Map<string, { readonly text: string; readonly keys: readonly KnownKey[] }>();
+const knownHostsCache = new Map<string, { readonly text: string; readonly keys: readonly KnownKey[] }>();
 
 async function readKnownHosts(login: Login, path: string): Promise<readonly KnownKey[]> {
-  const text = await readIfThere(login, path);
-  if (parsed.get(path)?.text !== text) parsed.set(path, { text, keys: parseKnownHosts(text, path) });
-  return parsed.get(path)!.keys;
+  const text = await readFileOrEmpty(login, path);
+  if (knownHostsCache.get(path)?.text !== text)
+    knownHostsCache.set(path, { text, keys: parseKnownHosts(text, path) });
+  return knownHostsCache.get(path)!.keys;
 }
 
-async function readIfThere(login: Login, file: string): Promise<string> {
+async function readFileOrEmpty(login: Login, file: string): Promise<string> {
   try {
     return await readText(file);
   } catch (error) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { fingerprint, keyType } from "../../shell/ssh-keys.ts";
-import { judgeHostKey, knownTypes, lookupName, parseKnownHosts } from "./known-hosts.ts";
+import { classifyHostKey, knownKeyTypes, lookupName, parseKnownHosts } from "./known-hosts.ts";
 
 // Keys, fingerprints and hashed names as ssh-keygen printed them (-f, -lf, -H).
 const key1 = "AAAAC3NzaC1lZDI1NTE5AAAAIAFGa4SFt6L7bZwQPFBPQfkQRWLdoLLc+j4QuCJwLmBY";
@@ -16,7 +16,7 @@ const bytes = (key: string): Buffer => Buffer.from(key, "base64");
 
 /** The verdict on a key, in a word or two. */
 function judge(text: string, address: string, port: number, key: string): string {
-  const verdict = judgeHostKey(parseKnownHosts(text, "kh"), lookupName(address, port), bytes(key));
+  const verdict = classifyHostKey(parseKnownHosts(text, "kh"), lookupName(address, port), bytes(key));
   if (verdict.kind === "changed") return `changed, line ${verdict.known.map((k) => k.line).join(" ")}`;
   return verdict.kind === "revoked" ? `revoked, line ${verdict.by.line}` : verdict.kind;
 }
@@ -75,7 +75,7 @@ describe("looking up a host", () => {
     const rsa = Buffer.from("\0\0\0\x07ssh-rsa\0\0\0\x01\x03\0\0\0\x01\x0f").toString("base64");
     expect(judge(`web1 ${type} ${rsa}`, "web1", 22, key1)).toBe("changed, line 1");
     expect(judge(`@revoked * ${type} ${rsa}`, "web1", 22, rsa)).toBe("revoked, line 1");
-    expect(knownTypes(parseKnownHosts(`web1 ${type} ${rsa}`, "kh"), "web1")).toEqual(["ssh-rsa"]);
+    expect(knownKeyTypes(parseKnownHosts(`web1 ${type} ${rsa}`, "kh"), "web1")).toEqual(["ssh-rsa"]);
   });
 
   it("skips lines that cannot be read", () => {
@@ -85,8 +85,8 @@ describe("looking up a host", () => {
 
   it("names the types that are known, to ask for them", () => {
     const keys = parseKnownHosts(`h ecdsa-sha2-nistp256 ${ecdsa}\n*.x ssh-ed25519 ${key1}\n`, "kh");
-    expect(knownTypes(keys, "h")).toEqual(["ecdsa-sha2-nistp256"]);
-    expect(knownTypes(keys, "a.x")).toEqual(["ssh-ed25519"]);
-    expect(knownTypes(keys, "y")).toEqual([]);
+    expect(knownKeyTypes(keys, "h")).toEqual(["ecdsa-sha2-nistp256"]);
+    expect(knownKeyTypes(keys, "a.x")).toEqual(["ssh-ed25519"]);
+    expect(knownKeyTypes(keys, "y")).toEqual([]);
   });
 });

@@ -5,7 +5,7 @@
 import { canonicalHostName } from "../../shell/known-hosts-name.ts";
 import { isHashOf, isTypeOfKey, keyType } from "../../shell/ssh-keys.ts";
 import { matchesPatterns } from "../config/patterns.ts";
-import { plainKey } from "./certificate.ts";
+import { toPlainKey } from "./certificate.ts";
 
 /** One line of the file that holds a key. */
 export interface KnownKey {
@@ -20,7 +20,7 @@ export interface KnownKey {
   readonly key: Buffer;
 }
 
-export type Verdict =
+export type HostKeyVerdict =
   | { readonly kind: "known" }
   | { readonly kind: "unknown" }
   /** The host has other keys in the file; those of the same type come first. */
@@ -45,7 +45,7 @@ export function parseKnownHosts(text: string, file: string): readonly KnownKey[]
         ...(marker && { marker }),
         hosts: hosts.startsWith("|1|") ? hosts : hosts.split(",").map(canonicalPattern),
         type: keyType(key),
-        key: marker === "revoked" ? plainKey(key) : key,
+        key: marker === "revoked" ? toPlainKey(key) : key,
       },
     ];
   });
@@ -61,7 +61,7 @@ export function lookupName(address: string, port: number): string {
 }
 
 /** The lines that are about the host called `name`. */
-export function keysOfHost(keys: readonly KnownKey[], name: string): readonly KnownKey[] {
+export function findHostEntries(keys: readonly KnownKey[], name: string): readonly KnownKey[] {
   const canonical = canonicalHostName(name);
   return keys.filter(({ hosts }) =>
     typeof hosts === "string" ? isHashOf(hosts, name) : matchesPatterns(hosts, canonical),
@@ -69,8 +69,8 @@ export function keysOfHost(keys: readonly KnownKey[], name: string): readonly Kn
 }
 
 /** What `key` counts as for the host called `name` (see {@link lookupName}). */
-export function judgeHostKey(keys: readonly KnownKey[], name: string, key: Buffer): Verdict {
-  const ofHost = keysOfHost(keys, name);
+export function classifyHostKey(keys: readonly KnownKey[], name: string, key: Buffer): HostKeyVerdict {
+  const ofHost = findHostEntries(keys, name);
   const revoked = ofHost.find((known) => known.marker === "revoked" && known.key.equals(key));
   if (revoked) return { kind: "revoked", by: revoked };
   const plain = ofHost.filter((known) => known.marker === undefined);
@@ -82,12 +82,12 @@ export function judgeHostKey(keys: readonly KnownKey[], name: string, key: Buffe
 }
 
 /** Types of the keys that are known for `name`, to ask the host for these. */
-export function knownTypes(keys: readonly KnownKey[], name: string): readonly string[] {
-  const plain = keysOfHost(keys, name).filter((known) => known.marker === undefined);
+export function knownKeyTypes(keys: readonly KnownKey[], name: string): readonly string[] {
+  const plain = findHostEntries(keys, name).filter((known) => known.marker === undefined);
   return [...new Set(plain.map((known) => known.type))];
 }
 
 /** The first authority that may vouch for the host called `name`. */
-export function certifying(keys: readonly KnownKey[], name: string): KnownKey | undefined {
-  return keysOfHost(keys, name).find((known) => known.marker === "cert-authority");
+export function findCertificateAuthority(keys: readonly KnownKey[], name: string): KnownKey | undefined {
+  return findHostEntries(keys, name).find((known) => known.marker === "cert-authority");
 }

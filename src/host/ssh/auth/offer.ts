@@ -9,63 +9,63 @@ import type {
   SignCallback,
   SigningRequestOptions,
 } from "ssh2";
-import type { ReachedLogin } from "../config/reached-login.ts";
-import { printable } from "../host-error.ts";
-import { originalOf, rsaBits, signingAs } from "./rsa-signatures.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
+import { printableExcerpt } from "../host-error.ts";
+import { findOriginalKey, rsaBits, signatureVariants } from "./rsa-signatures.ts";
 
 /** Most notes that the report of a failed login has. */
-export const mostNotes = 20;
+export const maxNotes = 20;
 
 /** Something to offer. */
-export interface Offer {
+export interface AuthOffer {
   /** The method's name on the wire (RFC 4252). */
   readonly method: AuthenticationType;
   /** Offers with one label are one to a person: a key with another signature. */
   readonly label: string;
-  readonly made: AnyAuthMethod;
+  readonly authMethod: AnyAuthMethod;
   /** Of a key: its public part in wire form. */
   readonly publicKey?: Buffer;
 }
 
 /** Offers that are found when their turn comes. */
-export interface Offers {
+export interface OfferStage {
   readonly method: AuthenticationType;
   readonly label: string;
   /** Whether they are one to a person where none of them is wanted. */
-  readonly asOne?: true;
-  find(): Promise<readonly Offer[]>;
+  readonly isReportedAsGroup?: true;
+  find(): Promise<readonly AuthOffer[]>;
 }
 
 /** A key as one offer for each signature that is allowed; why it is none goes into `notes`. */
 export function keyOffers(
-  { user: username, algorithms }: ReachedLogin,
+  { user: username, algorithms }: EffectiveLogin,
   key: ParsedKey,
   label: string,
   notes: string[],
   agent?: OpenSSHAgent,
-): readonly Offer[] {
+): readonly AuthOffer[] {
   const bits = rsaBits(key.getPublicSSH());
   if (bits !== undefined && bits < algorithms.requiredRsaSize) {
     notes.push(`${label}: it has ${bits} bits, but required_rsa_size is ${algorithms.requiredRsaSize}`);
     return [];
   }
-  const signing = signingAs(key, algorithms.pubkeyAcceptedAlgorithms);
+  const signing = signatureVariants(key, algorithms.pubkeyAcceptedAlgorithms);
   if (signing.length === 0) notes.push(`${label}: pubkey_accepted_algorithms does not allow ${key.type}`);
-  return signing.map((one): Offer => {
-    const made: AnyAuthMethod =
+  return signing.map((one): AuthOffer => {
+    const authMethod: AnyAuthMethod =
       agent === undefined
         ? { type: "publickey", username, key: one }
-        : { type: "agent", username, agent: holding(agent, one) };
-    return { method: "publickey", label, made, publicKey: key.getPublicSSH() };
+        : { type: "agent", username, agent: restrictAgentToKey(agent, one) };
+    return { method: "publickey", label, authMethod, publicKey: key.getPublicSSH() };
   });
 }
 
 /** The agent as if it held this key only. */
-function holding(agent: OpenSSHAgent, only: ParsedKey): OpenSSHAgent {
+function restrictAgentToKey(agent: OpenSSHAgent, only: ParsedKey): OpenSSHAgent {
   return Object.assign(Object.create(agent) as OpenSSHAgent, {
     getIdentities: (done: (error: null, keys: readonly ParsedKey[]) => void) => done(null, [only]),
     sign(key: ParsedKey, data: Buffer, options: SigningRequestOptions, done: SignCallback): void {
-      const original = originalOf(key);
+      const original = findOriginalKey(key);
       if (original === undefined) agent.sign(key, data, options, done);
       else agent.sign(original.key, data, { hash: original.hash }, done);
     },
@@ -74,31 +74,31 @@ function holding(agent: OpenSSHAgent, only: ParsedKey): OpenSSHAgent {
 
 /** The password: plain, then as the answer to a single hidden prompt. */
 export function passwordOffers(
-  { user: username, password }: ReachedLogin,
+  { user: username, password }: EffectiveLogin,
   notes: string[],
-): readonly Offer[] {
+): readonly AuthOffer[] {
   if (password === undefined) return [];
-  let answered = false;
+  let hasSentPassword = false;
   return [
-    { method: "password", label: "password", made: { type: "password", username, password } },
+    { method: "password", label: "password", authMethod: { type: "password", username, password } },
     {
       method: "keyboard-interactive",
       label: "keyboard-interactive with the password",
-      made: {
+      authMethod: {
         type: "keyboard-interactive",
         username,
         // The password is for a single hidden question, the first one: it is no second factor, and no new password for an
         // account whose old one has expired.
         prompt: (_name, instructions, _language, prompts, finish) => {
-          if (prompts.length === 1 && prompts[0]!.echo !== true && !answered) {
-            answered = true;
+          if (prompts.length === 1 && prompts[0]!.echo !== true && !hasSentPassword) {
+            hasSentPassword = true;
             finish([password]);
             return;
           }
-          const asked = [instructions, ...prompts.slice(0, 5).map(({ prompt }) => prompt)].join(" ");
-          const note = `the prompt ${JSON.stringify(printable(asked))}: only a single password prompt is supported`;
+          const promptText = [instructions, ...prompts.slice(0, 5).map(({ prompt }) => prompt)].join(" ");
+          const note = `the prompt ${JSON.stringify(printableExcerpt(promptText))}: only a single password prompt is supported`;
           // A host may ask without end.
-          if (notes.length < mostNotes && !notes.includes(note)) notes.push(note);
+          if (notes.length < maxNotes && !notes.includes(note)) notes.push(note);
           finish([]);
         },
       },

@@ -6,8 +6,8 @@ import type { ParsedKey } from "ssh2";
 import ssh2 from "ssh2";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
-import type { ReachedLogin } from "../config/reached-login.ts";
-import { HostError, LockedKey } from "../host-error.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
+import { HostError, LockedKeyError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-text.ts";
@@ -22,21 +22,21 @@ export interface PrivateKey {
  * The key that the login names, if it names one.
  * @throws HostError with code `login_settings`
  */
-export async function namedKey(login: Login): Promise<PrivateKey | undefined> {
-  if (login.privateKey !== undefined) return parse(login, login.privateKey, "private_key");
+export async function loadConfiguredKey(login: Login): Promise<PrivateKey | undefined> {
+  if (login.privateKey !== undefined) return parseCached(login, login.privateKey, "private_key");
   if (login.privateKeyFile === undefined) return undefined;
   const path = expandHome(login.privateKeyFile);
   let text: string;
   try {
     text = await readText(path);
   } catch (error) {
-    throw settings(
+    throw loginSettingsError(
       login,
       `The private key ${login.privateKeyFile} cannot be read: ${systemReason(error)}`,
       "Set private_key_file to the path of a key on the machine that runs Conn3x.",
     );
   }
-  return parse(login, text, login.privateKeyFile);
+  return parseCached(login, text, login.privateKeyFile);
 }
 
 /** One of the files that a configuration file names, or everybody has. */
@@ -48,14 +48,14 @@ export interface IdentityFile {
   readonly trouble?: string;
 }
 
-/** The files of {@link ReachedLogin.identityFiles}, in their order. */
-export const identityFiles = (login: ReachedLogin): Promise<readonly IdentityFile[]> =>
+/** The files of {@link EffectiveLogin.identityFiles}, in their order. */
+export const loadIdentityFiles = (login: EffectiveLogin): Promise<readonly IdentityFile[]> =>
   Promise.all(
     login.identityFiles.map(async (path): Promise<IdentityFile> => {
       const text = await readText(expandHome(path)).catch(() => undefined);
       if (text === undefined) return { path };
       try {
-        return { path, key: parse(login, text, path) };
+        return { path, key: parseCached(login, text, path) };
       } catch (error) {
         return { path, trouble: (error as Error).message };
       }
@@ -63,19 +63,19 @@ export const identityFiles = (login: ReachedLogin): Promise<readonly IdentityFil
   );
 
 /** Certificates beside the key files that are tried, which `ssh` offers by itself (ssh(1), `-i`). */
-export async function certificatesBeside({
+export async function findCertificateFiles({
   privateKey,
   privateKeyFile,
   identityFiles,
-}: ReachedLogin): Promise<readonly string[]> {
+}: EffectiveLogin): Promise<readonly string[]> {
   if (privateKey !== undefined) return [];
   const paths = privateKeyFile === undefined ? identityFiles : [privateKeyFile];
-  const found = await Promise.all(paths.map(certificateBeside));
+  const found = await Promise.all(paths.map(findCertificateFile));
   return found.filter((file) => file !== undefined);
 }
 
 /** @returns the path of the key file's certificate, where there is one */
-export async function certificateBeside(keyFile: string): Promise<string | undefined> {
+export async function findCertificateFile(keyFile: string): Promise<string | undefined> {
   const path = `${keyFile}-cert.pub`;
   return access(expandHome(path)).then(
     () => path,
@@ -87,8 +87,8 @@ export async function certificateBeside(keyFile: string): Promise<string | undef
  * Public keys, in wire form, of the files that the login names: of those that are encrypted or only the agent has, too.
  * @param files where not all of them
  */
-export async function namedPublicKeys(
-  login: ReachedLogin,
+export async function loadConfiguredPublicKeys(
+  login: EffectiveLogin,
   files = login.privateKeyFile === undefined ? login.identityFiles : [login.privateKeyFile],
 ): Promise<readonly Buffer[]> {
   const texts = await Promise.all(
@@ -101,21 +101,21 @@ export async function namedPublicKeys(
 }
 
 /** Decrypting a key costs 0.1 s and more, and a fleet shares one key. */
-const parsed = new Map<string, ParsedKey>();
+const parsedKeyCache = new Map<string, ParsedKey>();
 
-function parse(login: Login, text: string, source: string): PrivateKey {
+function parseCached(login: Login, text: string, source: string): PrivateKey {
   const cacheKey = JSON.stringify([text, login.passphrase]);
-  const key = parsed.get(cacheKey) ?? parseText(login, text, source);
-  parsed.set(cacheKey, key);
+  const key = parsedKeyCache.get(cacheKey) ?? parsePrivateKey(login, text, source);
+  parsedKeyCache.set(cacheKey, key);
   return { key, label: `${fingerprint(key.getPublicSSH())} (${source})` };
 }
 
-function parseText(login: Login, text: string, source: string): ParsedKey {
+function parsePrivateKey(login: Login, text: string, source: string): ParsedKey {
   const result = parseKeyText(text, login.passphrase);
-  if (result instanceof Error) throw unusable(login, source, result);
+  if (result instanceof Error) throw unusableKeyError(login, source, result);
   const key = Array.isArray(result) ? result[0]! : result;
   if (!key.isPrivateKey()) {
-    throw new LockedKey(
+    throw new LockedKeyError(
       "login_settings",
       login.host,
       `${source} contains a public key, and the matching private key is not in the SSH agent`,
@@ -126,17 +126,17 @@ function parseText(login: Login, text: string, source: string): ParsedKey {
 }
 
 /** A key's text as editors, and settings without a last line end, leave it. */
-export const repaired = (text: string): string => `${text.replaceAll("\r\n", "\n").trim()}\n`;
+export const normalizeKeyText = (text: string): string => `${text.replaceAll("\r\n", "\n").trim()}\n`;
 
 export const parseKeyText = (text: string, passphrase?: string): ParsedKey | ParsedKey[] | Error =>
-  ssh2.utils.parseKey(repaired(text), passphrase) as ParsedKey | ParsedKey[] | Error;
+  ssh2.utils.parseKey(normalizeKeyText(text), passphrase) as ParsedKey | ParsedKey[] | Error;
 
 /** Whether that is all that a key which could not be parsed lacks. */
-export const lacksPassphrase = (error: Error): boolean => /no passphrase/i.test(error.message);
+export const isMissingPassphraseError = (error: Error): boolean => /no passphrase/i.test(error.message);
 
-function unusable(login: Login, source: string, error: Error): HostError {
-  if (lacksPassphrase(error)) {
-    return new LockedKey(
+function unusableKeyError(login: Login, source: string, error: Error): HostError {
+  if (isMissingPassphraseError(error)) {
+    return new LockedKeyError(
       "login_settings",
       login.host,
       `The private key ${source} is encrypted`,
@@ -144,15 +144,15 @@ function unusable(login: Login, source: string, error: Error): HostError {
     );
   }
   if (login.passphrase !== undefined && /decrypt|integrity|passphrase|bad/i.test(error.message)) {
-    return settings(login, `The passphrase for the private key ${source} is incorrect`, "");
+    return loginSettingsError(login, `The passphrase for the private key ${source} is incorrect`, "");
   }
-  return settings(
+  return loginSettingsError(
     login,
     `The private key ${source} cannot be used: ${error.message}`,
     "The key must be in OpenSSH or PEM format.",
   );
 }
 
-function settings(login: Login, message: string, advice: string): HostError {
+function loginSettingsError(login: Login, message: string, advice: string): HostError {
   return new HostError("login_settings", login.host, message, advice);
 }

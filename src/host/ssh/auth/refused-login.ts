@@ -1,10 +1,10 @@
 /**
  * @module The error for a failed authentication: which methods were tried, which partly succeeded, and which were not tried.
  */
-import { HostError, printable } from "../host-error.ts";
+import { HostError, printableExcerpt } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 
-export interface Offered {
+export interface AuthenticationSummary {
   /** Labels. */
   readonly tried: readonly string[];
   /** The methods of {@link tried} that the host accepted as a part of the login. */
@@ -19,15 +19,15 @@ export interface Offered {
   readonly reason: string | undefined;
 }
 
-export function refusedLogin({ host, user }: Login, offered: Offered): HostError {
-  const { tried, accepted, notes, methods, certificates, reason } = offered;
+export function loginRefusedError({ host, user }: Login, summary: AuthenticationSummary): HostError {
+  const { tried, accepted, notes, methods, certificates, reason } = summary;
   const refused = tried.filter((label) => !accepted.includes(label));
-  const besides = accepted.length > 0 ? "Also tried" : "Tried";
+  const triedLabel = accepted.length > 0 ? "Also tried" : "Tried";
   const nothing = accepted.length > 0 ? [] : ["No usable private key, agent key or password is available."];
   const sentences = [
-    ...(refused.length > 0 ? [`${besides}: ${refused.join(", ")}.`] : nothing),
+    ...(refused.length > 0 ? [`${triedLabel}: ${refused.join(", ")}.`] : nothing),
     ...(notes.length > 0 ? [`Not tried: ${[...new Set(notes)].join("; ")}.`] : []),
-    ...(methods.length > 0 ? [`The host accepts: ${printable(methods.join(", "))}.`] : []),
+    ...(methods.length > 0 ? [`The host accepts: ${printableExcerpt(methods.join(", "))}.`] : []),
     ...certificates.map(
       (file) => `The certificate ${file} was not used, because certificates require transport = "openssh".`,
     ),
@@ -36,6 +36,6 @@ export function refusedLogin({ host, user }: Login, offered: Offered): HostError
     accepted.length > 0
       ? `${host} accepted ${accepted.join(", ")} for ${user}, but requires further authentication`
       : `${host} refused the login as ${user}`;
-  const why = reason === undefined ? "" : `: ${reason}`;
-  return new HostError("login_refused", host, `${message}${why}`, sentences.join(" "));
+  const reasonSuffix = reason === undefined ? "" : `: ${reason}`;
+  return new HostError("login_refused", host, `${message}${reasonSuffix}`, sentences.join(" "));
 }

@@ -8,7 +8,7 @@ import { isTypeOfKey } from "../../shell/ssh-keys.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { readText } from "../read-text.ts";
-import { plainKey } from "./certificate.ts";
+import { toPlainKey } from "./certificate.ts";
 
 /** A key that a file revokes. */
 export interface RevokedKey {
@@ -24,7 +24,9 @@ export async function readRevokedKeys(
   login: Login,
   files: readonly string[],
 ): Promise<readonly RevokedKey[]> {
-  const texts = await Promise.all(files.map(async (file) => ({ file, text: await textOf(login, file) })));
+  const texts = await Promise.all(
+    files.map(async (file) => ({ file, text: await readRevocationFile(login, file) })),
+  );
   return texts.flatMap(({ file, text }) => parseRevokedKeys(login, text, file));
 }
 
@@ -34,7 +36,7 @@ function parseRevokedKeys(login: Login, text: string, file: string): readonly Re
     const [type = "", encoded] = raw.trim().split(/[ \t]+/);
     if (type === "" || type.startsWith("#")) return [];
     const key = Buffer.from(encoded ?? "", "base64");
-    if (isTypeOfKey(type, key)) return [{ file, line: index + 1, key: plainKey(key) }];
+    if (isTypeOfKey(type, key)) return [{ file, line: index + 1, key: toPlainKey(key) }];
     throw new HostError(
       "login_settings",
       login.host,
@@ -44,7 +46,7 @@ function parseRevokedKeys(login: Login, text: string, file: string): readonly Re
   });
 }
 
-async function textOf(login: Login, file: string): Promise<string> {
+async function readRevocationFile(login: Login, file: string): Promise<string> {
   const advice = `All hosts are rejected while the RevokedHostKeys file is unusable. Provide a readable list of public keys, or set transport = "openssh" to use a binary list.`;
   let text: string;
   try {

@@ -17,16 +17,16 @@ const isRsa = ({ type }: ParsedKey): boolean => type === "ssh-rsa";
  * The key once for each signature that it may make, in the order of `accepted`.
  * @param accepted algorithms, by their names in the protocol
  */
-export function signingAs(key: ParsedKey, accepted: readonly string[]): readonly ParsedKey[] {
+export function signatureVariants(key: ParsedKey, accepted: readonly string[]): readonly ParsedKey[] {
   if (!isRsa(key)) return accepted.includes(key.type) ? [key] : [];
   return accepted.flatMap((algorithm) => {
     const hash = hashes[algorithm];
-    if (hash !== undefined) return [bySha2(key, algorithm, hash)];
+    if (hash !== undefined) return [createSha2Variant(key, algorithm, hash)];
     return algorithm === "ssh-rsa" ? [key] : [];
   });
 }
 
-function bySha2(key: ParsedKey, algorithm: string, hash: RsaHash): ParsedKey {
+function createSha2Variant(key: ParsedKey, algorithm: string, hash: RsaHash): ParsedKey {
   // Named so, `ssh2` takes it for a type of its own and does not choose.
   const other = Object.create(key, {
     type: { value: algorithm },
@@ -36,9 +36,10 @@ function bySha2(key: ParsedKey, algorithm: string, hash: RsaHash): ParsedKey {
   return other;
 }
 
-/** The key and the hash that stand behind one of {@link signingAs}; undefined for keys as they are. */
-export const originalOf = (key: ParsedKey): { readonly key: ParsedKey; readonly hash: RsaHash } | undefined =>
-  originals.get(key);
+/** The key and the hash that stand behind one of {@link signatureVariants}; undefined for keys as they are. */
+export const findOriginalKey = (
+  key: ParsedKey,
+): { readonly key: ParsedKey; readonly hash: RsaHash } | undefined => originals.get(key);
 
 /**
  * Returns the size of an RSA key in bits: undefined for a key of another type, and 0 for a malformed key.
@@ -46,7 +47,7 @@ export const originalOf = (key: ParsedKey): { readonly key: ParsedKey; readonly 
  * @param key in SSH wire format (RFC 4253, 6.6): type, exponent, modulus
  */
 export function rsaBits(key: Buffer): number | undefined {
-  const fields = [...fieldsOf(key)];
+  const fields = [...readWireFields(key)];
   if (fields[0]?.toString("latin1") !== "ssh-rsa") return undefined;
   const modulus = fields[2] ?? Buffer.alloc(0);
   const start = modulus.findIndex((byte) => byte !== 0);
@@ -55,7 +56,7 @@ export function rsaBits(key: Buffer): number | undefined {
 }
 
 /** Length-prefixed strings, one after another. */
-function* fieldsOf(data: Buffer): Generator<Buffer> {
+function* readWireFields(data: Buffer): Generator<Buffer> {
   for (let at = 0; at + 4 <= data.length; ) {
     const end = at + 4 + data.readUInt32BE(at);
     if (end > data.length) return;

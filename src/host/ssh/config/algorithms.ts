@@ -26,13 +26,13 @@ export interface Algorithms extends Readonly<Record<AlgorithmKind, readonly stri
   readonly rsaSizeSource: string;
 }
 
-interface Names {
+interface AlgorithmNames {
   readonly safe: readonly string[];
   /** Only for whoever asks for them. */
   readonly weak: readonly string[];
 }
 
-const keys: Names = {
+const keyAlgorithms: AlgorithmNames = {
   safe: [
     "ssh-ed25519",
     "ecdsa-sha2-nistp256",
@@ -45,9 +45,9 @@ const keys: Names = {
 };
 
 /** The quick ones first: `ssh2` has no fast ChaCha20 everywhere. */
-const names: Readonly<Record<AlgorithmKind, Names>> = {
-  hostKeyAlgorithms: keys,
-  pubkeyAcceptedAlgorithms: keys,
+const supportedAlgorithms: Readonly<Record<AlgorithmKind, AlgorithmNames>> = {
+  hostKeyAlgorithms: keyAlgorithms,
+  pubkeyAcceptedAlgorithms: keyAlgorithms,
   kexAlgorithms: {
     safe: [
       "curve25519-sha256",
@@ -87,28 +87,29 @@ const names: Readonly<Record<AlgorithmKind, Names>> = {
 /** Bits of RSA that are required by default: fewer can be factored by who pays for it. */
 export const defaultRsaSize = 2048;
 
-export const algorithmKinds = Object.keys(names) as readonly AlgorithmKind[];
+export const algorithmKinds = Object.keys(supportedAlgorithms) as readonly AlgorithmKind[];
 
 /** The keywords of ssh_config(5), in lower case; the last one is the name that it had before. */
-export const keywordsOf = (kind: AlgorithmKind): readonly string[] =>
+export const configKeywords = (kind: AlgorithmKind): readonly string[] =>
   kind === "pubkeyAcceptedAlgorithms" ? [kind.toLowerCase(), "pubkeyacceptedkeytypes"] : [kind.toLowerCase()];
 
 /** `kexAlgorithms` as circuits have it: `kex_algorithms`. */
-export const settingOf = (kind: AlgorithmKind): string =>
+export const toSettingName = (kind: AlgorithmKind): string =>
   kind.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
 /** Whether only those have it who asked for it. */
-export const isWeak = (kind: AlgorithmKind, name: string): boolean => names[kind].weak.includes(name);
+export const isWeak = (kind: AlgorithmKind, name: string): boolean =>
+  supportedAlgorithms[kind].weak.includes(name);
 
 /**
  * The algorithms that a list leaves, of those that `ssh2` has on this machine.
  * @param text as in ssh_config(5); names that are not there are passed over
  */
-export function algorithmsOf(kind: AlgorithmKind, text: string | undefined): readonly string[] {
-  const safe = names[kind].safe.filter(isHere);
+export function resolveAlgorithms(kind: AlgorithmKind, text: string | undefined): readonly string[] {
+  const safe = supportedAlgorithms[kind].safe.filter(isAvailable);
   if (text === undefined) return safe;
   const [, sign = "", list = ""] = /^([-+^]?)(.*)$/s.exec(text.trim())!;
-  const all = [...safe, ...names[kind].weak.filter(isHere)];
+  const all = [...safe, ...supportedAlgorithms[kind].weak.filter(isAvailable)];
   const named = unique(
     list.split(",").flatMap((pattern) => all.filter((name) => wildcardRegExp(pattern.trim()).test(name))),
   );
@@ -136,11 +137,11 @@ const opensslNames: Readonly<Record<string, string>> = {
   "hmac-md5-96": "md5",
 };
 
-let here: ReadonlySet<string> | undefined;
+let opensslAlgorithms: ReadonlySet<string> | undefined;
 
-function isHere(name: string): boolean {
+function isAvailable(name: string): boolean {
   const openssl = opensslNames[name];
   if (openssl === undefined) return true;
-  here ??= new Set([...getCiphers(), ...getHashes()]);
-  return here.has(openssl);
+  opensslAlgorithms ??= new Set([...getCiphers(), ...getHashes()]);
+  return opensslAlgorithms.has(openssl);
 }

@@ -15,7 +15,7 @@ export interface ConfigLine {
 }
 
 /** A line that cannot be taken apart. */
-export class BadLine extends Error {
+export class UnclosedQuoteError extends Error {
   /** @param line from 1 */
   constructor(readonly line: number) {
     super(`line ${line} is missing a closing quote`);
@@ -23,26 +23,26 @@ export class BadLine extends Error {
 }
 
 /** A fleet reads one file as often as it has hosts. */
-const read = new Map<string, readonly ConfigLine[]>();
+const parseCache = new Map<string, readonly ConfigLine[]>();
 
 /**
  * Reads line by line, since each line of the format stands for itself; one that is no directive says nothing.
  *
- * @throws BadLine
+ * @throws UnclosedQuoteError
  */
 export function parseConfig(text: string): readonly ConfigLine[] {
-  const known = read.get(text);
+  const known = parseCache.get(text);
   if (known) return known;
-  const lines = text.split(/\r?\n/).flatMap((source, index) => directive(source, index + 1));
-  read.set(text, lines);
+  const lines = text.split(/\r?\n/).flatMap((source, index) => parseDirective(source, index + 1));
+  parseCache.set(text, lines);
   return lines;
 }
 
-function directive(source: string, line: number): ConfigLine[] {
+function parseDirective(source: string, line: number): ConfigLine[] {
   const [, , keyword = "", raw = ""] = /^\s*("?)([A-Za-z0-9]+)\1(?:\s*=\s*|\s+)(.*?)\s*$/.exec(source) ?? [];
   if (keyword === "" || raw === "") return [];
   const words = splitWords(raw);
-  if (words === undefined) throw new BadLine(line);
+  if (words === undefined) throw new UnclosedQuoteError(line);
   return words.length === 0 ? [] : [{ keyword: keyword.toLowerCase(), words, raw, line }];
 }
 

@@ -7,8 +7,8 @@ import { checkConfiguredPath } from "../../../platform/files/boundary.ts";
 import { canonicalHostName } from "../../shell/known-hosts-name.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-text.ts";
-import { BadLine, type ConfigLine, parseConfig } from "./config-lines.ts";
-import { includedFiles } from "./include-files.ts";
+import { type ConfigLine, parseConfig, UnclosedQuoteError } from "./config-lines.ts";
+import { expandIncludePattern } from "./include-files.ts";
 import { matchesPatterns } from "./patterns.ts";
 import { expandTilde } from "./tokens.ts";
 
@@ -25,13 +25,13 @@ export const isOperatorConfig = (file: string): boolean =>
  * Checks that a checkout may name a file as an `ssh_config` file.
  *
  * @param shown the name in the error
- * @throws UnusableFile if `-untrusted` forbids reading it
+ * @throws SshConfigError if `-untrusted` forbids reading it
  */
 export function checkConfigPath(path: string, shown = path): void {
   try {
     checkConfiguredPath(path, "read");
   } catch (error) {
-    throw new UnusableFile(`${shown} cannot be read: ${systemReason(error)}`);
+    throw new SshConfigError(`${shown} cannot be read: ${systemReason(error)}`);
   }
 }
 
@@ -39,10 +39,10 @@ export function checkConfigPath(path: string, shown = path): void {
  * Returns the files that an `Include` pattern matches. An error names the pattern, because it must not reveal other file names.
  *
  * @param isTrusted whether the pattern comes from the operator's own files
- * @throws UnusableFile if `-untrusted` forbids reading one of the files
+ * @throws SshConfigError if `-untrusted` forbids reading one of the files
  */
 export function permittedIncludes(pattern: string, isTrusted: boolean): readonly string[] {
-  const files = includedFiles(pattern);
+  const files = expandIncludePattern(pattern);
   if (!isTrusted) for (const path of [pattern, ...files]) checkConfigPath(path, pattern);
   return files;
 }
@@ -67,7 +67,7 @@ export interface ConfigValue {
   readonly at: string;
 }
 
-export interface ConfigFindings {
+export interface ConfigLookupResult {
   /** By keyword in lower case; several values only for keywords that add up. */
   readonly values: ReadonlyMap<string, readonly ConfigValue[]>;
   /** The name or address to connect to. */
@@ -77,16 +77,16 @@ export interface ConfigFindings {
 }
 
 /** A file that is there and is of no use: its message says which, and why. */
-export class UnusableFile extends Error {}
+export class SshConfigError extends Error {}
 
 /** Keywords whose values add up instead of the first one winning. */
-const addingUp = ["identityfile", "certificatefile"];
+const cumulativeKeywords = ["identityfile", "certificatefile"];
 
 /** How deep files may include one another, as in OpenSSH. */
-const deepest = 16;
+const maxIncludeDepth = 16;
 
 /** One pass over the files: everything that changes meanwhile. */
-interface Pass {
+interface LookupPass {
   readonly query: ConfigQuery;
   /** The name that `Host` patterns are compared with. */
   readonly host: string;
@@ -100,14 +100,17 @@ interface Pass {
 
 /**
  * @param files in the order in which they count; those that are not there say nothing
- * @throws UnusableFile when a file is there and cannot be read
+ * @throws SshConfigError when a file is there and cannot be read
  */
-export async function lookUp(files: readonly string[], query: ConfigQuery): Promise<ConfigFindings> {
+export async function lookUpHostConfig(
+  files: readonly string[],
+  query: ConfigQuery,
+): Promise<ConfigLookupResult> {
   const values = new Map<string, ConfigValue[]>();
   const warnings = new Set<string>();
   const isTrusted = files.every(isOperatorConfig);
   if (!isTrusted) for (const file of files) checkConfigPath(file);
-  const pass: Pass = {
+  const pass: LookupPass = {
     query,
     host: query.host,
     final: false,
@@ -116,27 +119,27 @@ export async function lookUp(files: readonly string[], query: ConfigQuery): Prom
     warnings,
     wantsFinal: false,
   };
-  for (const file of files) await readInto(pass, file, baseOf(file, query), true, 0);
-  const hostName = hostNameOf(pass).toLowerCase();
+  for (const file of files) await applyFile(pass, file, includeBaseDirectory(file, query), true, 0);
+  const hostName = resolveHostName(pass).toLowerCase();
   if (pass.wantsFinal) {
-    const again: Pass = { ...pass, host: canonicalHostName(hostName), final: true };
-    for (const file of files) await readInto(again, file, baseOf(file, query), true, 0);
+    const again: LookupPass = { ...pass, host: canonicalHostName(hostName), final: true };
+    for (const file of files) await applyFile(again, file, includeBaseDirectory(file, query), true, 0);
   }
   return { values, hostName, warnings: [...warnings] };
 }
 
-function hostNameOf({ values, query }: Pass): string {
+function resolveHostName({ values, query }: LookupPass): string {
   const name = values.get("hostname")?.[0]?.words[0];
   if (name === undefined) return query.host;
   return name.replace(/%([%h])/g, (_, letter) => (letter === "h" ? query.host : "%"));
 }
 
 /** Where relative names of Include are looked for. */
-export const baseOf = (file: string, { home }: Pick<ConfigQuery, "home">): string =>
+export const includeBaseDirectory = (file: string, { home }: Pick<ConfigQuery, "home">): string =>
   file === systemConfig ? dirname(file) : join(home, ".ssh");
 
-async function readInto(
-  pass: Pass,
+async function applyFile(
+  pass: LookupPass,
   file: string,
   base: string,
   active: boolean,
@@ -147,71 +150,71 @@ async function readInto(
     text = await readText(file);
   } catch (error) {
     if (["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return;
-    throw new UnusableFile(`${file} cannot be read: ${systemReason(error)}`);
+    throw new SshConfigError(`${file} cannot be read: ${systemReason(error)}`);
   }
   let applies = active;
-  for (const line of linesOf(text, file)) {
+  for (const line of parseConfigFile(text, file)) {
     const at = `${file} line ${line.line}`;
     if (line.keyword === "host") applies = matchesPatterns(line.words, pass.host);
-    else if (line.keyword === "match") applies = matches(pass, line, at);
+    else if (line.keyword === "match") applies = evaluateMatch(pass, line, at);
     else if (!applies) continue;
-    else if (line.keyword === "include") await include(pass, line, file, base, depth);
-    else take(pass, line, at);
+    else if (line.keyword === "include") await applyInclude(pass, line, file, base, depth);
+    else recordValue(pass, line, at);
   }
 }
 
-/** @throws UnusableFile */
-export function linesOf(text: string, file: string): readonly ConfigLine[] {
+/** @throws SshConfigError */
+export function parseConfigFile(text: string, file: string): readonly ConfigLine[] {
   try {
     return parseConfig(text);
   } catch (error) {
-    if (!(error instanceof BadLine)) throw error;
-    throw new UnusableFile(`${file} line ${error.line} is missing a closing quote`);
+    if (!(error instanceof UnclosedQuoteError)) throw error;
+    throw new SshConfigError(`${file} line ${error.line} is missing a closing quote`);
   }
 }
 
-async function include(
-  pass: Pass,
+async function applyInclude(
+  pass: LookupPass,
   line: ConfigLine,
   from: string,
   base: string,
   depth: number,
 ): Promise<void> {
-  if (depth >= deepest) {
+  if (depth >= maxIncludeDepth) {
     pass.warnings.add(
-      `${from} line ${line.line}: Include is ignored because it is nested more than ${deepest} levels deep.`,
+      `${from} line ${line.line}: Include is ignored because it is nested more than ${maxIncludeDepth} levels deep.`,
     );
     return;
   }
   for (const word of line.words) {
     const path = expandTilde(word, pass.query);
     if (path.startsWith("~") && !pass.query.isReadBySsh)
-      throw new UnusableFile(
+      throw new SshConfigError(
         `Include in ${from} line ${line.line} refers to another user's home directory. Use an absolute path`,
       );
     for (const file of permittedIncludes(isAbsolute(path) ? path : join(base, path), pass.isTrusted)) {
-      await readInto(pass, file, base, true, depth + 1);
+      await applyFile(pass, file, base, true, depth + 1);
     }
   }
 }
 
-function take({ values }: Pass, { keyword, words, raw }: ConfigLine, at: string): void {
+function recordValue({ values }: LookupPass, { keyword, words, raw }: ConfigLine, at: string): void {
   const before = values.get(keyword);
   const value = { words, raw, at };
   // Whichever of the two comes first keeps the other from counting, except for "ProxyJump none".
   const rival = { proxyjump: "proxycommand", proxycommand: "proxyjump" }[keyword];
   const rivals = rival === undefined ? undefined : values.get(rival);
   if (rivals && !(rival === "proxyjump" && rivals[0]!.raw.toLowerCase() === "none")) return;
-  if (before && !addingUp.includes(keyword)) return;
+  if (before && !cumulativeKeywords.includes(keyword)) return;
   if (before?.some((other) => other.words[0] === words[0])) return;
   values.set(keyword, [...(before ?? []), value]);
 }
 
 /** Criteria that take an argument here; what they are compared with. */
-function subject(pass: Pass, criterion: string): string | undefined {
+function criterionValue(pass: LookupPass, criterion: string): string | undefined {
   switch (criterion) {
     case "host":
-      return pass.final ? pass.host : hostNameOf(pass).toLowerCase();
+      return pass.final ? pass.host : resolveHostName(pass).toLowerCase();
     case "originalhost":
       return pass.query.host.toLowerCase();
     case "user":
@@ -223,13 +226,13 @@ function subject(pass: Pass, criterion: string): string | undefined {
   }
 }
 
-function matches(pass: Pass, { words }: ConfigLine, at: string): boolean {
+function evaluateMatch(pass: LookupPass, { words }: ConfigLine, at: string): boolean {
   const left = [...words];
   const unsupported: string[] = [];
   let result = true;
   for (let word = left.shift(); word !== undefined; word = left.shift()) {
     const negated = word.startsWith("!");
-    const [criterion = "", given] = splitAt(negated ? word.slice(1) : word);
+    const [criterion = "", inlineArgument] = splitAtEquals(negated ? word.slice(1) : word);
     const name = criterion.toLowerCase();
     if (name === "all") continue;
     if (name === "canonical" || name === "final") {
@@ -237,11 +240,11 @@ function matches(pass: Pass, { words }: ConfigLine, at: string): boolean {
       result &&= pass.final !== negated;
       continue;
     }
-    const argument = given ?? left.shift();
-    if (argument === undefined) throw new UnusableFile(`"Match ${name}" in ${at} requires an argument`);
-    const compared = subject(pass, name);
+    const argument = inlineArgument ?? left.shift();
+    if (argument === undefined) throw new SshConfigError(`"Match ${name}" in ${at} requires an argument`);
+    const compared = criterionValue(pass, name);
     if (compared === undefined) unsupported.push(name);
-    else result &&= matchesPatterns(listOf(name, argument), compared) !== negated;
+    else result &&= matchesPatterns(splitPatterns(name, argument), compared) !== negated;
   }
   if (result && unsupported.length > 0) {
     pass.warnings.add(`"Match ${unsupported[0]}" in ${at} is not supported, so its block is ignored.`);
@@ -250,11 +253,11 @@ function matches(pass: Pass, { words }: ConfigLine, at: string): boolean {
 }
 
 /** Names of hosts are the same in capitals, those of users are not. */
-const listOf = (criterion: string, argument: string): string[] =>
+const splitPatterns = (criterion: string, argument: string): string[] =>
   (criterion.endsWith("host") ? argument.toLowerCase() : argument).split(",");
 
 /** `host=web*` as well as `host web*`. */
-function splitAt(word: string): [string, string | undefined] {
+function splitAtEquals(word: string): [string, string | undefined] {
   const at = word.indexOf("=");
   return at < 0 ? [word, undefined] : [word.slice(0, at), word.slice(at + 1)];
 }

@@ -5,12 +5,12 @@ import { resolve } from "node:path";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { readLoginFileSync } from "../../../platform/files/read-regular.ts";
 import {
-  baseOf,
   checkConfigPath,
+  includeBaseDirectory,
   isOperatorConfig,
-  linesOf,
+  parseConfigFile,
   permittedIncludes,
-  UnusableFile,
+  SshConfigError,
 } from "./config-lookup.ts";
 import { matchesPatterns } from "./patterns.ts";
 
@@ -19,17 +19,24 @@ import { matchesPatterns } from "./patterns.ts";
  *
  * @param file an absolute path
  * @param patterns that a name must match, as under PATTERNS in ssh_config(5)
- * @throws UnusableFile when a file cannot be read or parsed
+ * @throws SshConfigError when a file cannot be read or parsed
  */
-export function configuredHosts(file: string, patterns: readonly string[], home: string): readonly string[] {
+export function listConfiguredHosts(
+  file: string,
+  patterns: readonly string[],
+  home: string,
+): readonly string[] {
   const names = new Set<string>();
   const files = new Set([file]);
   const isTrusted = isOperatorConfig(file);
   if (!isTrusted) checkConfigPath(file);
   const included = (word: string) =>
-    permittedIncludes(resolve(baseOf(file, { home }), word.replace(/^~(?=\/|$)/, home)), isTrusted);
+    permittedIncludes(
+      resolve(includeBaseDirectory(file, { home }), word.replace(/^~(?=\/|$)/, home)),
+      isTrusted,
+    );
   for (const current of files) {
-    for (const { keyword, words } of linesOf(read(current), current)) {
+    for (const { keyword, words } of parseConfigFile(readConfigFile(current), current)) {
       if (keyword === "host") for (const word of words) names.add(word);
       if (keyword === "include") for (const next of words.flatMap(included)) files.add(next);
     }
@@ -37,10 +44,10 @@ export function configuredHosts(file: string, patterns: readonly string[], home:
   return [...names].filter((name) => !/[*?!]/.test(name) && matchesPatterns(patterns, name));
 }
 
-function read(file: string): string {
+function readConfigFile(file: string): string {
   try {
     return readLoginFileSync(file).toString();
   } catch (error) {
-    throw new UnusableFile(`${file} cannot be read: ${systemReason(error)}`);
+    throw new SshConfigError(`${file} cannot be read: ${systemReason(error)}`);
   }
 }

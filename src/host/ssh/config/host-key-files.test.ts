@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import { join, relative } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { hostKeyPolicy } from "../auth/host-key.ts";
+import { loadHostKeyPolicy } from "../auth/host-key.ts";
 import { resolveLogin } from "../login/resolve-login.ts";
-import { reachedLogin } from "./reached-login.ts";
+import { loadEffectiveLogin } from "./reached-login.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-host-key-files-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -29,8 +29,8 @@ async function presentKey(config: string, globalKeys: string, knownHostsFile?: s
     sshConfigFile,
     knownHostsFile,
   });
-  const policy = await hostKeyPolicy(await reachedLogin(login));
-  const refusal = policy.judge(Buffer.from(key, "base64"));
+  const policy = await loadHostKeyPolicy(await loadEffectiveLogin(login));
+  const refusal = policy.verify(Buffer.from(key, "base64"));
   await policy.recorded();
   return refusal?.code;
 }

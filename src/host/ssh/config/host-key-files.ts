@@ -4,7 +4,7 @@
 import { canonicalHostName } from "../../shell/known-hosts-name.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { ConfigFindings } from "./config-lookup.ts";
+import type { ConfigLookupResult } from "./config-lookup.ts";
 import { expandPath, type TokenValues } from "./tokens.ts";
 
 export interface HostKeyFiles {
@@ -28,7 +28,11 @@ export const defaultKnownHosts: readonly string[] = [...userDefaults, ...globalD
  *
  * @throws HostError with code `login_settings` if a path cannot be expanded, because skipping the file would skip its keys
  */
-export function hostKeyFiles(login: Login, { values }: ConfigFindings, tokens: TokenValues): HostKeyFiles {
+export function hostKeyFiles(
+  login: Login,
+  { values }: ConfigLookupResult,
+  tokens: TokenValues,
+): HostKeyFiles {
   const expand = (words: readonly string[], source: string): readonly string[] =>
     words
       .filter((word) => word.toLowerCase() !== "none")

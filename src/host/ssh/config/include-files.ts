@@ -7,15 +7,15 @@ import { join } from "node:path";
 import { compileFnmatch } from "../../../lang/regexp/glob.ts";
 
 /** @param pattern an absolute path in which `*`, `?` and `[…]` stand for characters of one name */
-export function includedFiles(pattern: string): readonly string[] {
+export function expandIncludePattern(pattern: string): readonly string[] {
   let found = ["/"];
   for (const part of pattern.split("/").filter((name) => name !== ""))
-    found = found.flatMap((directory) => matchesIn(directory, part));
-  return found.filter((path) => ifReadable(() => !statSync(path).isDirectory()));
+    found = found.flatMap((directory) => matchDirectoryEntries(directory, part));
+  return found.filter((path) => tryRead(() => !statSync(path).isDirectory()));
 }
 
 /** As for glob(3), what cannot be read matches nothing. */
-function ifReadable<T>(read: () => T): T | undefined {
+function tryRead<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {
@@ -23,9 +23,9 @@ function ifReadable<T>(read: () => T): T | undefined {
   }
 }
 
-function matchesIn(directory: string, part: string): string[] {
+function matchDirectoryEntries(directory: string, part: string): string[] {
   if (!/[*?[\\]/.test(part)) return [join(directory, part)];
-  const names = ifReadable(() => readdirSync(directory)) ?? [];
+  const names = tryRead(() => readdirSync(directory)) ?? [];
   const matches = compileFnmatch(part, "!");
   // Names that start with a dot are only meant where the dot is written.
   return names

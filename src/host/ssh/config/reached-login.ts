@@ -3,20 +3,20 @@
  */
 import { HostError } from "../host-error.ts";
 import { checkHostName, checkLoginNames, checkUserName } from "../login/checked-names.ts";
-import { jumpsOf } from "../login/jump-hosts.ts";
+import { parseJumpHosts } from "../login/jump-hosts.ts";
 import type { HostKeyChecking, Login } from "../login/login.ts";
 import { currentUser, expandHome, homeDirectory } from "../login/resolve-login.ts";
 import {
   type AlgorithmKind,
   type Algorithms,
   algorithmKinds,
-  algorithmsOf,
+  configKeywords,
   defaultRsaSize,
-  keywordsOf,
-  settingOf,
+  resolveAlgorithms,
+  toSettingName,
 } from "./algorithms.ts";
-import type { ConfigFindings, ConfigValue } from "./config-lookup.ts";
-import { lookUp, systemConfig, UnusableFile, userConfig } from "./config-lookup.ts";
+import type { ConfigLookupResult, ConfigValue } from "./config-lookup.ts";
+import { lookUpHostConfig, SshConfigError, systemConfig, userConfig } from "./config-lookup.ts";
 import { defaultKnownHosts, type HostKeyFiles, hostKeyFiles } from "./host-key-files.ts";
 import { isKeyword } from "./keywords.ts";
 import { matchesPatterns } from "./patterns.ts";
@@ -24,7 +24,7 @@ import { expandPath, expandTokens, type TokenValues } from "./tokens.ts";
 import { checkUntrustedLogin } from "./untrusted-login.ts";
 
 /** Settings that only an `ssh_config` file can make stand beside those of the login. */
-export interface ReachedLogin extends Login, HostKeyFiles {
+export interface EffectiveLogin extends Login, HostKeyFiles {
   /** The address as the user gave it; {@link Login.address} is what is connected to. */
   readonly alias: string;
   /** Private key files to try, when the login itself names no key; those that cannot be used are passed over. */
@@ -49,7 +49,7 @@ export interface ReachedLogin extends Login, HostKeyFiles {
 const defaultIdentities = ["~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa"];
 
 /** Keywords that bear on how a host is reached, and that this transport cannot honour. */
-const withoutEffect: Readonly<Record<string, string>> = {
+const unsupportedKeywords: Readonly<Record<string, string>> = {
   addressfamily: "AddressFamily",
   bindaddress: "BindAddress",
   bindinterface: "BindInterface",
@@ -64,14 +64,14 @@ const withoutEffect: Readonly<Record<string, string>> = {
 };
 
 /** @throws HostError with code `login_settings` when a file cannot be read or holds a value that means nothing */
-export async function reachedLogin(login: Login): Promise<ReachedLogin> {
+export async function loadEffectiveLogin(login: Login): Promise<EffectiveLogin> {
   checkLoginNames(login);
-  const found = await findings(login);
+  const found = await readSshConfig(login);
   checkUntrustedLogin(login, found, [...defaultIdentities, ...defaultKnownHosts]);
-  const read = reader(login, found);
+  const read = createConfigReader(login, found);
   const isSet = (name: keyof Login): boolean => !login.defaulted?.includes(name);
   const address = found.hostName;
-  const port = isSet("port") ? login.port : (read.whole("port") ?? login.port);
+  const port = isSet("port") ? login.port : (read.integer("port") ?? login.port);
   const user = isSet("user") ? login.user : (read.word("user") ?? login.user);
   const hostKeyAlias = read.word("hostkeyalias");
   const at = (keyword: string): string => `${found.values.get(keyword)?.[0]?.at ?? "here"}`;
@@ -93,10 +93,11 @@ export async function reachedLogin(login: Login): Promise<ReachedLogin> {
     words.filter((word) => word.toLowerCase() !== "none").flatMap((word) => expandPath(word, tokens) ?? []);
   // What is not named here is offered only where the file lets keys be offered.
   const offersKeys = read.word("pubkeyauthentication")?.toLowerCase() !== "no";
-  const agentSocket = login.agent && offersKeys ? agentOf(read.word("identityagent"), paths) : undefined;
+  const agentSocket =
+    login.agent && offersKeys ? resolveAgentSocket(read.word("identityagent"), paths) : undefined;
   const proxyJump = jump === undefined ? login.proxyJump : expandTokens(jump, tokens);
   // Read here for what they name.
-  jumpsOf(login, proxyJump);
+  parseJumpHosts(login, proxyJump);
   const proxyCommand =
     login.proxyCommand ?? (login.bastions || login.proxyJump ? undefined : read.raw("proxycommand"));
   return {
@@ -110,31 +111,33 @@ export async function reachedLogin(login: Login): Promise<ReachedLogin> {
     identityFiles: offersKeys ? identityFiles(read, paths) : [],
     hostKeyChecking: effectiveChecking(login, read.word("stricthostkeychecking")),
     ...hostKeyFiles(login, found, tokens),
-    algorithms: algorithms(login, read),
+    algorithms: effectiveAlgorithms(login, read),
     hashKnownHosts: read.word("hashknownhosts")?.toLowerCase() === "yes",
     connectTimeout: isSet("connectTimeout")
       ? login.connectTimeout
-      : (read.whole("connecttimeout") ?? login.connectTimeout),
-    ...tries(login, read),
-    keepalive: isSet("keepalive") ? login.keepalive : (read.whole("serveraliveinterval") ?? login.keepalive),
-    keepaliveCount: (isSet("keepalive") ? undefined : read.whole("serveralivecountmax")) ?? 3,
+      : (read.integer("connecttimeout") ?? login.connectTimeout),
+    ...effectiveRetries(login, read),
+    keepalive: isSet("keepalive")
+      ? login.keepalive
+      : (read.integer("serveraliveinterval") ?? login.keepalive),
+    keepaliveCount: (isSet("keepalive") ? undefined : read.integer("serveralivecountmax")) ?? 3,
     ...(hostKeyAlias === undefined ? {} : { hostKeyAlias }),
     ...(agentSocket === undefined ? {} : { agentSocket }),
     ...(proxyJump === undefined ? {} : { proxyJump }),
     ...(proxyCommand === undefined ? {} : { proxyCommand: expandTokens(proxyCommand, tokens) }),
-    warnings: [...found.warnings, ...notHonoured(found), ...unknownKeywords(found)],
+    warnings: [...found.warnings, ...unsupportedKeywordWarnings(found), ...unknownKeywordWarnings(found)],
   };
 }
 
-const noFindings: ConfigFindings = { values: new Map(), hostName: "", warnings: [] };
+const emptyLookupResult: ConfigLookupResult = { values: new Map(), hostName: "", warnings: [] };
 
-async function findings(login: Login): Promise<ConfigFindings> {
+async function readSshConfig(login: Login): Promise<ConfigLookupResult> {
   const named = login.sshConfigFile;
-  if (named?.toLowerCase() === "none") return { ...noFindings, hostName: login.address };
+  if (named?.toLowerCase() === "none") return { ...emptyLookupResult, hostName: login.address };
   const files = named === undefined ? [expandHome(userConfig), systemConfig] : [expandHome(named)];
   const user = login.defaulted?.includes("user") ? undefined : login.user;
   try {
-    return await lookUp(files, {
+    return await lookUpHostConfig(files, {
       host: login.address,
       user,
       localUser: currentUser(),
@@ -142,20 +145,20 @@ async function findings(login: Login): Promise<ConfigFindings> {
       isReadBySsh: login.transport === "openssh",
     });
   } catch (error) {
-    if (!(error instanceof UnusableFile)) throw error;
-    throw settings(login, error.message, "");
+    if (!(error instanceof SshConfigError)) throw error;
+    throw loginSettingsError(login, error.message, "");
   }
 }
 
 /** What the login says counts more than what the files say. */
-function algorithms(login: Login, read: Reader): Algorithms {
+function effectiveAlgorithms(login: Login, read: ConfigReader): Algorithms {
   const inFile = (kind: AlgorithmKind): ConfigValue | undefined =>
-    keywordsOf(kind).flatMap((keyword) => read.all(keyword)[0] ?? [])[0];
+    configKeywords(kind).flatMap((keyword) => read.all(keyword)[0] ?? [])[0];
   const lists = algorithmKinds.map((kind) => {
     const file = login[kind] === undefined ? inFile(kind) : undefined;
     const text = login[kind] ?? file?.words[0];
-    const source = file === undefined ? settingOf(kind) : `${settingOf(kind)} in ${file.at}`;
-    return { kind, list: algorithmsOf(kind, text), source: text === undefined ? undefined : source };
+    const source = file === undefined ? toSettingName(kind) : `${toSettingName(kind)} in ${file.at}`;
+    return { kind, list: resolveAlgorithms(kind, text), source: text === undefined ? undefined : source };
   });
   const rsaSize = read.all("requiredrsasize")[0];
   return {
@@ -170,7 +173,7 @@ function algorithms(login: Login, read: Reader): Algorithms {
       read.word("compression")?.toLowerCase() === "yes"
         ? ["zlib@openssh.com", "none"]
         : ["none", "zlib@openssh.com"],
-    requiredRsaSize: login.requiredRsaSize ?? read.whole("requiredrsasize") ?? defaultRsaSize,
+    requiredRsaSize: login.requiredRsaSize ?? read.integer("requiredrsasize") ?? defaultRsaSize,
     rsaSizeSource:
       login.requiredRsaSize === undefined && rsaSize !== undefined
         ? `required_rsa_size in ${rsaSize.at}`
@@ -179,34 +182,38 @@ function algorithms(login: Login, read: Reader): Algorithms {
 }
 
 /** Values of keywords in the forms they are wanted in. */
-interface Reader {
+interface ConfigReader {
   all(keyword: string): readonly ConfigValue[];
   word(keyword: string): string | undefined;
   raw(keyword: string): string | undefined;
   /** Seconds, counts and ports. */
-  whole(keyword: string): number | undefined;
+  integer(keyword: string): number | undefined;
 }
 
-function reader(login: Login, { values }: ConfigFindings): Reader {
+function createConfigReader(login: Login, { values }: ConfigLookupResult): ConfigReader {
   const first = (keyword: string): ConfigValue | undefined => values.get(keyword)?.[0];
   return {
     all: (keyword) => values.get(keyword) ?? [],
     word: (keyword) => first(keyword)?.words[0],
     raw: (keyword) => first(keyword)?.raw,
-    whole(keyword) {
+    integer(keyword) {
       const value = first(keyword);
       const word = value?.words[0];
       if (value === undefined || word === undefined || word.toLowerCase() === "none") return undefined;
-      const seconds = secondsOf(word);
+      const seconds = parseSeconds(word);
       if (seconds === undefined)
-        throw settings(login, `${value.at}: ${JSON.stringify(word)} is not a valid number or duration`, "");
+        throw loginSettingsError(
+          login,
+          `${value.at}: ${JSON.stringify(word)} is not a valid number or duration`,
+          "",
+        );
       return seconds;
     },
   };
 }
 
 /** Numbers, and times as sshd_config(5) writes them under TIME FORMATS: `90`, `1m30s`. */
-function secondsOf(word: string): number | undefined {
+function parseSeconds(word: string): number | undefined {
   if (!/^(\d+[smhdw]?)+$/i.test(word)) return undefined;
   const units: Record<string, number> = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 };
   return [...word.toLowerCase().matchAll(/(\d+)([smhdw]?)/g)].reduce(
@@ -216,14 +223,14 @@ function secondsOf(word: string): number | undefined {
 }
 
 /** `none` among them is no file, and by itself it keeps the default ones from being tried. */
-function identityFiles(read: Reader, paths: (words: readonly string[]) => string[]): readonly string[] {
+function identityFiles(read: ConfigReader, paths: (words: readonly string[]) => string[]): readonly string[] {
   const named = read.all("identityfile");
   return named.length === 0 ? defaultIdentities : paths(named.map(({ words }) => words[0]!));
 }
 
 /** `ConnectionAttempts` counts the first one, too. */
-function tries({ retries }: Login, read: Reader): Pick<Login, "retries"> {
-  const attempts = read.whole("connectionattempts");
+function effectiveRetries({ retries }: Login, read: ConfigReader): Pick<Login, "retries"> {
+  const attempts = read.integer("connectionattempts");
   if (retries !== undefined) return { retries };
   return attempts === undefined ? {} : { retries: Math.max(0, attempts - 1) };
 }
@@ -232,7 +239,7 @@ const weakestFirst: readonly HostKeyChecking[] = ["off", "accept-new", "strict"]
 
 /** Combines the login's setting with `word`, the value of `StrictHostKeyChecking`. */
 function effectiveChecking(login: Login, word: string | undefined): HostKeyChecking {
-  const configured = checking(word);
+  const configured = parseHostKeyChecking(word);
   if (login.defaulted?.includes("hostKeyChecking")) return configured;
   const isStricter = weakestFirst.indexOf(configured) > weakestFirst.indexOf(login.hostKeyChecking);
   return login.inheritsHostKeyChecking && word !== undefined && isStricter
@@ -241,7 +248,7 @@ function effectiveChecking(login: Login, word: string | undefined): HostKeyCheck
 }
 
 /** Nobody can be asked: `ask` is strict. */
-function checking(word: string | undefined): HostKeyChecking {
+function parseHostKeyChecking(word: string | undefined): HostKeyChecking {
   switch (word?.toLowerCase()) {
     case "accept-new":
       return "accept-new";
@@ -253,7 +260,7 @@ function checking(word: string | undefined): HostKeyChecking {
   }
 }
 
-function agentOf(
+function resolveAgentSocket(
   word: string | undefined,
   paths: (words: readonly string[]) => string[],
 ): string | undefined {
@@ -262,8 +269,8 @@ function agentOf(
   return paths([word])[0];
 }
 
-function notHonoured({ values }: ConfigFindings): string[] {
-  return Object.entries(withoutEffect).flatMap(([keyword, name]) => {
+function unsupportedKeywordWarnings({ values }: ConfigLookupResult): string[] {
+  return Object.entries(unsupportedKeywords).flatMap(([keyword, name]) => {
     const value = values.get(keyword)?.[0];
     if (!value || ["no", "none", "any"].includes(value.raw.toLowerCase())) return [];
     return [
@@ -273,7 +280,7 @@ function notHonoured({ values }: ConfigFindings): string[] {
 }
 
 /** `IgnoreUnknown` names patterns of keywords that other programs read. */
-function unknownKeywords({ values }: ConfigFindings): string[] {
+function unknownKeywordWarnings({ values }: ConfigLookupResult): string[] {
   const ignored = values.get("ignoreunknown")?.flatMap(({ raw }) => raw.toLowerCase().split(",")) ?? [];
   return [...values].flatMap(([keyword, [value]]) =>
     isKeyword(keyword) || matchesPatterns(ignored, keyword)
@@ -282,6 +289,6 @@ function unknownKeywords({ values }: ConfigFindings): string[] {
   );
 }
 
-function settings(login: Login, message: string, advice: string): HostError {
+function loginSettingsError(login: Login, message: string, advice: string): HostError {
   return new HostError("login_settings", login.host, message, advice);
 }

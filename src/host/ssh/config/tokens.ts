@@ -21,10 +21,10 @@ export interface TokenValues {
 
 /** Leaves a token alone that has no meaning here. */
 export function expandTokens(text: string, values: TokenValues): string {
-  return text.replace(/%(.)/gs, (token, letter: string) => tokenOf(letter, values) ?? token);
+  return text.replace(/%(.)/gs, (token, letter: string) => resolveToken(letter, values) ?? token);
 }
 
-function tokenOf(letter: string, values: TokenValues): string | undefined {
+function resolveToken(letter: string, values: TokenValues): string | undefined {
   switch (letter) {
     case "%":
       return "%";

@@ -8,7 +8,7 @@ import { checkConfiguredPath, isCheckoutUntrusted } from "../../../platform/file
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
-import { type ConfigFindings, isOperatorConfig } from "./config-lookup.ts";
+import { type ConfigLookupResult, isOperatorConfig } from "./config-lookup.ts";
 
 /** Keywords of ssh_config(5) whose values are paths that the `ssh2` transport opens. */
 const pathKeywords = [
@@ -27,7 +27,7 @@ const pathKeywords = [
  */
 export function checkUntrustedLogin(
   login: Login,
-  { values }: ConfigFindings,
+  { values }: ConfigLookupResult,
   defaults: readonly string[],
 ): void {
   if (!isCheckoutUntrusted()) return;

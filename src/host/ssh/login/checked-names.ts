@@ -6,14 +6,14 @@ import { badHostName, badUserName } from "../../shell/login-names.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "./login.ts";
 
-/** @param what names the name: `HostName in ~/.ssh/config line 3` @throws HostError with code `login_settings` */
-export function checkHostName(login: Login, what: string, name: string): void {
-  refuse(login, what, badHostName(name));
+/** @param subject names the name: `HostName in ~/.ssh/config line 3` @throws HostError with code `login_settings` */
+export function checkHostName(login: Login, subject: string, name: string): void {
+  throwIfInvalid(login, subject, badHostName(name));
 }
 
 /** @throws HostError as {@link checkHostName} */
-export function checkUserName(login: Login, what: string, name: string): void {
-  refuse(login, what, badUserName(name));
+export function checkUserName(login: Login, subject: string, name: string): void {
+  throwIfInvalid(login, subject, badUserName(name));
 }
 
 /** Checks the names in the login and in the jump hosts that it names. @throws HostError as {@link checkHostName} */
@@ -27,9 +27,9 @@ export function checkLoginNames(login: Login): void {
 }
 
 /** The name itself may be anything, and is not repeated. */
-function refuse({ host }: Login, what: string, trouble: string | undefined): void {
-  if (trouble === undefined) return;
+function throwIfInvalid({ host }: Login, subject: string, problem: string | undefined): void {
+  if (problem === undefined) return;
   const advice =
     "Host and user names are substituted into commands such as ProxyCommand. Like OpenSSH, Conn3x rejects names that could be interpreted as options or shell syntax.";
-  throw new HostError("login_settings", host, `Cannot connect to ${host}: ${what} ${trouble}`, advice);
+  throw new HostError("login_settings", host, `Cannot connect to ${host}: ${subject} ${problem}`, advice);
 }

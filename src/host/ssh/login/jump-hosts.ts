@@ -9,13 +9,13 @@ import type { Bastion, Login } from "./login.ts";
  * @param text unset or `none` for no hosts
  * @throws HostError with code `login_settings`
  */
-export function jumpsOf(login: Login, text: string | undefined): readonly Bastion[] {
+export function parseJumpHosts(login: Login, text: string | undefined): readonly Bastion[] {
   if (text === undefined || text.toLowerCase() === "none") return [];
-  return text.split(",").map((word) => jumpOf(login, word.trim()));
+  return text.split(",").map((word) => parseJumpHost(login, word.trim()));
 }
 
 /** `[user@]host[:port]`, or `ssh://…`. */
-function jumpOf(login: Login, word: string): Bastion {
+function parseJumpHost(login: Login, word: string): Bastion {
   const [, user, bracketed, plain, port] =
     /^(?:ssh:\/\/)?(?:(.+)@)?(?:\[([^\]]+)\]|([^:@/]+))(?::(\d+))?\/?$/.exec(word) ?? [];
   const address = bracketed ?? plain;

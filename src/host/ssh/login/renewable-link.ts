@@ -1,23 +1,23 @@
 /**
  * @module A link that can log in a second time while its first login still stands, and then go on with the new one.
  */
-import type { ReadingTime } from "../reading-time.ts";
-import type { Access, Answer } from "../session.ts";
-import { createAskQueue } from "../shell/ask-queue.ts";
-import { createLink, type Link, type LinkEvents } from "../transport/link.ts";
-import type { Authenticated, Transport } from "../transport/transport.ts";
+import type { ReadBudget } from "../reading-time.ts";
+import type { CommandResult, SessionAccess } from "../session.ts";
+import { createRequestQueue } from "../shell/ask-queue.ts";
+import { createHostLink, type HostLink, type LinkEvents } from "../transport/link.ts";
+import type { AuthenticatedLogin, Transport } from "../transport/transport.ts";
 import type { Login } from "./login.ts";
 
 /** Settings that replace a login's own once sshd listens on another port. */
-type Move = Pick<Login, "port" | "hostKey">;
+type PortChange = Pick<Login, "port" | "hostKey">;
 
 /** What the sessions with one sshd share. */
-export interface Server {
-  readonly sessions: Set<Access>;
-  moved?: Move;
+export interface SharedServerState {
+  readonly sessions: Set<SessionAccess>;
+  moved?: PortChange;
 }
 
-export const newServer = (): Server => ({ sessions: new Set() });
+export const createServerState = (): SharedServerState => ({ sessions: new Set() });
 
 export interface RenewableLinkEvents extends LinkEvents {
   /** Calls `then` as soon as no request waits for an answer. */
@@ -27,28 +27,28 @@ export interface RenewableLinkEvents extends LinkEvents {
 export function createRenewableLink(
   login: Login,
   transport: Transport,
-  time: ReadingTime,
-  server: Server,
+  time: ReadBudget,
+  server: SharedServerState,
   events: RenewableLinkEvents,
-): Link & { readonly access: Access } {
-  let authenticated: Authenticated | undefined;
-  const via = (move: () => Move | undefined): Transport => ({
+): HostLink & { readonly access: SessionAccess } {
+  let authenticated: AuthenticatedLogin | undefined;
+  const via = (move: () => PortChange | undefined): Transport => ({
     async connect(_, signal) {
-      const connection = await transport.connect(movedLogin(login, move()), signal);
+      const connection = await transport.connect(applyPortChange(login, move()), signal);
       authenticated = connection.authenticated;
       return connection;
     },
   });
-  let link = createLink(
+  let link = createHostLink(
     login,
     via(() => server.moved),
     time,
     events,
   );
-  const candidates = new Set<Link>();
+  const candidates = new Set<HostLink>();
 
-  async function logInAgain(script: string, move: Move | undefined): Promise<Answer> {
-    const next: Link = createLink(
+  async function logInAgain(script: string, move: PortChange | undefined): Promise<CommandResult> {
+    const next: HostLink = createHostLink(
       login,
       via(() => (link === next ? server.moved : move)),
       time,
@@ -58,14 +58,14 @@ export function createRenewableLink(
         unstarted: (requests) => (link === next ? events.unstarted(requests) : probe.again(requests)),
       },
     );
-    const probe = createAskQueue(next.facts, () => {});
+    const probe = createRequestQueue(next.facts, () => {});
     candidates.add(next);
     try {
-      const answer = await probe.act(script);
-      if (answer.status !== 0) return answer;
+      const result = await probe.act(script);
+      if (result.status !== 0) return result;
       if (move !== undefined) server.moved = move;
       await switchTo(next);
-      return answer;
+      return result;
     } finally {
       candidates.delete(next);
       if (link !== next) await next.end();
@@ -73,7 +73,7 @@ export function createRenewableLink(
   }
 
   /** Requests are answered in order only within one shell, and those that run must not be cut off. */
-  const switchTo = (next: Link): Promise<void> =>
+  const switchTo = (next: HostLink): Promise<void> =>
     new Promise((resolve) =>
       events.whenIdle(() => {
         const old = link;
@@ -82,7 +82,7 @@ export function createRenewableLink(
       }),
     );
 
-  const access: Access = {
+  const access: SessionAccess = {
     current: () => authenticated,
     logInAgain(script, port) {
       // known_hosts has the key under the old port; it is the one that was accepted there.
@@ -99,14 +99,14 @@ export function createRenewableLink(
     channels: () => link.channels(),
     facts: () => link.facts(),
     terminal: () => link.terminal(),
-    giveTerminal: () => link.giveTerminal(),
+    enableTerminal: () => link.enableTerminal(),
     async end() {
       await Promise.all([link, ...candidates].map((one) => one.end()));
     },
   };
 }
 
-const movedLogin = (login: Login, move: Move | undefined): Login =>
+const applyPortChange = (login: Login, move: PortChange | undefined): Login =>
   move === undefined
     ? login
     : { ...login, ...move, defaulted: login.defaulted?.filter((name) => name !== "port") ?? [] };

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { Login } from "./login.ts";
 
 /** The settings of a login that were given; `undefined` ones count as left out. */
-export type GivenLogin = Partial<{ [K in keyof Login]: Login[K] | undefined }> & { address: string };
+export type PartialLogin = Partial<{ [K in keyof Login]: Login[K] | undefined }> & { address: string };
 
 /**
  * Fills in what an `ssh` block leaves out, as `ssh` itself would: port 22, the current user of this machine, its agent
@@ -14,8 +14,8 @@ export type GivenLogin = Partial<{ [K in keyof Login]: Login[K] | undefined }> &
  * commands, no become (and `root` where become is asked for without a user). What the `ssh_config` file says is looked
  * up when the host is connected to (`config/reached-login.ts`).
  */
-export function resolveLogin(partial: GivenLogin): Login {
-  const given = Object.fromEntries(
+export function resolveLogin(partial: PartialLogin): Login {
+  const explicit = Object.fromEntries(
     Object.entries(partial).filter(([, value]) => value !== undefined),
   ) as Partial<Login>;
   const defaults = {
@@ -32,14 +32,14 @@ export function resolveLogin(partial: GivenLogin): Login {
     becomeUser: "root",
     becomeMethod: "sudo",
   } as const satisfies Partial<Login>;
-  const defaulted = configurable.filter(
-    (name) => given[name] === undefined || given.defaulted?.includes(name),
+  const defaulted = sshConfigSettings.filter(
+    (name) => explicit[name] === undefined || explicit.defaulted?.includes(name),
   );
-  return { ...defaults, ...given, address: partial.address, defaulted };
+  return { ...defaults, ...explicit, address: partial.address, defaulted };
 }
 
 /** Settings with a default here that an `ssh_config` file may have made. */
-const configurable = [
+const sshConfigSettings = [
   "port",
   "user",
   "hostKeyChecking",
@@ -61,16 +61,16 @@ export function homeDirectory(): string {
   return home;
 }
 
-let known: string | undefined;
+let cachedUser: string | undefined;
 
 /** The operating system's name for this user, asked for once. */
 export function currentUser(): string {
-  known ??= askCurrentUser();
-  return known;
+  cachedUser ??= lookUpCurrentUser();
+  return cachedUser;
 }
 
 /** The variable is for accounts without an entry in the user database. */
-function askCurrentUser(): string {
+function lookUpCurrentUser(): string {
   try {
     return userInfo().username;
   } catch {

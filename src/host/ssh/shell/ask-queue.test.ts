@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createAskQueue } from "./ask-queue.ts";
+import { createRequestQueue } from "./ask-queue.ts";
 import type { FactRequest } from "./fact-shell.ts";
 
 /** A queue to a shell that answers each script with its number in the order of arrival. */
@@ -13,7 +13,7 @@ function queue() {
     }
   };
   return {
-    ...createAskQueue(
+    ...createRequestQueue(
       async () => ({ submit, close: () => undefined }),
       () => undefined,
     ),

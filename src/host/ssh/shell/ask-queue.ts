@@ -3,17 +3,17 @@
  */
 
 import { type HostError, withStarted } from "../host-error.ts";
-import type { Answer } from "../session.ts";
-import type { ChainLink } from "./chain.ts";
+import type { CommandResult } from "../session.ts";
+import type { PipelineSlot } from "./chain.ts";
 import type { FactRequest, FactShell } from "./fact-shell.ts";
 
-export interface AskQueue {
+export interface RequestQueue {
   /** Asks together with all others of this tick. */
-  ask(script: string): Promise<Answer>;
+  ask(script: string): Promise<CommandResult>;
   /** As {@link ask}, for what changes the host: no later question shares the answer of one from before. */
-  act(script: string, link?: ChainLink): Promise<Answer>;
+  act(script: string, link?: PipelineSlot): Promise<CommandResult>;
   /** As {@link ask}; shares the answer of an equal question that has not been sent yet. */
-  askOnce(script: string, options?: Pick<FactRequest, "most" | "isTidy">): Promise<Answer>;
+  askOnce(script: string, options?: Pick<FactRequest, "most" | "isTidy">): Promise<CommandResult>;
   /** Takes back requests that were sent and did not begin: they are sent first. */
   again(requests: readonly FactRequest[]): void;
   /** Fails what has not been sent yet. */
@@ -24,18 +24,18 @@ export interface AskQueue {
  * @param shell the fact shell, once there is one
  * @param onFlush called for every write with the number of requests in it
  */
-export function createAskQueue(
+export function createRequestQueue(
   shell: () => Promise<FactShell>,
   onFlush: (requests: number) => void,
-): AskQueue {
+): RequestQueue {
   let queued: FactRequest[] = [];
-  let equal = new Map<string, Promise<Answer>>();
+  let queuedQueries = new Map<string, Promise<CommandResult>>();
   let scheduled = false;
 
   const take = (): FactRequest[] => {
     const requests = queued;
     queued = [];
-    equal = new Map();
+    queuedQueries = new Map();
     return requests;
   };
   const fail = (error: HostError): void => {
@@ -44,11 +44,11 @@ export function createAskQueue(
   /** While a connection is being made, all questions join the first write. */
   const flush = async (): Promise<void> => {
     try {
-      const to = await shell();
+      const factShell = await shell();
       const requests = take();
       if (requests.length === 0) return;
       onFlush(requests.length);
-      to.submit(requests);
+      factShell.submit(requests);
     } catch (error) {
       fail(error as HostError);
     } finally {
@@ -62,7 +62,7 @@ export function createAskQueue(
     scheduled = true;
     setImmediate(() => setImmediate(flush));
   };
-  const add = (request: Omit<FactRequest, "resolve" | "reject">): Promise<Answer> =>
+  const add = (request: Omit<FactRequest, "resolve" | "reject">): Promise<CommandResult> =>
     new Promise((resolve, reject) => {
       queued.push({ ...request, resolve, reject });
       schedule();
@@ -71,13 +71,13 @@ export function createAskQueue(
   return {
     ask: (script) => add({ script, reads: true }),
     act(script, link) {
-      equal = new Map();
+      queuedQueries = new Map();
       return add({ script, reads: false, link });
     },
     askOnce(script, options) {
-      const answer = equal.get(script) ?? add({ script, reads: true, ...options });
-      equal.set(script, answer);
-      return answer;
+      const result = queuedQueries.get(script) ?? add({ script, reads: true, ...options });
+      queuedQueries.set(script, result);
+      return result;
     },
     again(requests) {
       queued = [...requests, ...queued];

@@ -3,7 +3,7 @@
  * on to the packet that it came in.
  */
 
-export interface Bytes {
+export interface ByteBuffer {
   add(piece: Buffer): void;
   size(): number;
   /** All that was added, for now. */
@@ -13,16 +13,18 @@ export interface Bytes {
 }
 
 /** Bytes to begin with. */
-const smallest = 256;
+const initialCapacity = 256;
 
-export function createBytes(): Bytes {
+export function createByteBuffer(): ByteBuffer {
   let buffer: Buffer = Buffer.alloc(0);
   let length = 0;
   const peek = (): Buffer => buffer.subarray(0, length);
   return {
     add(piece) {
       if (length + piece.length > buffer.length) {
-        const larger = Buffer.allocUnsafe(Math.max(smallest, 2 * buffer.length, length + piece.length));
+        const larger = Buffer.allocUnsafe(
+          Math.max(initialCapacity, 2 * buffer.length, length + piece.length),
+        );
         buffer.copy(larger, 0, 0, length);
         buffer = larger;
       }

@@ -4,18 +4,18 @@
  */
 
 /** A request's position in its chain, from 0. */
-export interface ChainLink {
+export interface PipelineSlot {
   readonly chain: number;
   readonly position: number;
 }
 
 /** Returns the next link at each call. */
-export type Chain = () => ChainLink;
+export type RequestPipeline = () => PipelineSlot;
 
-let chains = 0;
+let pipelineCount = 0;
 
-export function newChain(): Chain {
-  const chain = chains++;
+export function createRequestPipeline(): RequestPipeline {
+  const chain = pipelineCount++;
   let position = 0;
   return () => ({ chain, position: position++ });
 }
@@ -24,7 +24,7 @@ export function newChain(): Chain {
 export const skippedStatus = 1000;
 
 /** @param command sets `conn3x_r` to its status */
-export function chained(command: string, link: ChainLink | undefined): string {
+export function guardWithPipeline(command: string, link: PipelineSlot | undefined): string {
   if (link === undefined) return command;
   const done = `conn3x_c${link.chain}`;
   const run = `${command}; [ $conn3x_r != 0 ] || ${done}=${link.position + 1}`;

@@ -5,11 +5,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents, Connection } from "../transport/transport.ts";
-import { ChannelRefused } from "../transport/transport.ts";
+import { ChannelRefusedError } from "../transport/transport.ts";
 import type { OpenChannel } from "./shell.ts";
 
 /** The channels of one login. */
-export interface Channels {
+export interface ChannelPool {
   /** For the fact shell: kept open. */
   readonly openPermanent: OpenChannel;
   /** For one command: waits while as many are open as the host allows. */
@@ -22,12 +22,12 @@ export interface Channels {
 const defaultLimit = 10;
 
 /** How often, and after how many milliseconds, a channel is asked for again where none is open. */
-const attempts = 20;
-const pause = 50;
+const maxRetries = 20;
+const retryDelayMs = 50;
 
-type Kind = "permanent" | "temporary";
+type ChannelKind = "permanent" | "temporary";
 
-interface Link {
+interface PooledConnection {
   readonly connection: Connection;
   /** Whether it ever had a channel. */
   used: boolean;
@@ -41,26 +41,28 @@ interface Link {
  * @param connectAnother opens one more to the same host, for one that allows the fact shell's channel and no other
  * @param onOpened called for every channel, for the counters
  */
-export function createChannels(
+export function createChannelPool(
   login: Login,
   first: Connection,
   connectAnother: () => Promise<Connection>,
   onOpened: () => void,
-): Channels {
-  const links: Link[] = [{ connection: first, used: false, limit: defaultLimit, permanent: 0, temporary: 0 }];
+): ChannelPool {
+  const links: PooledConnection[] = [
+    { connection: first, used: false, limit: defaultLimit, permanent: 0, temporary: 0 },
+  ];
   let waiting: (() => void)[] = [];
   let connecting: Promise<void> | undefined;
 
-  const release = (link: Link, kind: Kind): void => {
+  const release = (link: PooledConnection, kind: ChannelKind): void => {
     link[kind]--;
-    const turns = waiting;
+    const waiters = waiting;
     waiting = [];
-    for (const turn of turns) turn();
+    for (const wake of waiters) wake();
   };
 
   const openOn = async (
-    link: Link,
-    kind: Kind,
+    link: PooledConnection,
+    kind: ChannelKind,
     ...[command, events, terminal]: Parameters<OpenChannel>
   ): Promise<Channel> => {
     link[kind]++;
@@ -93,7 +95,7 @@ export function createChannels(
     }
   };
 
-  const another = (): Promise<void> => {
+  const addConnection = (): Promise<void> => {
     connecting ??= connectAnother()
       .then((connection) => {
         links.push({ connection, used: false, limit: defaultLimit, permanent: 0, temporary: 0 });
@@ -110,7 +112,7 @@ export function createChannels(
     return connecting;
   };
 
-  const none = (cause: Error): HostError =>
+  const noChannelError = (cause: Error): HostError =>
     new HostError(
       "no_shell",
       login.host,
@@ -120,24 +122,24 @@ export function createChannels(
       { cause },
     );
 
-  const open = async (kind: Kind, ...request: Parameters<OpenChannel>): Promise<Channel> => {
-    for (let patience = attempts; ; ) {
+  const open = async (kind: ChannelKind, ...request: Parameters<OpenChannel>): Promise<Channel> => {
+    for (let retriesLeft = maxRetries; ; ) {
       const link = links.find((one) => one.permanent + one.temporary < one.limit);
       if (!link) {
         // A command ends some time; a fact shell should not have to wait for that.
         const soon = kind === "temporary" && links.some((one) => one.temporary > 0);
-        await (soon ? new Promise<void>((turn) => waiting.push(turn)) : another());
+        await (soon ? new Promise<void>((wake) => waiting.push(wake)) : addConnection());
         continue;
       }
       try {
         return await openOn(link, kind, ...request);
       } catch (error) {
-        if (!(error instanceof ChannelRefused)) throw error;
+        if (!(error instanceof ChannelRefusedError)) throw error;
         link.limit = Math.max(1, Math.min(link.limit, link.permanent + link.temporary));
         if (link.permanent + link.temporary > 0) continue;
         // Nothing of ours is open: the host may still be busy closing what was.
-        if (!link.used || patience-- === 0) throw none(error);
-        await sleep(pause);
+        if (!link.used || retriesLeft-- === 0) throw noChannelError(error);
+        await sleep(retryDelayMs);
       }
     }
   };

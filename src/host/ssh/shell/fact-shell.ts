@@ -2,12 +2,18 @@
  * @module The long-lived shell that answers our own short scripts: requests are pipelined, answers come in order.
  */
 
-import { milliseconds } from "../concurrency.ts";
-import { ChainBroken, HostError, TerminalWanted, tooMuch, withStarted } from "../host-error.ts";
+import { toTimerDelay } from "../concurrency.ts";
+import {
+  excessOutputError,
+  HostError,
+  PipelineAbortedError,
+  TerminalRequiredError,
+  withStarted,
+} from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { ReadingTime } from "../reading-time.ts";
-import { type Answer, mostBytes } from "../session.ts";
-import { createAnswerCollector } from "./answers.ts";
+import type { ReadBudget } from "../reading-time.ts";
+import { type CommandResult, maxResponseBytes } from "../session.ts";
+import { createResultCollector } from "./answers.ts";
 import { skippedStatus } from "./chain.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";
 import type { OpenChannel, Shell } from "./shell.ts";
@@ -17,9 +23,9 @@ import { openShell } from "./shell.ts";
 export interface FactRequest extends ShellRequest {
   /** Whether it only looks: the host has a limited time for these. */
   readonly reads: boolean;
-  /** Bytes that the answer may have. Unset: {@link mostBytes}. */
+  /** Bytes that the answer may have. Unset: {@link maxResponseBytes}. */
   readonly most?: number | undefined;
-  resolve(answer: Answer): void;
+  resolve(result: CommandResult): void;
   reject(error: HostError): void;
 }
 
@@ -41,25 +47,25 @@ export interface FactShellEvents {
 }
 
 /** Seconds for one question, unless the host says that it takes long: a login's limit is for commands, and only makes it longer. */
-const questionLimit = 30;
+const queryTimeoutSeconds = 30;
 /** Bytes in a second by which a question counts as being answered: a slow network, and not somebody who wants to be waited for. */
-const slowestAnswer = 10_000;
+const minBytesPerSecond = 10_000;
 /** The same for what changes something: slow disks are waited for. */
-const changeLimit = 120;
+const changeTimeoutSeconds = 120;
 
 /** @throws HostError as `openShell` */
 export async function openFactShell(
   open: OpenChannel,
   login: Login,
   terminal: boolean,
-  time: ReadingTime,
+  time: ReadBudget,
   events: FactShellEvents,
 ): Promise<FactShell> {
   /** Sent and not answered, in order; the host works on the first. */
   const waiting = new Map<number, FactRequest>();
   const begun = new Set<number>();
-  const limitOf = ({ reads }: FactRequest): number =>
-    Math.max(login.commandTimeout, reads ? questionLimit : changeLimit);
+  const timeoutSeconds = ({ reads }: FactRequest): number =>
+    Math.max(login.commandTimeout, reads ? queryTimeoutSeconds : changeTimeoutSeconds);
   /** Whether the first has reported that it takes long. */
   let isSlow = false;
   /** Bytes that had come when the limit began. */
@@ -83,19 +89,21 @@ export async function openFactShell(
     const [first] = waiting.values();
     if (first === undefined) return;
     receivedBefore = shell.received();
-    const most = milliseconds(limitOf(first));
-    if (!first.reads) timer = setTimeout(tooLong, most);
-    else timer = setTimeout(tooLong, isSlow ? time.left() : Math.min(most, time.left()));
+    const most = toTimerDelay(timeoutSeconds(first));
+    if (!first.reads) timer = setTimeout(onTimeout, most);
+    else timer = setTimeout(onTimeout, isSlow ? time.left() : Math.min(most, time.left()));
   };
-  const tooLong = (): void => {
+  const onTimeout = (): void => {
     const [late] = waiting.values();
-    const isAnswered = shell.received() - receivedBefore >= slowestAnswer * limitOf(late!);
-    if (late!.reads && isAnswered && time.left() > 0) {
+    const isProgressing = shell.received() - receivedBefore >= minBytesPerSecond * timeoutSeconds(late!);
+    if (late!.reads && isProgressing && time.left() > 0) {
       watchFirst();
       return;
     }
     const allowed =
-      late!.reads && time.left() <= 0 ? "the remaining time for reading this host" : `${limitOf(late!)} s`;
+      late!.reads && time.left() <= 0
+        ? "the remaining time for reading this host"
+        : `${timeoutSeconds(late!)} s`;
     const [first, ...rest] = finish();
     if (first!.reads) time.exhaust();
     shell.close();
@@ -114,7 +122,7 @@ export async function openFactShell(
     events.over([]);
   };
 
-  const answers = createAnswerCollector({
+  const results = createResultCollector({
     expects: (id) => waiting.has(id),
     begun: (id) => begun.add(id),
     isSlow() {
@@ -123,7 +131,7 @@ export async function openFactShell(
       isSlow = true;
       watchFirst();
     },
-    answered(id, answer) {
+    completed(id, result) {
       const request = waiting.get(id)!;
       waiting.delete(id);
       begun.delete(id);
@@ -131,8 +139,9 @@ export async function openFactShell(
       if (request.reads) time.end();
       else time.renew();
       watchFirst();
-      if (request.link && answer.status === skippedStatus) request.reject(new ChainBroken(login.host));
-      else request.resolve(answer);
+      if (request.link && result.status === skippedStatus)
+        request.reject(new PipelineAbortedError(login.host));
+      else request.resolve(result);
     },
   });
   const shell: Shell = await openShell(
@@ -140,11 +149,16 @@ export async function openFactShell(
     login,
     { environment: "facts", terminal },
     {
-      mark: answers.mark,
-      most: () => Math.max(mostBytes, ...[...waiting.values()].map(({ most = 0 }) => most)) - answers.held(),
+      mark: results.mark,
+      maxBytes: () =>
+        Math.max(maxResponseBytes, ...[...waiting.values()].map(({ most = 0 }) => most)) -
+        results.bufferedBytes(),
       flooded() {
         if (over) return;
-        const error = tooMuch(login.host, `The shell on ${login.host} sent more output than expected`);
+        const error = excessOutputError(
+          login.host,
+          `The shell on ${login.host} sent more output than expected`,
+        );
         shell.close();
         failAll(error, () => true);
         events.flooded(error);
@@ -170,7 +184,7 @@ export async function openFactShell(
   const writeRequests = createRequestWriter(shell.token, terminal);
   shell.up.catch((error: HostError) => {
     if (over) return;
-    if (error instanceof TerminalWanted) events.over(finish(), true);
+    if (error instanceof TerminalRequiredError) events.over(finish(), true);
     else failAll(error, () => false);
   });
 

@@ -3,23 +3,23 @@
  * steadily and ends soon after; a command of the user's may take its time.
  */
 
-import { milliseconds } from "../concurrency.ts";
+import { toTimerDelay } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { RunRequest } from "../session.ts";
 import type { Shell } from "./shell.ts";
 
 /** Bytes that are written at once. */
-const slice = 256 * 1024;
+const chunkSize = 256 * 1024;
 /** Seconds in which a script of ours takes something: slow disks are waited for. */
-const standstill = 120;
+const stallTimeoutSeconds = 120;
 
 /**
  * Writes the input and its end.
  * @param fail gets why it cannot go on: the input cannot be read here, or the host does not take it in time
  * @returns what is to be called when the command does not read any more
  */
-export function feed(
+export function feedStdin(
   shell: Shell,
   login: Login,
   { stdin, afterInput }: Pick<RunRequest, "stdin" | "afterInput">,
@@ -34,18 +34,18 @@ export function feed(
   const watch = (seconds: number, error: (seconds: number) => HostError): void => {
     clearTimeout(timer);
     if (afterInput === undefined || isOver) return;
-    const most = Math.max(seconds, login.commandTimeout);
-    timer = setTimeout(() => fail(error(most)), milliseconds(most));
+    const limit = Math.max(seconds, login.commandTimeout);
+    timer = setTimeout(() => fail(error(limit)), toTimerDelay(limit));
   };
   const write = async (): Promise<void> => {
-    for await (const chunk of Buffer.isBuffer(stdin) ? slicesOf(stdin) : (stdin ?? [])) {
-      watch(standstill, (most) => takesNothing(login, most));
+    for await (const chunk of Buffer.isBuffer(stdin) ? splitIntoChunks(stdin) : (stdin ?? [])) {
+      watch(stallTimeoutSeconds, (limit) => uploadStalledError(login, limit));
       shell.write(chunk);
       await Promise.race([shell.drained(), stopped]);
       if (isOver) return;
     }
     shell.end();
-    watch(afterInput ?? 0, (most) => doesNotEnd(login, most));
+    watch(afterInput ?? 0, (limit) => writeTimeoutError(login, limit));
   };
   write().catch(fail);
   return () => {
@@ -56,11 +56,11 @@ export function feed(
 }
 
 /** No faster than they are taken, whatever the host allows. */
-function* slicesOf(bytes: Buffer): Generator<Buffer> {
-  for (let at = 0; at < bytes.length; at += slice) yield bytes.subarray(at, at + slice);
+function* splitIntoChunks(bytes: Buffer): Generator<Buffer> {
+  for (let at = 0; at < bytes.length; at += chunkSize) yield bytes.subarray(at, at + chunkSize);
 }
 
-const takesNothing = ({ host }: Login, seconds: number): HostError =>
+const uploadStalledError = ({ host }: Login, seconds: number): HostError =>
   new HostError(
     "timeout",
     host,
@@ -69,7 +69,7 @@ const takesNothing = ({ host }: Login, seconds: number): HostError =>
     true,
   );
 
-const doesNotEnd = ({ host }: Login, seconds: number): HostError =>
+const writeTimeoutError = ({ host }: Login, seconds: number): HostError =>
   new HostError(
     "timeout",
     host,

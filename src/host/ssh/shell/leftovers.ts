@@ -3,23 +3,23 @@
  * connection was lost.
  */
 import type { Script } from "../../shell/script.ts";
-import type { Answer, Runner, RunRequest } from "../session.ts";
+import type { CommandOwner, CommandResult, RunRequest } from "../session.ts";
 import {
+  createOperationMark,
   listMarks,
-  newMark,
   operationKeys,
   parseMarks,
-  projectOf,
+  projectHash,
   type RunningMark,
 } from "./operation-mark.ts";
 
-export interface Leftovers {
+export interface OrphanTracker {
   /** A mark for a command that is about to run. */
   mark(request: RunRequest): string;
   /** The connection to that command was lost: it may still run. */
   lost(mark: string): void;
   /** Whether one of the requests runs for nobody here, and who began it. */
-  include(requests: readonly RunRequest[]): Promise<Runner | undefined>;
+  findOwner(requests: readonly RunRequest[]): Promise<CommandOwner | undefined>;
 }
 
 /**
@@ -27,34 +27,39 @@ export interface Leftovers {
  *
  * @param run which marks are of this run
  */
-export function createLeftovers(run: string, ask: (script: Script) => Promise<Answer>): Leftovers {
+export function createOrphanTracker(
+  run: string,
+  query: (script: Script) => Promise<CommandResult>,
+): OrphanTracker {
   const lost = new Set<string>();
-  let known: Promise<readonly RunningMark[]> | undefined;
+  let cachedOrphans: Promise<readonly RunningMark[]> | undefined;
 
-  const look = (): Promise<readonly RunningMark[]> => {
-    const looking = ask(listMarks).then(({ stdout }) =>
+  const listOrphans = (): Promise<readonly RunningMark[]> => {
+    const listing = query(listMarks).then(({ stdout }) =>
       parseMarks(stdout).filter((one) => one.run !== run || lost.has(one.mark)),
     );
-    looking.catch(forget);
-    known = looking;
-    return looking;
+    listing.catch(forget);
+    cachedOrphans = listing;
+    return listing;
   };
   const forget = (): void => {
-    known = undefined;
+    cachedOrphans = undefined;
   };
 
   return {
-    mark: (request) => newMark(request, run),
+    mark: (request) => createOperationMark(request, run),
     lost(mark) {
       lost.add(mark);
       forget();
     },
-    async include(requests) {
+    async findOwner(requests) {
       const wanted = new Set(requests.flatMap((request) => operationKeys(request, run)));
-      const found = (await (known ?? look())).filter(({ keys }) => keys.some((key) => wanted.has(key)));
+      const found = (await (cachedOrphans ?? listOrphans())).filter(({ keys }) =>
+        keys.some((key) => wanted.has(key)),
+      );
       if (found.length === 0) return undefined;
       forget();
-      return found.some((mark) => projectOf(mark.run) === projectOf(run)) ? "ours" : "others";
+      return found.some((mark) => projectHash(mark.run) === projectHash(run)) ? "ours" : "others";
     },
   };
 }

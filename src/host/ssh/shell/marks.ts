@@ -6,7 +6,7 @@
  */
 
 import type { HostError } from "../host-error.ts";
-import { createBytes } from "./bytes.ts";
+import { createByteBuffer } from "./bytes.ts";
 
 export interface MarkReader {
   /** Takes the next bytes of the stream; calls back for every mark that is complete. */
@@ -20,7 +20,7 @@ export interface MarkReader {
 const newline = 0x0a;
 
 /** Bytes of the longest label: `-eN-STATUS`. What has more behind the token is no mark. */
-const longestLabel = 64;
+const maxLabelLength = 64;
 
 /**
  * @param token what every mark starts with
@@ -33,7 +33,7 @@ export function createMarkReader(
 ): MarkReader {
   const needle = Buffer.from(token, "latin1");
   /** Bytes before `tail` that hold no mark. */
-  const settled = createBytes();
+  const settled = createByteBuffer();
   /** Bytes that may still hold the beginning of a mark. */
   let tail: Buffer = Buffer.alloc(0);
 
@@ -49,9 +49,9 @@ export function createMarkReader(
         const at = tail.indexOf(needle);
         if (at < 0) return settle(Math.max(0, tail.length - needle.length + 1));
         settle(at);
-        const label = tail.subarray(needle.length, needle.length + longestLabel + 1);
+        const label = tail.subarray(needle.length, needle.length + maxLabelLength + 1);
         const end = label.indexOf(newline);
-        if (end < 0 && label.length <= longestLabel) return;
+        if (end < 0 && label.length <= maxLabelLength) return;
         if (end < 0) {
           settle(needle.length);
           continue;
@@ -72,7 +72,7 @@ export interface ShellEvents {
   /** A mark on one of the streams, with the bytes since the mark before on that stream. */
   mark(stream: Stream, content: Buffer, label: string): void;
   /** Bytes that may come, in both streams, before the next mark. */
-  most(): number;
+  maxBytes(): number;
   /** More than these came. */
   flooded(): void;
   /** The host has reported the shell's exit status; output may follow. */

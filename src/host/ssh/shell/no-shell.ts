@@ -1,12 +1,12 @@
 /**
  * @module Errors for channels that did not lead to our shell: what answered instead, and what can be done.
  */
-import { refusedPassword } from "../auth/become-dialogue.ts";
-import { HostError, type HostErrorCode, TerminalWanted } from "../host-error.ts";
+import { rejectedPasswordError } from "../auth/become-dialogue.ts";
+import { HostError, type HostErrorCode, TerminalRequiredError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 
 /** How a channel ended that should have come to our shell. */
-export interface NoShell {
+export interface ShellStartFailure {
   /** `login` before READY came, `become` and `shell` after it: with become, sudo had its turn. */
   readonly stage: "login" | "become" | "shell";
   readonly why: "timeout" | "ended" | "flood";
@@ -19,79 +19,80 @@ export interface NoShell {
   readonly answered: boolean;
 }
 
-export function explainNoShell(login: Login, end: NoShell): HostError {
+export function shellStartError(login: Login, end: ShellStartFailure): HostError {
   const { stage, why, status, printed } = end;
-  if (stage !== "login" && login.become) return explainBecome(login, end);
+  if (stage !== "login" && login.become) return becomeError(login, end);
   const messages = excerpt(`${printed.stdout}\n${printed.stderr}`);
-  const known = why === "ended" ? knownEnds.find(({ isMeant }) => isMeant(messages, status)) : undefined;
+  const known =
+    why === "ended" ? knownFailures.find(({ matches: isMeant }) => isMeant(messages, status)) : undefined;
   if (known !== undefined) {
     const reported = messages === "" ? "" : `. Server message: ${messages}`;
-    return new HostError(known.code, login.host, `${known.what(login)}${reported}`, known.advice(login));
+    return new HostError(known.code, login.host, `${known.message(login)}${reported}`, known.advice(login));
   }
-  const whats = {
+  const reasons = {
     timeout: `timed out after ${login.connectTimeout} s`,
     flood: "too much output during login",
     ended: `exit status ${status ?? "unknown"}`,
   };
-  const what = whats[why];
+  const reason = reasons[why];
   return new HostError(
     "no_shell",
     login.host,
-    `${login.host} did not start a shell for ${login.user} (${what})${messages === "" ? "" : `. Output: ${messages}`}`,
+    `${login.host} did not start a shell for ${login.user} (${reason})${messages === "" ? "" : `. Output: ${messages}`}`,
     "Check that the account has a login shell, that it has no forced command, and that its start-up files do not hang.",
   );
 }
 
 /** What sshd and login programs do in place of a shell. */
-interface KnownEnd {
-  isMeant(messages: string, status: number | undefined): boolean;
+interface KnownFailure {
+  matches(messages: string, status: number | undefined): boolean;
   readonly code: HostErrorCode;
-  what(login: Login): string;
+  message(login: Login): string;
   advice(login: Login): string;
 }
 
-const knownEnds: readonly KnownEnd[] = [
+const knownFailures: readonly KnownFailure[] = [
   {
     // sshd's session.c; pam_unix(8).
-    isMeant: (messages) =>
+    matches: (messages) =>
       /password change required|(your|the) password has expired|must change your password|required to change your password/i.test(
         messages,
       ),
     code: "login_refused",
-    what: ({ user, host }) => `The password of ${user} on ${host} has expired`,
+    message: ({ user, host }) => `The password of ${user} on ${host} has expired`,
     advice: ({ user }) =>
       `To set a new password, log in manually with ssh, or run "passwd ${user}" as root on the host.`,
   },
   {
-    isMeant: (messages) => /account (has expired|is locked)|account expired/i.test(messages),
+    matches: (messages) => /account (has expired|is locked)|account expired/i.test(messages),
     code: "login_refused",
-    what: ({ user, host }) => `The account ${user} on ${host} is expired or locked`,
+    message: ({ user, host }) => `The account ${user} on ${host} is expired or locked`,
     advice: ({ user }) =>
       `To enable it, run "chage -E -1 ${user}" or "usermod -U ${user}" as root on the host.`,
   },
   {
     // nologin(8).
-    isMeant: (messages) => /account is currently not available|allows sftp connections only/i.test(messages),
+    matches: (messages) => /account is currently not available|allows sftp connections only/i.test(messages),
     code: "no_shell",
-    what: ({ user, host }) => `The account ${user} on ${host} has no login shell`,
+    message: ({ user, host }) => `The account ${user} on ${host} has no login shell`,
     advice: ({ user }) =>
       `Assign a shell with "usermod -s /bin/sh ${user}", exempt the account from ForceCommand and ChrootDirectory in sshd_config, or log in as another user.`,
   },
   {
     // nologin(5), which sshd prints and ends with 254.
-    isMeant: (_reported, status) => status === 254,
+    matches: (_reported, status) => status === 254,
     code: "login_refused",
-    what: ({ user, host }) => `${user} cannot log in to ${host} because /etc/nologin disables logins`,
+    message: ({ user, host }) => `${user} cannot log in to ${host} because /etc/nologin disables logins`,
     advice: () =>
       "The host may be booting or shutting down. Try again later, or remove /etc/nologin on the host.",
   },
 ];
 
-function explainBecome(login: Login, { why, printed, terminal, answered }: NoShell): HostError {
+function becomeError(login: Login, { why, printed, terminal, answered }: ShellStartFailure): HostError {
   const { becomeMethod: method, becomeUser, host, user } = login;
   const message = `${method} on ${host} did not allow ${user} to run /bin/sh as ${becomeUser}`;
   const output = terminal ? printed.stdout : printed.stderr;
-  const messages = excerpt(withoutSecrets(login, complaint(method, output)));
+  const messages = excerpt(maskBecomePassword(login, extractErrorLines(method, output)));
   if (why === "timeout") {
     return new HostError(
       "unreachable",
@@ -101,7 +102,7 @@ function explainBecome(login: Login, { why, printed, terminal, answered }: NoShe
     );
   }
   if (/must have a tty/i.test(messages) && !terminal) {
-    return new TerminalWanted(
+    return new TerminalRequiredError(
       "become_refused",
       host,
       `${message}: a terminal is required (requiretty)`,
@@ -109,31 +110,31 @@ function explainBecome(login: Login, { why, printed, terminal, answered }: NoShe
     );
   }
   if (/password is required|authentication required/i.test(messages)) {
-    return refused(login, `${message}: a password is required`, passwordAdvice(login));
+    return becomeRefusedError(login, `${message}: a password is required`, passwordAdvice(login));
   }
   if (/not in the sudoers/i.test(messages)) {
-    return refused(
+    return becomeRefusedError(
       login,
       `${message}: the user is not in sudoers`,
       `Add "${user} ALL=(${becomeUser}) NOPASSWD: ALL" to sudoers.`,
     );
   }
   if (/not allowed/i.test(messages)) {
-    return refused(
+    return becomeRefusedError(
       login,
       `${message}: sudoers allows only other commands`,
       "Conn3x runs all operations through /bin/sh, so sudoers must allow that command.",
     );
   }
   if (/not found|no such file/i.test(messages)) {
-    return refused(
+    return becomeRefusedError(
       login,
       `${method} was not found on ${host}`,
       `Install ${method}, or log in directly as ${becomeUser}.`,
     );
   }
-  if (answered) return refusedPassword(login, messages);
-  return refused(login, messages === "" ? message : `${message}: ${messages}`, "");
+  if (answered) return rejectedPasswordError(login, messages);
+  return becomeRefusedError(login, messages === "" ? message : `${message}: ${messages}`, "");
 }
 
 function passwordAdvice({ user, becomeUser, becomeMethod }: Login): string {
@@ -142,17 +143,17 @@ function passwordAdvice({ user, becomeUser, becomeMethod }: Login): string {
     : `Pass -ask-become-pass (-K) or set become_password. To allow doas without a password, add "permit nopass ${user} as ${becomeUser}" to doas.conf.`;
 }
 
-function refused(login: Login, message: string, advice: string): HostError {
+function becomeRefusedError(login: Login, message: string, advice: string): HostError {
   return new HostError("become_refused", login.host, message, advice);
 }
 
 /** Should a terminal have repeated it. */
-function withoutSecrets({ becomePassword }: Login, text: string): string {
+function maskBecomePassword({ becomePassword }: Login, text: string): string {
   return becomePassword ? text.replaceAll(becomePassword, "…") : text;
 }
 
 /** The lines that sudo (or the login shell about it) wrote, else the last one: start-up files may have written before. */
-function complaint(method: string, output: string): string {
+function extractErrorLines(method: string, output: string): string {
   const lines = output
     .replace(/conn3x-[0-9a-f]+-password:/g, "\n")
     .split("\n")

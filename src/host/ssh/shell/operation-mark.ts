@@ -14,12 +14,12 @@ export const markVariable = "CONN3X_OPERATION";
 
 /**
  * Names the runs of one process, or of one pool of sessions.
- * @param project a text that is the same for all runs of one project: {@link projectOf} finds it in the name
+ * @param project a text that is the same for all runs of one project: {@link projectHash} finds it in the name
  */
-export const newRun = (project = ""): string => `${digest(project, 8)}${randomBytes(4).toString("hex")}`;
+export const createRunId = (project = ""): string => `${digest(project, 8)}${randomBytes(4).toString("hex")}`;
 
 /** What the runs of one project have in common. */
-export const projectOf = (run: string): string => run.slice(0, 8);
+export const projectHash = (run: string): string => run.slice(0, 8);
 
 const digest = (text: string, length: number): string =>
   createHash("sha256").update(text).digest("hex").slice(0, length);
@@ -29,10 +29,10 @@ export const operationKeys = (
   { work = [], sharedWork = [] }: Pick<RunRequest, "work" | "sharedWork">,
   run: string,
 ): readonly string[] =>
-  [...work.map((text) => `${projectOf(run)} ${text}`), ...sharedWork].map((text) => digest(text, 32));
+  [...work.map((text) => `${projectHash(run)} ${text}`), ...sharedWork].map((text) => digest(text, 32));
 
 /** One of a kind. */
-export const newMark = (request: Pick<RunRequest, "work" | "sharedWork">, run: string): string =>
+export const createOperationMark = (request: Pick<RunRequest, "work" | "sharedWork">, run: string): string =>
   `${operationKeys(request, run).join(".")}-${run}-${randomBytes(4).toString("hex")}`;
 
 /** Prints the marks of all processes whose environment may be read; nothing where there is no `/proc`. */

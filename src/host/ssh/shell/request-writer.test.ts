@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { walk } from "../../shell/walk/go.ts";
-import { newChain } from "./chain.ts";
+import { createRequestPipeline } from "./chain.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";
 
 const shells = ["sh", "bash --posix", "busybox sh"].filter(
@@ -21,7 +21,7 @@ describe.each(shells)("in %s", (shell) => {
   const tidy = (script: string) => ({ script, isTidy: true });
 
   test.each([false, true])("a failure ends its own chain only (terminal: %s)", (terminal) => {
-    const [one, other] = [newChain(), newChain()];
+    const [one, other] = [createRequestPipeline(), createRequestPipeline()];
     const requests = [
       { script: "printf a", link: one() },
       { script: "exit 3", link: one() },

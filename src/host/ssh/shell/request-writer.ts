@@ -2,18 +2,18 @@
  * @module The text of the requests to one fact shell, in few bytes and for few processes.
  */
 import { repeatedPassages } from "../../shell/repeated-passages.ts";
-import type { ChainLink } from "./chain.ts";
-import { evaluated, inSubshell, requestLine, terminalRequestLine } from "./shell-lines.ts";
+import type { PipelineSlot } from "./chain.ts";
+import { inSubshell, requestLine, terminalRequestLine, toEvalCommand } from "./shell-lines.ts";
 
 export interface ShellRequest {
   readonly script: string;
   /** Whether it needs no subshell of its own: see `tidy` in `src/host/shell`. */
   readonly isTidy?: boolean | undefined;
-  readonly link?: ChainLink | undefined;
+  readonly link?: PipelineSlot | undefined;
 }
 
 /** The status of a shared subshell that has answered all its requests. After any other the shell ends, so that nobody waits. */
-const allAnswered = 99;
+const allCompletedStatus = 99;
 
 /** @returns a function that gives the lines for requests, which are numbered from `firstId` */
 export function createRequestWriter(token: string, terminal: boolean) {
@@ -32,8 +32,8 @@ export function createRequestWriter(token: string, terminal: boolean) {
       if (!isTidy || !(follows || isFollowed))
         return requestLine(token, id, inSubshell(script, "nothing"), "", link);
       // With `command`, an error in an expansion or a redirection does not end the subshell.
-      const line = requestLine(token, id, `cd /; set --; command ${evaluated(script)}`);
-      const end = `exit ${allAnswered} ) </dev/null; [ $? = ${allAnswered} ] || exit\n`;
+      const line = requestLine(token, id, `cd /; set --; command ${toEvalCommand(script)}`);
+      const end = `exit ${allCompletedStatus} ) </dev/null; [ $? = ${allCompletedStatus} ] || exit\n`;
       return `${follows ? "" : "( "}${line}${isFollowed ? "" : end}`;
     });
     return repeatedPassages.reduce(abbreviate, lines.join(""));

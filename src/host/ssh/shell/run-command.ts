@@ -6,25 +6,25 @@
  */
 
 import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
-import { deferred, milliseconds } from "../concurrency.ts";
-import { HostError, SilentHost, tooMuch } from "../host-error.ts";
+import { deferred, toTimerDelay } from "../concurrency.ts";
+import { excessOutputError, HostError, UnresponsiveHostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { type Answer, mostBytes, type RunRequest } from "../session.ts";
-import { createAnswerCollector } from "./answers.ts";
-import { feed } from "./feed.ts";
+import { type CommandResult, maxResponseBytes, type RunRequest } from "../session.ts";
+import { createResultCollector } from "./answers.ts";
+import { feedStdin } from "./feed.ts";
 import type { OpenChannel, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
 import type { Environment, Input } from "./shell-lines.ts";
-import { counted, inOwnShell, inSubshell, requestLine, withTimeLimit } from "./shell-lines.ts";
+import { inOwnShell, inSubshell, requestLine, withInputLength, withTimeLimit } from "./shell-lines.ts";
 
 /** Milliseconds without output after an exit status, before a command without END marks counts as complete. */
-const quietTime = 300;
+const quietPeriodMs = 300;
 /** Milliseconds that a byte of a request may take to the host, over the slowest network. */
-const perByte = 0.1;
+const transferMsPerByte = 0.1;
 /** Seconds that the host has beyond the time limit to report that it stopped the command. */
-const grace = 10;
+const graceSeconds = 10;
 /** Milliseconds that the marks may take to arrive, by which a time limit may seem shorter from here. */
-const jitter = 500;
+const jitterMs = 500;
 /** SIGKILL, which the watcher sends. */
 const killedStatus = 128 + 9;
 
@@ -43,31 +43,36 @@ export async function runCommand(
   login: Login,
   request: RunRequest,
   options: RunOptions,
-): Promise<Answer> {
+): Promise<CommandResult> {
   const input = request.stdin ? "channel" : "nothing";
   const { terminal, mark } = options;
   const limit = Math.ceil(request.timeout ?? login.commandTimeout);
-  const outcome = deferred<Answer>();
+  const outcome = deferred<CommandResult>();
   let beganAt: number | undefined;
   let timer: NodeJS.Timeout | undefined;
-  let goodbye: NodeJS.Timeout | undefined;
+  let closeTimer: NodeJS.Timeout | undefined;
   let stopFeeding: (() => void) | undefined;
 
-  const answers = createAnswerCollector({
+  const results = createResultCollector({
     expects: (id) => id === 1,
     begun() {
       clearTimeout(timer);
       beganAt = performance.now();
       // The shell has read its line: what comes now is for the command.
-      stopFeeding = feed(shell, login, request, (error) => outcome.reject(error));
+      stopFeeding = feedStdin(shell, login, request, (error) => outcome.reject(error));
       if (limit > 0)
-        timer = setTimeout(() => outcome.reject(unheardOf(login, limit)), milliseconds(limit + grace));
+        timer = setTimeout(
+          () => outcome.reject(noResultError(login, limit)),
+          toTimerDelay(limit + graceSeconds),
+        );
     },
-    answered(_id, answer) {
+    completed(_id, result) {
       const stopped =
-        limit > 0 && answer.status === killedStatus && performance.now() - beganAt! >= limit * 1000 - jitter;
-      if (stopped) outcome.reject(tooLong(login, limit));
-      else outcome.resolve(terminal ? { ...answer, merged: true } : answer);
+        limit > 0 &&
+        result.status === killedStatus &&
+        performance.now() - beganAt! >= limit * 1000 - jitterMs;
+      if (stopped) outcome.reject(commandTimeoutError(login, limit));
+      else outcome.resolve(terminal ? { ...result, merged: true } : result);
     },
   });
   const withoutMarks = (status: number): void =>
@@ -76,34 +81,34 @@ export async function runCommand(
     );
 
   const shell: Shell = await openShell(open, login, options, {
-    mark: answers.mark,
-    most: () => mostBytes - answers.held(),
-    flooded: () => outcome.reject(printedTooMuch(login, request.ours === true)),
+    mark: results.mark,
+    maxBytes: () => maxResponseBytes - results.bufferedBytes(),
+    flooded: () => outcome.reject(outputLimitError(login, request.ours === true)),
     exited(status) {
-      const end = performance.now() + milliseconds(login.connectTimeout);
+      const end = performance.now() + toTimerDelay(login.connectTimeout);
       const whenQuiet = (): void => {
-        const quiet = performance.now() - shell.lastHeard();
-        if (quiet >= quietTime || performance.now() > end) withoutMarks(status);
-        else timer = setTimeout(whenQuiet, quietTime - quiet);
+        const quiet = performance.now() - shell.lastActivity();
+        if (quiet >= quietPeriodMs || performance.now() > end) withoutMarks(status);
+        else timer = setTimeout(whenQuiet, quietPeriodMs - quiet);
       };
       clearTimeout(timer);
       whenQuiet();
     },
     ended(lost, status) {
-      clearTimeout(goodbye);
+      clearTimeout(closeTimer);
       if (!lost && status !== undefined) withoutMarks(status);
-      else outcome.reject(orphaned(login, lost, request.work !== undefined));
+      else outcome.reject(orphanedCommandError(login, lost, request.work !== undefined));
     },
   });
   options.onClose?.((error) => outcome.reject(error));
   shell.up.catch((error: unknown) => outcome.reject(error));
 
-  const script = line(request.script, input, { limit, mark, environment: options.environment });
-  const body = terminal && request.stdin ? counted(sizeOf(request), script) : script;
+  const script = buildCommandLine(request.script, input, { limit, mark, environment: options.environment });
+  const body = terminal && request.stdin ? withInputLength(inputSize(request), script) : script;
   const text = requestLine(shell.token, 1, body, "; exit");
   timer = setTimeout(
-    () => outcome.reject(notBegun(login)),
-    milliseconds(login.connectTimeout) + perByte * text.length,
+    () => outcome.reject(notStartedError(login)),
+    toTimerDelay(login.connectTimeout) + transferMsPerByte * text.length,
   );
   shell.write(text);
   try {
@@ -112,7 +117,7 @@ export async function runCommand(
     clearTimeout(timer);
     stopFeeding?.();
     // The host counts the channel as open until its shell has ended, which is about to happen.
-    goodbye = setTimeout(() => shell.close(), quietTime);
+    closeTimer = setTimeout(() => shell.close(), quietPeriodMs);
   }
 }
 
@@ -123,48 +128,54 @@ interface LineSettings {
   readonly mark: string | undefined;
 }
 
-function line(script: string, input: Input, { environment, limit, mark }: LineSettings): string {
+function buildCommandLine(script: string, input: Input, { environment, limit, mark }: LineSettings): string {
   if (limit > 0) return withTimeLimit(script, input, limit, mark);
   return environment === "facts" && mark === undefined
     ? inSubshell(script, input)
     : inOwnShell(script, input, mark);
 }
 
-const sizeOf = ({ stdin, stdinSize }: RunRequest): number =>
+const inputSize = ({ stdin, stdinSize }: RunRequest): number =>
   Buffer.isBuffer(stdin) ? stdin.length : (stdinSize ?? 0);
 
-function printedTooMuch({ host }: Login, isOurs: boolean): HostError {
-  const most = `${mostBytes / 2 ** 20} MiB`;
-  if (isOurs) return tooMuch(host, `${host} sent a response larger than ${most}`);
+function outputLimitError({ host }: Login, isOurs: boolean): HostError {
+  const most = `${maxResponseBytes / 2 ** 20} MiB`;
+  if (isOurs) return excessOutputError(host, `${host} sent a response larger than ${most}`);
   const advice =
     "Conn3x stopped reading the output, but the command may still be running. Redirect its output to a file.";
-  return tooMuch(host, `The command on ${host} printed more than ${most}`, advice);
+  return excessOutputError(host, `The command on ${host} printed more than ${most}`, advice);
 }
 
-function tooLong(login: Login, limit: number): HostError {
+function commandTimeoutError(login: Login, limit: number): HostError {
   const message = `The command on ${login.host} took longer than ${limit} s and was stopped`;
   return new HostError("timeout", login.host, message, "", true);
 }
 
 /** The shell is there, and has only to read the request. */
-function notBegun({ host, connectTimeout }: Login): HostError {
+function notStartedError({ host, connectTimeout }: Login): HostError {
   const message = `The shell on ${host} did not start the command within ${connectTimeout} s`;
-  return new SilentHost("timeout", host, message, "Increase connect_timeout to wait longer.", true);
+  return new UnresponsiveHostError(
+    "timeout",
+    host,
+    message,
+    "Increase connect_timeout to wait longer.",
+    true,
+  );
 }
 
 /** The host stops what takes too long and says so: where it reported nothing, nobody knows. */
-function unheardOf(login: Login, limit: number): HostError {
-  return new SilentHost(
+function noResultError(login: Login, limit: number): HostError {
+  return new UnresponsiveHostError(
     "timeout",
     login.host,
-    `The command on ${login.host} exceeded its timeout of ${limit} s, and the host sent no result within another ${grace} s`,
+    `The command on ${login.host} exceeded its timeout of ${limit} s, and the host sent no result within another ${graceSeconds} s`,
     "The host may have stopped responding, and the command may still be running on it.",
     true,
   );
 }
 
 /** @param lost why the connection ended, if it did */
-function orphaned(login: Login, lost: HostError | undefined, tracked = false): HostError {
+function orphanedCommandError(login: Login, lost: HostError | undefined, tracked = false): HostError {
   const message = `${login.host} closed the SSH channel without reporting the command's exit status`;
   const orphan = tracked
     ? "The command may still be running on the host. The next apply waits for it to finish before starting the same operation again."

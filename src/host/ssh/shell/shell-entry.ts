@@ -3,16 +3,16 @@
  * explains the error.
  */
 import { createBecomeDialogue, needsDialogue } from "../auth/become-dialogue.ts";
-import { deferred, milliseconds } from "../concurrency.ts";
+import { deferred, toTimerDelay } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
 import type { ShellEvents, Stream } from "./marks.ts";
 import { createMarkReader } from "./marks.ts";
-import { explainNoShell } from "./no-shell.ts";
+import { shellStartError } from "./no-shell.ts";
 import { bootstrapLine, type Environment } from "./shell-lines.ts";
 
-export interface ShellEntry {
+export interface ShellStartup {
   /** The command to run. */
   readonly bootstrap: string;
   /** For the channel. */
@@ -28,20 +28,20 @@ export interface ShellEntry {
   /** Bytes of a stream since its last mark. */
   rest(stream: Stream): Buffer;
   /** When bytes last came, by `performance.now()`. */
-  lastHeard(): number;
+  lastActivity(): number;
   /** How many bytes have come. */
   received(): number;
 }
 
 /** Characters of each stream that are kept for messages. */
-const transcript = 2000;
+const maxTranscriptLength = 2000;
 /** Bytes that may come before our shell is there: of start-up files, messages of the day, and of who asks for a password. */
-const longestEntry = 256 * 1024;
+const maxStartupBytes = 256 * 1024;
 /** Milliseconds for what a command printed to follow its exit status. */
-const lastWords = 300;
+const exitGraceMs = 300;
 
 /** What an entry has to do with. */
-export interface EntrySettings {
+export interface StartupSettings {
   readonly login: Login;
   readonly environment: Environment;
   /** Whether both of the channel's streams are one terminal. */
@@ -52,7 +52,7 @@ export interface EntrySettings {
   readonly token: string;
 }
 
-export function createShellEntry(settings: EntrySettings, events: ShellEvents): ShellEntry {
+export function createShellStartup(settings: StartupSettings, events: ShellEvents): ShellStartup {
   const { login, environment, terminal, nonce, token } = settings;
   const ready = deferred<void>();
   const up = deferred<void>();
@@ -60,18 +60,25 @@ export function createShellEntry(settings: EntrySettings, events: ShellEvents): 
   const executed = { stdout: false, stderr: false };
   let stage: "login" | "become" | "shell" | "up" | "over" = "login";
   let status: number | undefined;
-  let heard = performance.now();
+  let lastActivity = performance.now();
   let received = 0;
   let channel: Channel | undefined;
   let timer: NodeJS.Timeout | undefined;
 
   /** Bytes until our shell was there. */
-  let before = 0;
+  let startupBytes = 0;
 
   const giveUp = (why: "timeout" | "ended" | "flood" | HostError): void => {
     if (stage === "up" || stage === "over") return;
-    const end = { stage, why, status, printed, terminal, answered: dialogue?.answered() ?? false } as const;
-    const error = why instanceof HostError ? why : explainNoShell(login, { ...end, why });
+    const end = {
+      stage,
+      why,
+      status,
+      printed,
+      terminal,
+      answered: dialogue?.hasSentPassword() ?? false,
+    } as const;
+    const error = why instanceof HostError ? why : shellStartError(login, { ...end, why });
     stage = "over";
     clearTimeout(timer);
     dialogue?.close();
@@ -119,33 +126,33 @@ export function createShellEntry(settings: EntrySettings, events: ShellEvents): 
     createMarkReader(token, (content, label) => onMark(streamOf(stream, label), content, label));
   const readers = { stdout: reader("stdout"), stderr: reader("stderr") };
 
-  const take = (stream: Stream, chunk: Buffer): void => {
-    heard = performance.now();
+  const onData = (stream: Stream, chunk: Buffer): void => {
+    lastActivity = performance.now();
     received += chunk.length;
     if (stage === "over") return;
     if (stage !== "up") {
-      const last = chunk.subarray(-transcript).toString("latin1");
-      printed[stream] = (printed[stream] + last).slice(-transcript);
+      const last = chunk.subarray(-maxTranscriptLength).toString("latin1");
+      printed[stream] = (printed[stream] + last).slice(-maxTranscriptLength);
     }
     if (stage === "login" || stage === "become") {
-      before += chunk.length;
-      if (before > longestEntry) {
+      startupBytes += chunk.length;
+      if (startupBytes > maxStartupBytes) {
         giveUp("flood");
         return;
       }
     }
-    pass(stream, chunk);
+    dispatch(stream, chunk);
     if (!isEntered()) return;
-    if (readers.stdout.size() + readers.stderr.size() > events.most()) events.flooded();
+    if (readers.stdout.size() + readers.stderr.size() > events.maxBytes()) events.flooded();
   };
   const isEntered = (): boolean => stage === "shell" || stage === "up";
-  const pass = (stream: Stream, chunk: Buffer): void => {
-    if (stage === "become") return void dialogue?.take(stream, chunk);
+  const dispatch = (stream: Stream, chunk: Buffer): void => {
+    if (stage === "become") return void dialogue?.push(stream, chunk);
     if (stage !== "login" || stream === "stderr") return void readers[stream].push(chunk);
     greeting.push(chunk);
     const entered = stage as string;
     if (entered === "shell") readers.stdout.push(greeting.rest());
-    else if (entered === "become") dialogue?.take("stdout", greeting.rest());
+    else if (entered === "become") dialogue?.push("stdout", greeting.rest());
   };
 
   return {
@@ -154,13 +161,13 @@ export function createShellEntry(settings: EntrySettings, events: ShellEvents): 
         ? `echo ${nonce}; ${dialogue.command}`
         : bootstrapLine(nonce, login, environment, dialogue !== undefined),
     channelEvents: {
-      stdout: (chunk) => take("stdout", chunk),
-      stderr: (chunk) => take("stderr", chunk),
+      stdout: (chunk) => onData("stdout", chunk),
+      stderr: (chunk) => onData("stderr", chunk),
       exit(code) {
         status = code;
-        heard = performance.now();
+        lastActivity = performance.now();
         if (stage === "up") events.exited?.(code);
-        else setTimeout(() => giveUp("ended"), lastWords);
+        else setTimeout(() => giveUp("ended"), exitGraceMs);
       },
       closed(lost) {
         const wasUp = stage === "up";
@@ -174,7 +181,7 @@ export function createShellEntry(settings: EntrySettings, events: ShellEvents): 
     attach(opened) {
       channel = opened;
       // One limit for all that follows: each part of it could come in the last moment.
-      timer = setTimeout(() => giveUp("timeout"), milliseconds(login.connectTimeout));
+      timer = setTimeout(() => giveUp("timeout"), toTimerDelay(login.connectTimeout));
     },
     leave() {
       stage = "over";
@@ -182,7 +189,7 @@ export function createShellEntry(settings: EntrySettings, events: ShellEvents): 
       clearTimeout(timer);
     },
     rest: (stream) => readers[stream].rest(),
-    lastHeard: () => heard,
+    lastActivity: () => lastActivity,
     received: () => received,
   };
 }

@@ -4,7 +4,7 @@
  */
 
 /** Variables that change a tool's output, options or files, by who reads them. */
-const oddities: Readonly<Record<string, readonly string[]>> = {
+const interferingVariables: Readonly<Record<string, readonly string[]>> = {
   "environ(7), gettext(3): the language": ["LANGUAGE"],
   "sh(1): words, start-up files, where `cd` looks and what it prints": [
     "IFS",
@@ -63,7 +63,7 @@ const oddities: Readonly<Record<string, readonly string[]>> = {
   "dpkg(1), apt.conf(5)": ["DPKG_COLORS", "DPKG_ROOT", "DPKG_ADMINDIR", "DPKG_FORCE", "APT_CONFIG"],
 };
 
-export const unsetOddities = `unset ${Object.values(oddities).flat().join(" ")}`;
+export const unsetInterferingVariables = `unset ${Object.values(interferingVariables).flat().join(" ")}`;
 
 /**
  * Options that a bash takes from SHELLOPTS and BASHOPTS, which it lets nobody unset: tracing would repeat each script on

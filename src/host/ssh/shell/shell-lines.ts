@@ -9,9 +9,9 @@ import { quote } from "../../shell/script.ts";
 import { slowly } from "../../shell/slowly.ts";
 import type { Login } from "../login/login.ts";
 import { slowLabel } from "./answers.ts";
-import { type ChainLink, chained } from "./chain.ts";
+import { guardWithPipeline, type PipelineSlot } from "./chain.ts";
 import { markVariable } from "./operation-mark.ts";
-import { shellOptions, unsetOddities } from "./shell-environment.ts";
+import { shellOptions, unsetInterferingVariables } from "./shell-environment.ts";
 
 /** Directories of system tools that a login user's PATH often lacks; appended, so that nothing is shadowed. */
 const sbin = "/usr/local/sbin:/usr/sbin:/sbin";
@@ -35,15 +35,15 @@ export function bootstrapLine(
   environment: Environment,
   dialogue = false,
 ): string {
-  const english = environment === "facts" ? "env LC_ALL=C " : "";
-  return `echo ${nonce}; exec ${dialogue ? "/bin/sh" : `${become(login, english)}/bin/sh`}`;
+  const localePrefix = environment === "facts" ? "env LC_ALL=C " : "";
+  return `echo ${nonce}; exec ${dialogue ? "/bin/sh" : `${becomePrefix(login, localePrefix)}/bin/sh`}`;
 }
 
-function become({ become, becomeUser, becomeMethod }: Login, english: string): string {
+function becomePrefix({ become, becomeUser, becomeMethod }: Login, localePrefix: string): string {
   if (!become) return "";
   return becomeMethod === "doas"
-    ? `${english}doas -n -u ${becomeUser} `
-    : `${english}sudo -n -H -u ${becomeUser} `;
+    ? `${localePrefix}doas -n -u ${becomeUser} `
+    : `${localePrefix}sudo -n -H -u ${becomeUser} `;
 }
 
 /** User names that may stand in {@link bootstrapLine} as they are. */
@@ -55,7 +55,7 @@ export function isPlainUser(name: string): boolean {
 export function prologue(token: string, environment: Environment): string {
   const path = `PATH=\${PATH:-/usr/local/bin:/usr/bin:/bin}:${sbin}; export PATH`;
   const slow = `${slowly}() { echo ${token}${slowLabel}; }`;
-  const facts = `${unsetOddities}; LC_ALL=C; export LC_ALL; umask 022; cd /; ${slow}`;
+  const facts = `${unsetInterferingVariables}; LC_ALL=C; export LC_ALL; umask 022; cd /; ${slow}`;
   const settings = environment === "facts" ? `${path}; ${facts}` : path;
   return `${shellOptions}; ${settings}; echo ${token}-s; echo ${token}-s >&2\n`;
 }
@@ -76,9 +76,9 @@ export function requestLine(
   id: number,
   body: string,
   after: "" | "; exit" = "",
-  link?: ChainLink,
+  link?: PipelineSlot,
 ): string {
-  const run = chained(`${body}; conn3x_r=$?`, link);
+  const run = guardWithPipeline(`${body}; conn3x_r=$?`, link);
   return `echo ${token}-b${id} || exit; ${run}; echo ${token}-e${id}-$conn3x_r || exit; echo ${token}-e${id} >&2${after}\n`;
 }
 
@@ -86,23 +86,23 @@ export function requestLine(
  * As {@link requestLine}, for one of our own scripts where both streams are one terminal: what the script writes to its
  * standard error is held back (without NUL bytes) and printed after the first END mark.
  */
-export function terminalRequestLine(token: string, id: number, script: string, link?: ChainLink): string {
+export function terminalRequestLine(token: string, id: number, script: string, link?: PipelineSlot): string {
   const body = `${inSubshell(script, "nothing")} 2>&1 >&4 4>&-; conn3x_r=$?; echo .; exit $conn3x_r`;
-  const held = chained(`{ conn3x_e=$( ${body} ); conn3x_r=$?; } 4>&1`, link);
+  const held = guardWithPipeline(`{ conn3x_e=$( ${body} ); conn3x_r=$?; } 4>&1`, link);
   return `echo ${token}-b${id} || exit; ${held}; echo ${token}-e${id}-$conn3x_r || exit; printf %s "\${conn3x_e%.}"; echo ${token}-e${id}\n`;
 }
 
 /** On a terminal there is no end of input: as many bytes as come. */
-export function counted(bytes: number, body: string): string {
+export function withInputLength(bytes: number, body: string): string {
   return `head -c ${bytes} | { ${body}; }`;
 }
 
 /** A leading blank keeps a script that starts with `-` from being read as an option of `eval`. */
-export const evaluated = (script: string): string => `eval ${quote(` ${script}\n`)}`;
+export const toEvalCommand = (script: string): string => `eval ${quote(` ${script}\n`)}`;
 
 /** Runs one of our own scripts in a subshell: `exit`, `cd`, variables and syntax errors stay inside. */
 export function inSubshell(script: string, input: Input): string {
-  return `( ${evaluated(script)} )${input === "nothing" ? " </dev/null" : ""}`;
+  return `( ${toEvalCommand(script)} )${input === "nothing" ? " </dev/null" : ""}`;
 }
 
 /**
@@ -113,7 +113,7 @@ export function inSubshell(script: string, input: Input): string {
  */
 export function inOwnShell(script: string, input: Input, mark?: string): string {
   const run = `/bin/sh -c ${quote(readAndEval)}`;
-  return piped(script, input, mark === undefined ? run : marked(mark, "", `${run}; exit $?`));
+  return pipeScript(script, input, mark === undefined ? run : markedShell(mark, "", `${run}; exit $?`));
 }
 
 /**
@@ -128,15 +128,15 @@ export function withTimeLimit(script: string, input: Input, seconds: number, mar
   const run = `trap : HUP INT QUIT TERM; /bin/sh -c ${quote(readAndEval)}; conn3x_r=$?`;
   const inner = `${findSetsid}; ${watcher}; ${run}; ${endWatcher}; exit $conn3x_r`;
   const shell =
-    mark === undefined ? `$conn3x_s /bin/sh -c ${quote(inner)}` : marked(mark, "$conn3x_s", inner);
-  return `${findSetsid}; ${piped(script, input, shell)}`;
+    mark === undefined ? `$conn3x_s /bin/sh -c ${quote(inner)}` : markedShell(mark, "$conn3x_s", inner);
+  return `${findSetsid}; ${pipeScript(script, input, shell)}`;
 }
 
 /** A shell with a mark in its environment that nothing which it starts inherits. */
-const marked = (mark: string, prefix: string, text: string): string =>
+const markedShell = (mark: string, prefix: string, text: string): string =>
   `${markVariable}=${mark} ${prefix} /bin/sh -c ${quote(`unset ${markVariable}; ${text}`)}`;
 
-function piped(script: string, input: Input, shell: string): string {
+function pipeScript(script: string, input: Input, shell: string): string {
   return `{ printf %s ${quote(script)} | ${shell}; } 3<${input === "nothing" ? "/dev/null" : "&0"}`;
 }
 

@@ -9,7 +9,7 @@ import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
 import type { ShellEvents, Stream } from "./marks.ts";
-import { createShellEntry } from "./shell-entry.ts";
+import { createShellStartup } from "./shell-entry.ts";
 import type { Environment } from "./shell-lines.ts";
 import { isPlainUser, prologue } from "./shell-lines.ts";
 
@@ -30,7 +30,7 @@ export interface Shell {
   /** Bytes of a stream since its last mark. */
   rest(stream: Stream): Buffer;
   /** When bytes last came, by `performance.now()`. */
-  lastHeard(): number;
+  lastActivity(): number;
   /** How many bytes have come. */
   received(): number;
 }
@@ -68,27 +68,27 @@ export async function openShell(
   }
   const nonce = `READY-${randomBytes(8).toString("hex")}`;
   const token = `conn3x-${randomBytes(12).toString("hex")}`;
-  const entry = createShellEntry({ login, environment, terminal, nonce, token }, events);
-  const channel = await open(entry.bootstrap, entry.channelEvents, terminal);
-  entry.attach(channel);
-  await entry.ready;
-  let before = prologue(token, environment);
+  const startup = createShellStartup({ login, environment, terminal, nonce, token }, events);
+  const channel = await open(startup.bootstrap, startup.channelEvents, terminal);
+  startup.attach(channel);
+  await startup.ready;
+  let unsentPrologue = prologue(token, environment);
   return {
     token,
-    up: entry.up,
+    up: startup.up,
     write(data) {
-      if (before === "" && Buffer.isBuffer(data)) return channel.write(data);
-      channel.write(Buffer.concat([Buffer.from(before), Buffer.from(data as string)]));
-      before = "";
+      if (unsentPrologue === "" && Buffer.isBuffer(data)) return channel.write(data);
+      channel.write(Buffer.concat([Buffer.from(unsentPrologue), Buffer.from(data as string)]));
+      unsentPrologue = "";
     },
     drained: async () => channel.drained?.(),
     end: () => channel.end(),
     close() {
-      entry.leave();
+      startup.leave();
       channel.close();
     },
-    rest: entry.rest,
-    lastHeard: entry.lastHeard,
-    received: entry.received,
+    rest: startup.rest,
+    lastActivity: startup.lastActivity,
+    received: startup.received,
   };
 }

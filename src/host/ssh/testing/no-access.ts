@@ -1,9 +1,9 @@
 /**
  * @module The access of sessions that stand in for hosts: nobody is logged in.
  */
-import type { Access } from "../session.ts";
+import type { SessionAccess } from "../session.ts";
 
-export const noAccess: Access = {
+export const noAccess: SessionAccess = {
   current: () => undefined,
   actsAs: () => false,
   logInAgain: () => Promise.reject(new Error("this session has no host to log in to")),

@@ -22,7 +22,7 @@ export interface ContractLimits {
 }
 
 /** All events of a channel, in order. */
-interface Reported {
+interface ChannelRecording {
   readonly stdout: string;
   readonly stderr: string;
   readonly events: readonly string[];
@@ -30,11 +30,11 @@ interface Reported {
 }
 
 /** Opens a channel, hands it to `use`, and waits for its end. */
-async function report(
+async function recordChannel(
   connection: Connection,
   command: string,
   use: (channel: Channel) => void = (c) => c.end(),
-): Promise<Reported> {
+): Promise<ChannelRecording> {
   let stdout = "";
   let stderr = "";
   const events: string[] = [];
@@ -66,7 +66,7 @@ async function report(
  * @param name of the transport
  * @param start makes a host of its own for these tests
  */
-export function transportContract(
+export function describeTransportContract(
   name: string,
   start: () => Promise<ContractHost>,
   limits: ContractLimits = {},
@@ -86,7 +86,7 @@ export function transportContract(
     });
 
     it("carries input, both streams and the status, byte by byte", async () => {
-      const reported = await report(connection, "cat; printf '\\377\\000' >&2; exit 7", (channel) => {
+      const reported = await recordChannel(connection, "cat; printf '\\377\\000' >&2; exit 7", (channel) => {
         channel.write(Buffer.from("a\0b"));
         channel.write(Buffer.from("\xff", "latin1"));
         channel.end();
@@ -98,30 +98,30 @@ export function transportContract(
 
     it("tells everything of a command that is over at once", async () => {
       for (let i = 0; i < 20; i++) {
-        expect(await report(connection, "echo out; echo err >&2; exit 3")).toMatchObject({
+        expect(await recordChannel(connection, "echo out; echo err >&2; exit 3")).toMatchObject({
           stdout: "out\n",
           stderr: "err\n",
         });
       }
-      expect((await report(connection, "exit 0")).events).toEqual(["exit 0", "closed"]);
+      expect((await recordChannel(connection, "exit 0")).events).toEqual(["exit 0", "closed"]);
     });
 
     it("tells a signal as 128 and its number", async () => {
-      expect((await report(connection, "kill -TERM $$")).events).toEqual([
+      expect((await recordChannel(connection, "kill -TERM $$")).events).toEqual([
         limits.signals === false ? "exit 255" : "exit 143",
         "closed",
       ]);
     });
 
     it("tells the end of a command before that of its children", async () => {
-      const reported = await report(connection, "(sleep 0.4; echo late) & exit 0");
+      const reported = await recordChannel(connection, "(sleep 0.4; echo late) & exit 0");
       expect(reported.events).toEqual(
         limits.exitWithStreams ? ["stdout", "exit 0", "closed"] : ["exit 0", "stdout", "closed"],
       );
     });
 
     it("carries much in both directions", async () => {
-      const reported = await report(
+      const reported = await recordChannel(
         connection,
         "{ head -c 5000000 /dev/zero | tr '\\0' z; } >&2 & cat; wait",
         (channel) => {
@@ -138,7 +138,9 @@ export function transportContract(
     });
 
     it("has channels side by side", async () => {
-      const all = await Promise.all([1, 2, 3, 4, 5].map((i) => report(connection, `sleep 0.1; echo ${i}`)));
+      const all = await Promise.all(
+        [1, 2, 3, 4, 5].map((i) => recordChannel(connection, `sleep 0.1; echo ${i}`)),
+      );
       expect(all.map(({ stdout }) => stdout)).toEqual(["1\n", "2\n", "3\n", "4\n", "5\n"]);
     });
 
@@ -161,11 +163,11 @@ export function transportContract(
 
     it("ends, and says so to whatever is open", async () => {
       const own = await connect();
-      const open = report(own, "sleep 5", () => void own.end());
+      const open = recordChannel(own, "sleep 5", () => void own.end());
       expect((await open).lost).toMatchObject({ code: "closed" });
       expect(await own.ended).toBeUndefined();
       await own.end();
-      await expect(report(own, "true")).rejects.toMatchObject({ code: "closed" });
+      await expect(recordChannel(own, "true")).rejects.toMatchObject({ code: "closed" });
     });
 
     it("gives up connecting when told to", async () => {

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { quote } from "../../shell/script.ts";
-import { createConcealer } from "./concealer.ts";
+import { createRedactor } from "./concealer.ts";
 
-const concealing = (...secrets: string[]) => {
-  const concealer = createConcealer();
+const redactorWith = (...secrets: string[]) => {
+  const concealer = createRedactor();
   for (const secret of secrets) concealer.add(secret);
   return concealer;
 };
@@ -20,18 +20,18 @@ describe("conceal", () => {
     ],
     ["nowhere", "hunter 2", "hunter 2"],
   ])("finds it %s", (_, text, expected) => {
-    expect(concealing("hunter2").conceal(text)).toEqual(
+    expect(redactorWith("hunter2").conceal(text)).toEqual(
       typeof expected === "string" ? expected : expect.stringMatching(expected),
     );
   });
 
   test("finds each line of a key, and what begins with another secret", () => {
-    const { conceal } = concealing("first line\nsecond line\n", "hunt", "hunter2");
+    const { conceal } = redactorWith("first line\nsecond line\n", "hunt", "hunter2");
     expect(conceal("a second line, hunter2, hunt")).toBe("a (secret), (secret), (secret)");
   });
 
   test("finds what JSON and URLs make of it", () => {
-    const { conceal } = concealing('a"b\\c d');
+    const { conceal } = redactorWith('a"b\\c d');
     expect(conceal(JSON.stringify({ x: 'a"b\\c d' }))).toBe('{"x":"(secret)"}');
     expect(conceal(`?q=${encodeURIComponent('a"b\\c d')}`)).toBe("?q=(secret)");
   });
@@ -40,7 +40,7 @@ describe("conceal", () => {
     fc.assert(
       fc.property(fc.string({ minLength: 4, maxLength: 12 }), (secret) => {
         fc.pre(!secret.includes("\0") && !"'(secret)'".includes(secret) && !/^[')(]*$/.test(secret));
-        const { conceal } = concealing(secret);
+        const { conceal } = redactorWith(secret);
         for (const text of [secret, `a ${quote(secret)} b`, quote(quote(secret))]) {
           expect(conceal(text)).toContain("(secret)");
           expect(conceal(text)).not.toContain(secret);
@@ -51,8 +51,8 @@ describe("conceal", () => {
 });
 
 test("what is too short to be found is told of", () => {
-  expect(concealing("hunter2", "").hasShort()).toBe(false);
-  const { conceal, hasShort } = concealing("abc");
+  expect(redactorWith("hunter2", "").hasShortSecret()).toBe(false);
+  const { conceal, hasShortSecret: hasShort } = redactorWith("abc");
   expect(hasShort()).toBe(true);
   expect(conceal("abc")).toBe("abc");
 });

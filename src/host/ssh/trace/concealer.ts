@@ -6,7 +6,7 @@ import { createHiddenTexts, shortestHidden } from "../../../diagnostics/hidden-t
 import { secretForms } from "../../../diagnostics/secret-forms.ts";
 import { secretVariants } from "../../../diagnostics/secret-variants.ts";
 
-export interface Concealer {
+export interface Redactor {
   /** Something that no text may show from now on. */
   add(secret: string): void;
   /**
@@ -15,14 +15,14 @@ export interface Concealer {
    */
   conceal(text: string, isCut?: boolean): string;
   /** Whether something is too short to be looked for: texts that may hold it are not to be shown. */
-  hasShort(): boolean;
+  hasShortSecret(): boolean;
 }
 
 const mask = "(secret)";
 
-/** @param standsFor what the text has instead of a secret */
-export function createConcealer(standsFor = mask): Concealer {
-  const hidden = createHiddenTexts(standsFor);
+/** @param placeholder what the text has instead of a secret */
+export function createRedactor(placeholder = mask): Redactor {
+  const hidden = createHiddenTexts(placeholder);
   let short = false;
   let failed = false;
   return {
@@ -36,16 +36,16 @@ export function createConcealer(standsFor = mask): Concealer {
       }
     },
     conceal(text, isCut) {
-      if (failed) return nothing;
+      if (failed) return redactionFailedText;
       try {
         return hidden.hide(text, isCut);
       } catch {
-        return nothing;
+        return redactionFailedText;
       }
     },
-    hasShort: () => short,
+    hasShortSecret: () => short,
   };
 }
 
 /** What stands for a text in which secrets could not be looked for. */
-const nothing = "(not shown: too many secrets to redact)";
+const redactionFailedText = "(not shown: too many secrets to redact)";

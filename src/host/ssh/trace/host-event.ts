@@ -25,12 +25,12 @@ export type HostEvent = { readonly host: string } & (
       readonly milliseconds: number;
       readonly error?: string;
     }
-  | ({ readonly kind: "asked" } & Asked)
-  | ({ readonly kind: "answered" } & Answered)
+  | ({ readonly kind: "asked" } & RequestEvent)
+  | ({ readonly kind: "answered" } & ResponseEvent)
 );
 
 /** A question, or something to be done. */
-export interface Asked {
+export interface RequestEvent {
   /** Counts requests of the host. */
   readonly id: number;
   readonly request: RequestKind;
@@ -40,7 +40,7 @@ export interface Asked {
 }
 
 /** What came of the request with the same `id`. */
-export interface Answered {
+export interface ResponseEvent {
   readonly id: number;
   readonly request: RequestKind;
   readonly milliseconds: number;
@@ -56,7 +56,7 @@ export interface Answered {
 export type RequestKind = "facts" | "script" | "command" | "file";
 
 /** What its host is called in events. */
-export const logNameOf = ({ logName, host }: Pick<Login, "host" | "logName">): string => logName ?? host;
+export const hostLogName = ({ logName, host }: Pick<Login, "host" | "logName">): string => logName ?? host;
 
 export type ReportHostEvent = (event: HostEvent) => void;
 
@@ -70,7 +70,7 @@ export interface Tracing {
 }
 
 /** The event with every text of it changed. */
-export function mapTexts(event: HostEvent, change: (text: string) => string): HostEvent {
+export function mapEventStrings(event: HostEvent, change: (text: string) => string): HostEvent {
   const entries = Object.entries(event).map(([name, value]) =>
     typeof value === "string" && !["kind", "request", "host"].includes(name)
       ? [name, change(value)]

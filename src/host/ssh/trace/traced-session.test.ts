@@ -3,23 +3,23 @@ import { raw } from "../../shell/script.ts";
 import { HostError } from "../host-error.ts";
 import type { HostSession } from "../host-session.ts";
 import { resolveLogin } from "../login/resolve-login.ts";
-import type { Answer } from "../session.ts";
+import type { CommandResult } from "../session.ts";
 import { createSessionPool } from "../session-pool.ts";
 import { noAccess } from "../testing/no-access.ts";
 import type { Transport } from "../transport/transport.ts";
-import { createConcealer } from "./concealer.ts";
+import { createRedactor } from "./concealer.ts";
 import type { HostEvent } from "./host-event.ts";
-import { notWritten, tracedSession } from "./traced-session.ts";
+import { hiddenFromLog, tracedSession } from "./traced-session.ts";
 
 const login = resolveLogin({ address: "192.0.2.1", host: "web1" });
-const answer = (stdout: string | Buffer, stderr = ""): Answer => ({
+const commandResult = (stdout: string | Buffer, stderr = ""): CommandResult => ({
   status: 0,
   stdout: Buffer.from(stdout as string),
   stderr: Buffer.from(stderr),
 });
 
-function traced(
-  reply: Answer | Error,
+function createTracedSession(
+  reply: CommandResult | Error,
   { hides = false, conceal = (text: string, _isCut?: boolean) => text } = {},
 ) {
   const events: HostEvent[] = [];
@@ -47,8 +47,8 @@ function traced(
 
 describe("a request", () => {
   test("is told when it is asked and when it is answered", async () => {
-    const { session, events } = traced(answer("out", "err"));
-    expect(await session.ask(raw("stat /srv"), { purpose: "look" })).toEqual(answer("out", "err"));
+    const { session, events } = createTracedSession(commandResult("out", "err"));
+    expect(await session.ask(raw("stat /srv"), { purpose: "look" })).toEqual(commandResult("out", "err"));
     await session.run({ script: "id", ours: true });
     await session.act(raw("mkdir /srv"), { purpose: "make" });
     expect(events).toMatchObject([
@@ -62,14 +62,16 @@ describe("a request", () => {
   });
 
   test("that fails says why", async () => {
-    const { session, events } = traced(new HostError("lost", "web1", "it was lost", "Try again."));
+    const { session, events } = createTracedSession(
+      new HostError("lost", "web1", "it was lost", "Try again."),
+    );
     await expect(session.run({ script: "id" })).rejects.toThrow("it was lost");
     expect(events[1]).toMatchObject({ kind: "answered", id: 1, error: "it was lost\nTry again." });
     expect(events[1]).not.toHaveProperty("status");
   });
 
   test("never has its input or a file's content", async () => {
-    const { session, events } = traced(answer(""));
+    const { session, events } = createTracedSession(commandResult(""));
     await session.run({ script: "cat", stdin: Buffer.from("planted"), timeout: 5 });
     await session.put({ path: "/srv/a", content: Buffer.from("planted"), mode: 0o600, follow: true });
     expect(JSON.stringify(events)).not.toContain("planted");
@@ -78,22 +80,22 @@ describe("a request", () => {
   });
 
   test("has of its text and its answer what is for a log", async () => {
-    const { session, events } = traced(answer("planted and more"));
+    const { session, events } = createTracedSession(commandResult("planted and more"));
     await session.run({
       script: "echo planted",
       written: { text: "echo (secret)", output: (text) => text.replace("planted", "(secret)") },
     });
-    await session.ask(raw("cat /srv/planted"), notWritten);
+    await session.ask(raw("cat /srv/planted"), hiddenFromLog);
     expect(JSON.stringify(events)).not.toContain("planted");
     expect(events[1]).toMatchObject({ stdout: "(secret) and more" });
   });
 
   test("of the user's is left out where nobody knows what is secret in it", async () => {
-    const { session, events } = traced(answer("planted"), { hides: true });
+    const { session, events } = createTracedSession(commandResult("planted"), { hides: true });
     await session.run({ script: "echo planted", written: { purpose: "run the command" } });
     await session.put({ path: "/a", content: Buffer.from(""), follow: true, validate: "grep planted %s" });
     expect(JSON.stringify(events)).not.toContain("planted");
-    expect(events[0]).toMatchObject({ purpose: "run the command", text: notWritten.text });
+    expect(events[0]).toMatchObject({ purpose: "run the command", text: hiddenFromLog.text });
     await session.run({ script: "ours", ours: true });
     expect(events[4]).toMatchObject({ text: "ours" });
   });
@@ -101,10 +103,10 @@ describe("a request", () => {
   test("does not tell what a validation said of secret content", async () => {
     const failure = new HostError("invalid", "web1", "did not pass grep planted", "It said:\nplanted");
     const put = { path: "/a", content: Buffer.from(""), follow: true, validate: "grep planted %s" };
-    const quiet = traced(failure);
-    await expect(quiet.session.put({ ...put, written: notWritten })).rejects.toThrow();
+    const quiet = createTracedSession(failure);
+    await expect(quiet.session.put({ ...put, written: hiddenFromLog })).rejects.toThrow();
     expect(JSON.stringify(quiet.events)).not.toContain("planted");
-    const open = traced(failure);
+    const open = createTracedSession(failure);
     await expect(open.session.put(put)).rejects.toThrow();
     expect(open.events[1]).toMatchObject({ error: "did not pass grep planted\nIt said:\nplanted" });
   });
@@ -112,9 +114,12 @@ describe("a request", () => {
   test("with a long answer has its beginning, cut where no secret can be half in it", async () => {
     const conceal = (text: string): string => text.replaceAll("planted", "(secret)");
     for (const before of [16 * 1024 - 3, 64 * 1024 - 3]) {
-      const { session, events } = traced(answer(`${"x".repeat(before)}planted${"y".repeat(100_000)}`), {
-        conceal,
-      });
+      const { session, events } = createTracedSession(
+        commandResult(`${"x".repeat(before)}planted${"y".repeat(100_000)}`),
+        {
+          conceal,
+        },
+      );
       await session.ask(raw("cat"));
       const { stdout = "" } = events[1] as { stdout?: string };
       expect(stdout.length).toBeLessThan(17_000);
@@ -126,9 +131,12 @@ describe("a request", () => {
 
 test.each([70_000, 40_000])("a cut through a secret of %i characters shows none of it", async (size) => {
   const secret = Array.from({ length: size / 10 }, (_, i) => `${i}`.padStart(10, "s")).join("");
-  const { add, conceal } = createConcealer();
+  const { add, conceal } = createRedactor();
   add(secret);
-  const { session, events } = traced(answer(`before 🔑${secret} after ${"y".repeat(100_000)}`), { conceal });
+  const { session, events } = createTracedSession(
+    commandResult(`before 🔑${secret} after ${"y".repeat(100_000)}`),
+    { conceal },
+  );
   await session.ask(raw("cat"));
   const { stdout = "" } = events.find(({ kind }) => kind === "answered") as { stdout?: string };
   expect(stdout).toMatch(/^before 🔑\(secret\)/);

@@ -2,20 +2,20 @@
  * @module A session that reports its requests and their answers as events.
  */
 import { StringDecoder } from "node:string_decoder";
-import { ChainBroken, HostError } from "../host-error.ts";
+import { HostError, PipelineAbortedError } from "../host-error.ts";
 import type { HostSession } from "../host-session.ts";
-import type { Answer, FilePut, RunRequest, Written } from "../session.ts";
-import { type HostEvent, logNameOf, type RequestKind } from "./host-event.ts";
-import { inWords } from "./traced-transport.ts";
+import type { CommandResult, FilePut, LogOptions, RunRequest } from "../session.ts";
+import { type HostEvent, hostLogName, type RequestKind } from "./host-event.ts";
+import { describeError } from "./traced-transport.ts";
 
 const hiddenRequest = "(not shown: may contain sensitive values)";
 
 /** Replaces a request that may contain a secret in the log. */
-export const notWritten: Written = { text: hiddenRequest, output: () => hiddenRequest };
+export const hiddenFromLog: LogOptions = { text: hiddenRequest, output: () => hiddenRequest };
 
 /** Most bytes of a stream that are looked at, and most characters of it that are reported. */
-const mostBytes = 64 * 1024;
-const mostCharacters = 16 * 1024;
+const maxLoggedBytes = 64 * 1024;
+const maxLoggedCharacters = 16 * 1024;
 
 export interface SessionTracing {
   report(event: HostEvent): void;
@@ -29,26 +29,26 @@ export interface SessionTracing {
 }
 
 export function tracedSession(session: HostSession, tracing: SessionTracing): HostSession {
-  const host = logNameOf(session.login);
+  const host = hostLogName(session.login);
   let requests = 0;
 
   /** Reports a request before and after `work`. */
-  const follow = async <T>(
+  const traceRequest = async <T>(
     request: RequestKind,
     text: string,
-    { purpose, output = asItIs, ...written }: Written,
+    { purpose, output = unchangedText, ...written }: LogOptions,
     work: () => Promise<T>,
-    answerOf: (result: T) => Partial<Answer>,
+    toCommandResult: (result: T) => Partial<CommandResult>,
   ): Promise<T> => {
-    const hides = output === notWritten.output;
+    const hides = output === hiddenFromLog.output;
     const id = ++requests;
-    const asked = written.text ?? text;
-    tracing.report({ host, kind: "asked", id, request, ...(purpose && { purpose }), text: asked });
+    const loggedText = written.text ?? text;
+    tracing.report({ host, kind: "asked", id, request, ...(purpose && { purpose }), text: loggedText });
     const began = performance.now();
     const took = (): number => performance.now() - began;
     try {
       const result = await work();
-      const { status, stdout, stderr } = answerOf(result);
+      const { status, stdout, stderr } = toCommandResult(result);
       tracing.report({
         host,
         kind: "answered",
@@ -56,62 +56,78 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
         request,
         milliseconds: took(),
         ...(status === undefined ? {} : { status }),
-        ...(stdout?.length ? { stdout: shown(stdout, output) } : {}),
-        ...(stderr?.length ? { stderr: shown(stderr, output) } : {}),
+        ...(stdout?.length ? { stdout: formatOutput(stdout, output) } : {}),
+        ...(stderr?.length ? { stderr: formatOutput(stderr, output) } : {}),
       });
       return result;
     } catch (error) {
       const reason =
-        error instanceof ChainBroken ? "skipped because an earlier request did not succeed" : inWords(error);
-      const message = hides && isOfUsers(error) ? "the content did not pass validation" : reason;
+        error instanceof PipelineAbortedError
+          ? "skipped because an earlier request did not succeed"
+          : describeError(error);
+      const message = hides && isValidationError(error) ? "the content did not pass validation" : reason;
       tracing.report({ host, kind: "answered", id, request, milliseconds: took(), error: message });
       throw error;
     }
   };
-  const shown = (bytes: Buffer, output: (text: string) => string): string => {
-    const isCut = bytes.length > mostBytes;
+  const formatOutput = (bytes: Buffer, output: (text: string) => string): string => {
+    const isCut = bytes.length > maxLoggedBytes;
     // Without a character that is not whole: it would be another.
-    const whole = new StringDecoder("utf8").write(bytes.subarray(0, mostBytes));
+    const whole = new StringDecoder("utf8").write(bytes.subarray(0, maxLoggedBytes));
     const text = output(tracing.conceal(isCut ? whole : bytes.toString("utf8"), isCut));
-    return isCut || text.length > mostCharacters
-      ? `${text.slice(0, mostCharacters)}\n… (${bytes.length} bytes in total)`
+    return isCut || text.length > maxLoggedCharacters
+      ? `${text.slice(0, maxLoggedCharacters)}\n… (${bytes.length} bytes in total)`
       : text;
   };
-  const writtenOf = (written: Written | undefined, isUsers: boolean): Written =>
-    isUsers && tracing.hidesCommands()
-      ? { ...notWritten, ...(written?.purpose && { purpose: written.purpose }) }
+  const effectiveLogOptions = (written: LogOptions | undefined, isUserCommand: boolean): LogOptions =>
+    isUserCommand && tracing.hidesCommands()
+      ? { ...hiddenFromLog, ...(written?.purpose && { purpose: written.purpose }) }
       : (written ?? {});
 
   return {
     ...session,
     ask: (script, written, most) =>
-      follow("facts", script.text, written ?? {}, () => session.ask(script, written, most), itself),
+      traceRequest(
+        "facts",
+        script.text,
+        written ?? {},
+        () => session.ask(script, written, most),
+        unchangedResult,
+      ),
     act: (script, written, link) =>
-      follow("facts", script.text, written ?? {}, () => session.act(script, written, link), itself),
+      traceRequest(
+        "facts",
+        script.text,
+        written ?? {},
+        () => session.act(script, written, link),
+        unchangedResult,
+      ),
     run(request) {
-      const written = writtenOf(request.written, request.ours !== true);
+      const written = effectiveLogOptions(request.written, request.ours !== true);
       const text = withSettings(request, written.text ?? request.script);
       const kind = request.ours ? "script" : "command";
-      return follow(kind, text, { ...written, text }, () => session.run(request), itself);
+      return traceRequest(kind, text, { ...written, text }, () => session.run(request), unchangedResult);
     },
     put: (request, onQueued) =>
-      follow(
+      traceRequest(
         "file",
-        putText(request),
-        request.validate === undefined ? {} : withoutValidation(request, writtenOf(request.written, true)),
+        describePut(request),
+        request.validate === undefined
+          ? {}
+          : hideValidation(request, effectiveLogOptions(request.written, true)),
         () => session.put(request, onQueued),
         () => ({}),
       ),
     putNew: (files, link) =>
-      follow(
+      traceRequest(
         "file",
-        files.map(putText).join("\n"),
+        files.map(describePut).join("\n"),
         {},
         () => session.putNew(files, link),
-        ({ error }) => (error === undefined ? {} : { stderr: Buffer.from(inWords(error)) }),
+        ({ error }) => (error === undefined ? {} : { stderr: Buffer.from(describeError(error)) }),
       ),
     leftRunning: (requests) =>
-      follow(
+      traceRequest(
         "facts",
         "check whether the command is still running from an earlier run",
         {},
@@ -122,10 +138,10 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
 }
 
 /** The text of a validation is in it, and what that reported of the content. */
-const isOfUsers = (error: unknown): boolean => error instanceof HostError && error.code === "invalid";
+const isValidationError = (error: unknown): boolean => error instanceof HostError && error.code === "invalid";
 
-const asItIs = (text: string): string => text;
-const itself = (answer: Answer): Answer => answer;
+const unchangedText = (text: string): string => text;
+const unchangedResult = (result: CommandResult): CommandResult => result;
 
 const withSettings = ({ stdin, stdinSize, timeout }: RunRequest, script: string): string => {
   const size = Buffer.isBuffer(stdin) ? stdin.length : stdinSize;
@@ -137,13 +153,13 @@ const withSettings = ({ stdin, stdinSize, timeout }: RunRequest, script: string)
 };
 
 /** Where the validation is not to be shown, what it says of the content is not either. */
-const withoutValidation = (request: FilePut, written: Written): Written =>
-  written.text === notWritten.text
-    ? { ...written, text: putText({ ...request, validate: "a hidden command" }) }
+const hideValidation = (request: FilePut, written: LogOptions): LogOptions =>
+  written.text === hiddenFromLog.text
+    ? { ...written, text: describePut({ ...request, validate: "a hidden command" }) }
     : written;
 
 /** Never the content, nor its hash. */
-function putText(request: FilePut): string {
+function describePut(request: FilePut): string {
   const { path, content, mode, owner, group, follow, validate, backup, inPlace } = request;
   const size = Buffer.isBuffer(content) ? content.length : content.size;
   return [

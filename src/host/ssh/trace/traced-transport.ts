@@ -3,13 +3,13 @@
  */
 import { unexpectedLocation } from "../../../diagnostics/defect.ts";
 import { HostError } from "../host-error.ts";
-import { ChannelRefused, type Connection, type Transport } from "../transport/transport.ts";
-import { logNameOf, type ReportHostEvent } from "./host-event.ts";
+import { ChannelRefusedError, type Connection, type Transport } from "../transport/transport.ts";
+import { hostLogName, type ReportHostEvent } from "./host-event.ts";
 
 export const tracedTransport = (transport: Transport, report: ReportHostEvent): Transport => ({
   async connect(login, signal) {
     const { address, port, user, become, becomeUser, becomeMethod } = login;
-    const host = logNameOf(login);
+    const host = hostLogName(login);
     const began = performance.now();
     const becomes = become ? { becomes: `${becomeUser} with ${becomeMethod}` } : {};
     report({ host, kind: "connecting", address, port, user, ...becomes });
@@ -19,16 +19,16 @@ export const tracedTransport = (transport: Transport, report: ReportHostEvent): 
       connection.ended.then((error) =>
         report({ host, kind: "disconnected", ...(error && { error: error.message }) }),
       );
-      return traced(connection, host, report);
+      return tracedConnection(connection, host, report);
     } catch (error) {
       const milliseconds = performance.now() - began;
-      report({ host, kind: "not_connected", milliseconds, error: inWords(error) });
+      report({ host, kind: "not_connected", milliseconds, error: describeError(error) });
       throw error;
     }
   },
 });
 
-const traced = (connection: Connection, host: string, report: ReportHostEvent): Connection => ({
+const tracedConnection = (connection: Connection, host: string, report: ReportHostEvent): Connection => ({
   ...connection,
   async open(command, events, terminal) {
     const began = performance.now();
@@ -45,15 +45,15 @@ const traced = (connection: Connection, host: string, report: ReportHostEvent): 
       opened();
       return channel;
     } catch (error) {
-      opened(inWords(error));
+      opened(describeError(error));
       throw error;
     }
   },
 });
 
 /** An error as text for a person, with what to do about it. */
-export function inWords(error: unknown): string {
-  if (error instanceof ChannelRefused) return error.message;
+export function describeError(error: unknown): string {
+  if (error instanceof ChannelRefusedError) return error.message;
   if (!(error instanceof HostError)) return unexpectedLocation(error);
   return error.advice === "" ? error.message : `${error.message}\n${error.advice}`;
 }

@@ -6,7 +6,7 @@ import type { Duplex } from "node:stream";
 import ssh2 from "ssh2";
 import { certificateSuffix } from "../auth/certificate.ts";
 import type { Ssh2Error } from "./ssh2-errors.ts";
-import { DroppedEarly } from "./ssh2-errors.ts";
+import { HandshakeDroppedError } from "./ssh2-errors.ts";
 
 /** The replies of a key exchange that start with the host key: RFC 4253, 8, RFC 5656, 7.1 and RFC 4419, 5. */
 const replyMessages: readonly number[] = [31, 33];
@@ -19,7 +19,7 @@ const maxHandshakeSize = 256 * 1024;
  *
  * @param signal closes the stream
  * @returns the unverified certificate in SSH wire format; undefined if the server has none, or shares no algorithm with us
- * @throws DroppedEarly if the stream ends before the reply
+ * @throws HandshakeDroppedError if the stream ends before the reply
  */
 export function probeHostCertificate(
   stream: Duplex,
@@ -28,7 +28,8 @@ export function probeHostCertificate(
 ): Promise<Buffer | undefined> {
   const client = new ssh2.Client();
   return new Promise<Buffer | undefined>((resolve, reject) => {
-    const dropped = (): void => reject(new DroppedEarly("the host certificate could not be checked"));
+    const dropped = (): void =>
+      reject(new HandshakeDroppedError("the host certificate could not be checked"));
     if (signal.aborted) return dropped();
     signal.addEventListener("abort", dropped, { once: true });
     client.on("close", dropped);
@@ -57,14 +58,14 @@ type NameList = { readonly array: readonly string[] };
 type Direction = Readonly<Record<string, NameList>>;
 
 /** The part of `ssh2`'s internal KEXINIT message that is needed to build another one. */
-interface Offer {
+interface KexInitMessage {
   readonly lists: Readonly<Record<"kex" | "serverHostKey", NameList> & Record<"cs" | "sc", Direction>>;
-  readonly constructor: new (lists: unknown) => Offer;
+  readonly constructor: new (lists: unknown) => KexInitMessage;
 }
 
 /** The public `algorithms` option rejects the names of certificate algorithms. */
 function preferCertificates(client: ssh2.Client): void {
-  const protocol = (client as unknown as { _protocol: { _offer: Offer } })._protocol;
+  const protocol = (client as unknown as { _protocol: { _offer: KexInitMessage } })._protocol;
   const { kex, serverHostKey, cs, sc } = protocol._offer.lists;
   const names = (direction: Direction) =>
     Object.fromEntries(Object.entries(direction).map(([kind, { array }]) => [kind, array]));

@@ -3,8 +3,8 @@
  */
 
 import { mayStartPrograms } from "../../../platform/process/start.ts";
-import { certificateBeside } from "../auth/private-key.ts";
-import { HostError, programRefused } from "../host-error.ts";
+import { findCertificateFile } from "../auth/private-key.ts";
+import { HostError, programRefusedError } from "../host-error.ts";
 import type { Login, TransportName } from "../login/login.ts";
 import { createLocalTransport } from "./local-transport.ts";
 import { createOpensshTransport } from "./openssh-transport.ts";
@@ -20,15 +20,16 @@ export function createTransport(options: Ssh2TransportOptions = {}): Transport {
   return {
     async connect(login, signal) {
       checkAddress(login);
-      const name = await nameOf(login);
-      if (name !== "ssh2" && !mayStartPrograms()) throw programRefused(login.host, `The "${name}" transport`);
+      const name = await selectTransport(login);
+      if (name !== "ssh2" && !mayStartPrograms())
+        throw programRefusedError(login.host, `The "${name}" transport`);
       return transports[name].connect(login, signal);
     },
   };
 }
 
 /** A certificate can only be shown by one of them: also one that `ssh` would find beside the key. */
-async function nameOf({
+async function selectTransport({
   transport,
   privateKey,
   privateKeyFile,
@@ -45,7 +46,7 @@ async function nameOf({
   }
   if (transport !== undefined) return transport;
   const namesFile = privateKey === undefined && privateKeyFile !== undefined;
-  const certificate = certificateFile ?? (namesFile ? await certificateBeside(privateKeyFile) : undefined);
+  const certificate = certificateFile ?? (namesFile ? await findCertificateFile(privateKeyFile) : undefined);
   return certificate === undefined ? "ssh2" : "openssh";
 }
 

@@ -24,7 +24,7 @@ const command = "echo %h %r %n %k";
 type Changes = { readonly [K in keyof Login]?: Login[K] | undefined };
 
 /** The `ssh_config` file, settings of the login. */
-const givers: Readonly<Record<string, readonly [string, Changes]>> = {
+const injectionCases: Readonly<Record<string, readonly [string, Changes]>> = {
   user: ["", { user: evil, proxyCommand: command }],
   address: ["", { address: evil, proxyCommand: command }],
   "user for the file's command": [`ProxyCommand ${command}\n`, { user: evil }],
@@ -54,7 +54,7 @@ const givers: Readonly<Record<string, readonly [string, Changes]>> = {
 };
 
 describe.each<TransportName>(["ssh2", "openssh"])("by %s", (transport) => {
-  it.each(Object.entries(givers))("%s", async (_name, [config, changes]) => {
+  it.each(Object.entries(injectionCases))("%s", async (_name, [config, changes]) => {
     const sshConfigFile = join(directory, "config");
     writeFileSync(sshConfigFile, config);
     const settings = {

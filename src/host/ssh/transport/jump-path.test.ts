@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Login } from "../login/login.ts";
 import { resolveLogin } from "../login/resolve-login.ts";
-import { type JumpPath, jumpPathTo } from "./jump-path.ts";
+import { type JumpPath, resolveJumpPath } from "./jump-path.ts";
 
 let directory: string;
 beforeAll(() => {
@@ -12,72 +12,80 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-function way(config: string, changes: Partial<Login> = {}): Promise<JumpPath> {
+function resolvePath(config: string, changes: Partial<Login> = {}): Promise<JumpPath> {
   const sshConfigFile = join(directory, "config");
   writeFileSync(sshConfigFile, config);
-  return jumpPathTo(
+  return resolveJumpPath(
     resolveLogin({ user: "me", ...changes, sshConfigFile, address: changes.address ?? "target" }),
   );
 }
 
 /** `user@address:port` from the host back to the controller. */
-function places({ login, via }: JumpPath): string[] {
+function listHops({ login, via }: JumpPath): string[] {
   const here = `${login.user}@${login.address}:${login.port}`;
   if (via === "network") return [here];
-  return "command" in via ? [here, via.command] : [here, ...places(via.jumpHost)];
+  return "command" in via ? [here, via.command] : [here, ...listHops(via.jumpHost)];
 }
-const hopOf = ({ via }: JumpPath): JumpPath => {
+const previousHop = ({ via }: JumpPath): JumpPath => {
   if (via === "network" || !("jumpHost" in via)) return expect.fail("there should be a hop");
   return via.jumpHost;
 };
 
 describe("the way to a host", () => {
   it("is straight without more", async () => {
-    expect(places(await way(""))).toEqual(["me@target:22"]);
+    expect(listHops(await resolvePath(""))).toEqual(["me@target:22"]);
   });
 
   it("goes through jumps in their order, whoever names them", async () => {
     const jumps = "a@one:2022,two,ssh://c@[2001:db8::1]:7";
     const wanted = ["me@target:22", "c@2001:db8::1:7", "me@two:22", "a@one:2022"];
-    expect(places(await way("", { proxyJump: jumps }))).toEqual(wanted);
-    expect(places(await way(`Host target\n  ProxyJump ${jumps}\n`))).toEqual(wanted);
+    expect(listHops(await resolvePath("", { proxyJump: jumps }))).toEqual(wanted);
+    expect(listHops(await resolvePath(`Host target\n  ProxyJump ${jumps}\n`))).toEqual(wanted);
     const bastions = [
       { address: "one", user: "a", port: 2022 },
       { address: "two" },
       { address: "2001:db8::1", user: "c", port: 7 },
     ];
-    expect(places(await way("", { bastions }))).toEqual(wanted);
+    expect(listHops(await resolvePath("", { bastions }))).toEqual(wanted);
   });
 
   it("looks each hop up, and what leads to the first", async () => {
     const config =
       "Host target\n  ProxyJump one\nHost one\n  HostName 10.0.0.1\n  User x\n  ProxyJump two\nHost two\n  ProxyCommand nc %h %p\n";
-    expect(places(await way(config))).toEqual(["me@target:22", "x@10.0.0.1:22", "me@two:22", "nc two 22"]);
+    expect(listHops(await resolvePath(config))).toEqual([
+      "me@target:22",
+      "x@10.0.0.1:22",
+      "me@two:22",
+      "nc two 22",
+    ]);
   });
 
   it("is what the login says, and not the file: also none", async () => {
     const config = "Host target\n  ProxyJump one\n";
-    expect(places(await way(config, { proxyJump: "none" }))).toEqual(["me@target:22"]);
-    expect(places(await way(config, { proxyJump: "two" }))).toEqual(["me@target:22", "me@two:22"]);
-    expect(places(await way(config, { proxyCommand: "nc %h" }))).toEqual(["me@target:22", "nc target"]);
+    expect(listHops(await resolvePath(config, { proxyJump: "none" }))).toEqual(["me@target:22"]);
+    expect(listHops(await resolvePath(config, { proxyJump: "two" }))).toEqual(["me@target:22", "me@two:22"]);
+    expect(listHops(await resolvePath(config, { proxyCommand: "nc %h" }))).toEqual([
+      "me@target:22",
+      "nc target",
+    ]);
   });
 
   it("that comes back to itself, or has no end, is an error with the chain", async () => {
-    await expect(way("ProxyJump jump\n", { address: "jump" })).rejects.toMatchObject({
+    await expect(resolvePath("ProxyJump jump\n", { address: "jump" })).rejects.toMatchObject({
       code: "login_settings",
       message: "The jump hosts for jump form a loop: me@jump:22 via me@jump:22",
     });
     await expect(
-      way("Host a\n  ProxyJump b\nHost b\n  ProxyJump a\n", { address: "a" }),
+      resolvePath("Host a\n  ProxyJump b\nHost b\n  ProxyJump a\n", { address: "a" }),
     ).rejects.toMatchObject({
       message: "The jump hosts for a form a loop: me@a:22 via me@b:22 via me@a:22",
     });
-    await expect(way("ProxyJump %h-x\n")).rejects.toMatchObject({ code: "login_settings" });
+    await expect(resolvePath("ProxyJump %h-x\n")).rejects.toMatchObject({ code: "login_settings" });
   });
 
   it("refuses what is no jump", async () => {
     for (const proxyJump of ["a,,b", "a:port", "[::1", ""]) {
-      await expect(way("", { proxyJump })).rejects.toMatchObject({ code: "login_settings" });
+      await expect(resolvePath("", { proxyJump })).rejects.toMatchObject({ code: "login_settings" });
     }
   });
 });
@@ -95,7 +103,7 @@ describe("what a hop has of the login behind it", () => {
   };
 
   it("is its key, and how host keys are checked; never its passwords or its host key", async () => {
-    const { login } = hopOf(await way("", { ...outer, proxyJump: "jump" }));
+    const { login } = previousHop(await resolvePath("", { ...outer, proxyJump: "jump" }));
     expect(login).toMatchObject({
       privateKey: "key",
       passphrase: "words",
@@ -116,9 +124,11 @@ describe("what a hop has of the login behind it", () => {
     "inherited host_key_checking = %s does not weaken a jump host with StrictHostKeyChecking %s",
     async (hostKeyChecking, configured, expected) => {
       const config = `Host jump\n  StrictHostKeyChecking ${configured}\n`;
-      const inherited = hopOf(await way(config, { hostKeyChecking, proxyJump: "jump" }));
+      const inherited = previousHop(await resolvePath(config, { hostKeyChecking, proxyJump: "jump" }));
       expect(inherited.login.hostKeyChecking).toBe(expected);
-      const own = hopOf(await way(config, { bastions: [{ address: "jump", hostKeyChecking }] }));
+      const own = previousHop(
+        await resolvePath(config, { bastions: [{ address: "jump", hostKeyChecking }] }),
+      );
       expect(own.login.hostKeyChecking).toBe(hostKeyChecking);
     },
   );
@@ -128,14 +138,16 @@ describe("what a hop has of the login behind it", () => {
       { address: "one" },
       { address: "two", user: "x", privateKeyFile: "/two", password: "for two" },
     ];
-    const one = hopOf(hopOf(await way("", { ...outer, bastions })));
+    const one = previousHop(previousHop(await resolvePath("", { ...outer, bastions })));
     expect(one.login).toMatchObject({ address: "one", user: "me", privateKey: "key", passphrase: "words" });
     expect([one.login.privateKeyFile, one.login.password]).toEqual([undefined, undefined]);
   });
 
   it("gives way to what it says itself, and user and port to the file", async () => {
     const bastions = [{ address: "jump", privateKeyFile: "/own", password: "own", hostKey: "SHA256:x" }];
-    const { login } = hopOf(await way("Host jump\n  User filed\n  Port 9\n", { ...outer, bastions }));
+    const { login } = previousHop(
+      await resolvePath("Host jump\n  User filed\n  Port 9\n", { ...outer, bastions }),
+    );
     expect(login).toMatchObject({
       privateKeyFile: "/own",
       password: "own",

@@ -2,38 +2,38 @@
  * @module A jump path: straight to the host, through a command's streams, or through other hosts, each looked up with its
  * own configuration.
  */
-import type { ReachedLogin } from "../config/reached-login.ts";
-import { reachedLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
+import { loadEffectiveLogin } from "../config/reached-login.ts";
 import { HostError } from "../host-error.ts";
-import { jumpsOf } from "../login/jump-hosts.ts";
+import { parseJumpHosts } from "../login/jump-hosts.ts";
 import type { Bastion, Login } from "../login/login.ts";
 
 /** How one host is reached. */
 export interface JumpPath {
-  readonly login: ReachedLogin;
+  readonly login: EffectiveLogin;
   readonly via: "network" | { readonly command: string } | { readonly jumpHost: JumpPath };
 }
 
 /** More jump hosts than anybody has; names that are made of tokens could go on without end. */
-const longest = 10;
+const maxPathLength = 10;
 
 /**
  * Looks up the settings of the host and of each of its jump hosts.
  * @throws HostError with code `login_settings`, also when a jump path passes the same host twice
  */
-export function jumpPathTo(login: Login): Promise<JumpPath> {
-  return follow(login, []);
+export function resolveJumpPath(login: Login): Promise<JumpPath> {
+  return resolveHop(login, []);
 }
 
 /**
  * @param trail who leads here, the host itself first: `user@address:port` of each
- * @param author who named the jump hosts before this one, and gives them what they do not say
+ * @param declaringLogin who named the jump hosts before this one, and gives them what they do not say
  */
-async function follow(login: Login, trail: readonly string[], author = login): Promise<JumpPath> {
-  const reached = await reachedLogin(login);
+async function resolveHop(login: Login, trail: readonly string[], declaringLogin = login): Promise<JumpPath> {
+  const reached = await loadEffectiveLogin(login);
   const here = `${reached.user}@${reached.address}:${reached.port}`;
   const visited = [...trail, here];
-  if (trail.includes(here) || visited.length > longest) {
+  if (trail.includes(here) || visited.length > maxPathLength) {
     throw new HostError(
       "login_settings",
       login.host,
@@ -41,15 +41,15 @@ async function follow(login: Login, trail: readonly string[], author = login): P
       'Set "ProxyJump none" in ssh_config for the jump host that is directly reachable.',
     );
   }
-  const jumpHosts = jumpHostsOf(reached);
+  const jumpHosts = listJumpHosts(reached);
   const last = jumpHosts.at(-1);
   if (last) {
     // What leads to the last jump host was reported here; only where nothing was, the jump host's own configuration decides.
     const before = jumpHosts.slice(0, -1);
-    const jumpHost = jumpHostLogin(author, last, before);
+    const jumpHost = jumpHostLogin(declaringLogin, last, before);
     return {
       login: reached,
-      via: { jumpHost: await follow(jumpHost, visited, before.length > 0 ? author : jumpHost) },
+      via: { jumpHost: await resolveHop(jumpHost, visited, before.length > 0 ? declaringLogin : jumpHost) },
     };
   }
   const { proxyCommand } = reached;
@@ -58,9 +58,9 @@ async function follow(login: Login, trail: readonly string[], author = login): P
 }
 
 /** The jump hosts that a login names, in their order. @throws HostError with code `login_settings` */
-export function jumpHostsOf(login: Login): readonly Bastion[] {
+export function listJumpHosts(login: Login): readonly Bastion[] {
   const { bastions, proxyJump } = login;
-  return bastions && bastions.length > 0 ? bastions : jumpsOf(login, proxyJump);
+  return bastions && bastions.length > 0 ? bastions : parseJumpHosts(login, proxyJump);
 }
 
 /**
@@ -92,13 +92,13 @@ export function jumpHostLogin(outer: Login, jumpHost: Bastion, before: readonly 
     ...(passphrase === undefined ? {} : { passphrase }),
     ...(certificateFile === undefined ? {} : { certificateFile }),
   };
-  const given = Object.fromEntries(Object.entries(jumpHost).filter(([, value]) => value !== undefined));
-  const isOwn = (name: keyof Login): boolean => given[name] !== undefined;
+  const explicit = Object.fromEntries(Object.entries(jumpHost).filter(([, value]) => value !== undefined));
+  const isOwn = (name: keyof Login): boolean => explicit[name] !== undefined;
   return {
     ...rest,
     ...(ownKey ? {} : key),
     port: 22,
-    ...(given as Partial<Login>),
+    ...(explicit as Partial<Login>),
     address: jumpHost.address,
     host: jumpHost.address,
     become: false,

@@ -2,34 +2,34 @@
  * @module The connection of a session: opened when first needed, reopened after it was lost, closed on demand.
  */
 import { needsDialogue } from "../auth/become-dialogue.ts";
-import { type HostError, TerminalWanted } from "../host-error.ts";
+import { type HostError, TerminalRequiredError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { ReadingTime } from "../reading-time.ts";
-import type { Channels } from "../shell/channels.ts";
-import { createChannels } from "../shell/channels.ts";
+import type { ReadBudget } from "../reading-time.ts";
+import type { ChannelPool } from "../shell/channels.ts";
+import { createChannelPool } from "../shell/channels.ts";
 import type { FactRequest, FactShell } from "../shell/fact-shell.ts";
 import { openFactShell } from "../shell/fact-shell.ts";
 import type { Transport } from "./transport.ts";
 
-export interface Link {
+export interface HostLink {
   /** @throws HostError as `Transport.connect` */
-  channels(): Promise<Channels>;
+  channels(): Promise<ChannelPool>;
   /** @throws HostError as {@link channels} and `openFactShell` */
   facts(): Promise<FactShell>;
   /** Whether shells on this host have a terminal. */
   terminal(): boolean;
   /** From now on they have. */
-  giveTerminal(): void;
+  enableTerminal(): void;
   /** Ends the connection and forgets what failed; whatever waits fails. The next call connects anew. */
   end(): Promise<void>;
 }
 
 /** Milliseconds for which what failed is not tried again: a plan asks about many steps, one after another. */
-const failureMemory = 30_000;
+const failureCacheMs = 30_000;
 
 /** One connection, standing or being made. */
-interface Line {
-  readonly channels: Promise<Channels>;
+interface ActiveConnection {
+  readonly channels: Promise<ChannelPool>;
   facts: Promise<FactShell> | undefined;
   /** Gives up connecting. */
   readonly stop: AbortController;
@@ -45,44 +45,49 @@ export interface LinkEvents {
 }
 
 /** @param time that the host has for what is read in its fact shells */
-export function createLink(login: Login, transport: Transport, time: ReadingTime, events: LinkEvents): Link {
-  let line: Line | undefined;
+export function createHostLink(
+  login: Login,
+  transport: Transport,
+  time: ReadBudget,
+  events: LinkEvents,
+): HostLink {
+  let line: ActiveConnection | undefined;
   // doas reads passwords from a terminal only.
   let terminal = needsDialogue(login, false) && login.becomeMethod === "doas";
 
-  const connect = (): Line => {
+  const connect = (): ActiveConnection => {
     const stop = new AbortController();
-    const another = () => transport.connect(login, stop.signal);
+    const openConnection = () => transport.connect(login, stop.signal);
     const forget = (): void => {
-      if (line === mine) line = undefined;
+      if (line === created) line = undefined;
     };
-    const channels = another().then((connection) => {
+    const channels = openConnection().then((connection) => {
       connection.ended.then((error) => {
         forget();
         if (error?.code === "too_much") events.flooded(error);
       });
-      return createChannels(login, connection, another, events.channel);
+      return createChannelPool(login, connection, openConnection, events.channel);
     });
-    channels.catch(() => setTimeout(forget, failureMemory).unref());
-    const mine: Line = { channels, facts: undefined, stop };
-    return mine;
+    channels.catch(() => setTimeout(forget, failureCacheMs).unref());
+    const created: ActiveConnection = { channels, facts: undefined, stop };
+    return created;
   };
 
-  const openFacts = async (on: Line): Promise<FactShell> => {
-    const { openPermanent } = await on.channels;
+  const openFacts = async (active: ActiveConnection): Promise<FactShell> => {
+    const { openPermanent } = await active.channels;
     try {
       return await openFactShell(openPermanent, login, terminal, time, {
         flooded: events.flooded,
         over(unstarted, terminalWanted) {
-          on.facts = undefined;
+          active.facts = undefined;
           terminal ||= terminalWanted === true;
           if (unstarted.length > 0) events.unstarted(unstarted);
         },
       });
     } catch (error) {
-      if (!(error instanceof TerminalWanted) || terminal) throw error;
+      if (!(error instanceof TerminalRequiredError) || terminal) throw error;
       terminal = true;
-      return openFacts(on);
+      return openFacts(active);
     }
   };
 
@@ -93,19 +98,19 @@ export function createLink(login: Login, transport: Transport, time: ReadingTime
     },
     facts() {
       line ??= connect();
-      const on = line;
-      if (on.facts) return on.facts;
-      const facts = openFacts(on);
+      const active = line;
+      if (active.facts) return active.facts;
+      const facts = openFacts(active);
       facts.catch(() =>
         setTimeout(() => {
-          if (on.facts === facts) on.facts = undefined;
-        }, failureMemory).unref(),
+          if (active.facts === facts) active.facts = undefined;
+        }, failureCacheMs).unref(),
       );
-      on.facts = facts;
+      active.facts = facts;
       return facts;
     },
     terminal: () => terminal,
-    giveTerminal() {
+    enableTerminal() {
       terminal = true;
     },
     async end() {

@@ -7,7 +7,7 @@ import { startProgram } from "../../../platform/process/start.ts";
 import { deferred } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { type ProcessChannel, processChannel, startedProcess } from "./process-channel.ts";
+import { createProcessChannel, type ProcessChannel, waitForSpawn } from "./process-channel.ts";
 import type { Connection, Transport } from "./transport.ts";
 
 export function createLocalTransport(): Transport {
@@ -15,7 +15,7 @@ export function createLocalTransport(): Transport {
     async connect(login, signal) {
       // Whoever gives up in the same turn is heard.
       await new Promise((next) => setImmediate(next));
-      if (signal.aborted) throw closed(login);
+      if (signal.aborted) throw closedError(login);
       const { username, shell, homedir } = userInfo();
       if (login.user !== username && !login.defaulted?.includes("user")) {
         throw new HostError(
@@ -33,11 +33,11 @@ export function createLocalTransport(): Transport {
 function localConnection(login: Login, shell: string, home: string): Connection {
   const ended = deferred<undefined>();
   const channels = new Set<ProcessChannel>();
-  let over = false;
+  let isEnded = false;
   return {
     ended: ended.promise,
     async open(command, events, terminal) {
-      if (over) throw closed(login);
+      if (isEnded) throw closedError(login);
       if (terminal) {
         const message = `${login.becomeMethod} requires a terminal, which the "local" transport does not provide`;
         throw new HostError(
@@ -49,8 +49,8 @@ function localConnection(login: Login, shell: string, home: string): Connection 
       }
       // A group of its own, as sshd gives: the command's signals to its group do not reach us.
       const child = startProgram(shell, ["-c", command], { cwd: home, detached: true, stdio: "pipe" });
-      await startedProcess(child, login.host, `The shell ${shell} in ${home}`);
-      const channel = processChannel(
+      await waitForSpawn(child, login.host, `The shell ${shell} in ${home}`);
+      const channel = createProcessChannel(
         child,
         {
           ...events,
@@ -65,14 +65,14 @@ function localConnection(login: Login, shell: string, home: string): Connection 
       return channel;
     },
     async end() {
-      if (over) return;
-      over = true;
-      for (const channel of channels) channel.lose(closed(login));
+      if (isEnded) return;
+      isEnded = true;
+      for (const channel of channels) channel.lose(closedError(login));
       ended.resolve(undefined);
     },
   };
 }
 
-function closed(login: Login): HostError {
+function closedError(login: Login): HostError {
   return new HostError("closed", login.host, `The connection to ${login.host} was closed`);
 }

@@ -7,43 +7,43 @@ import {
   algorithmKinds,
   defaultRsaSize,
   isWeak,
-  settingOf,
+  toSettingName,
 } from "../config/algorithms.ts";
-import type { ReachedLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
 import { HostError } from "../host-error.ts";
 
 /**
  * @param keyTypes types of host keys to ask for first: a host then shows the key that we know
  * @throws HostError with code `login_settings` when a list leaves nothing
  */
-export function offeredAlgorithms(login: ReachedLogin, keyTypes: readonly string[]): ssh2.Algorithms {
+export function offeredAlgorithms(login: EffectiveLogin, keyTypes: readonly string[]): ssh2.Algorithms {
   const { algorithms, host } = login;
   for (const kind of algorithmKinds) {
     if (algorithms[kind].length > 0) continue;
     throw new HostError(
       "login_settings",
       host,
-      `${algorithms.sources[kind] ?? settingOf(kind)} allows no algorithm for ${host} that the "ssh2" transport supports`,
+      `${algorithms.sources[kind] ?? toSettingName(kind)} allows no algorithm for ${host} that the "ssh2" transport supports`,
       'Allow another algorithm, or set transport = "openssh" to use the algorithms of the system\'s ssh.',
     );
   }
   return {
     kex: [...algorithms.kexAlgorithms],
-    serverHostKey: preferring(algorithms.hostKeyAlgorithms, keyTypes),
+    serverHostKey: sortPreferredFirst(algorithms.hostKeyAlgorithms, keyTypes),
     cipher: [...algorithms.ciphers],
     hmac: [...algorithms.macs],
     compress: [...algorithms.compression],
   } as ssh2.Algorithms;
 }
 
-function preferring(all: readonly string[], keyTypes: readonly string[]): readonly string[] {
+function sortPreferredFirst(all: readonly string[], keyTypes: readonly string[]): readonly string[] {
   const isPreferred = (algorithm: string): boolean =>
     keyTypes.includes(algorithm.startsWith("rsa-") ? "ssh-rsa" : algorithm);
   return [...all.filter(isPreferred), ...all.filter((algorithm) => !isPreferred(algorithm))];
 }
 
 /** The result of the key exchange, as `ssh2` reports it. */
-export interface Negotiated {
+export interface NegotiatedAlgorithms {
   readonly kex: string;
   readonly serverHostKey: string;
   readonly cs: { readonly cipher: string; readonly mac: string };
@@ -55,7 +55,10 @@ export interface Negotiated {
  * @param negotiated absent where another program does that
  * @returns whole sentences; what a file allows is one that names no host, since it is the same for many
  */
-export function weaknessesOf(login: ReachedLogin, negotiated?: Negotiated): readonly string[] {
+export function weakAlgorithmWarnings(
+  login: EffectiveLogin,
+  negotiated?: NegotiatedAlgorithms,
+): readonly string[] {
   const { algorithms, host } = login;
   const used: Readonly<Record<AlgorithmKind, readonly string[]>> = {
     kexAlgorithms: [negotiated?.kex ?? ""],
@@ -71,7 +74,7 @@ export function weaknessesOf(login: ReachedLogin, negotiated?: Negotiated): read
     if (found.size === 0) return [];
     return [
       {
-        what: `${[...found].join(", ")} (${source ?? settingOf(kind)})`,
+        what: `${[...found].join(", ")} (${source ?? toSettingName(kind)})`,
         isOwn: source === undefined || login[kind] !== undefined,
       },
     ];
@@ -94,7 +97,7 @@ export function weaknessesOf(login: ReachedLogin, negotiated?: Negotiated): read
 }
 
 /** What `ssh2` calls each list when it finds nothing in common, and in what it reports of both sides. */
-const lists: readonly (readonly [error: RegExp, debug: RegExp, kind: AlgorithmKind])[] = [
+const mismatchPatterns: readonly (readonly [error: RegExp, debug: RegExp, kind: AlgorithmKind])[] = [
   [/key exchange algorithm/, /KEX method/, "kexAlgorithms"],
   [/host key format/, /Host key format/, "hostKeyAlgorithms"],
   [/cipher/, /cipher/, "ciphers"],
@@ -106,13 +109,13 @@ const lists: readonly (readonly [error: RegExp, debug: RegExp, kind: AlgorithmKi
  * @param error of `ssh2`
  * @param reported what it reported before, line by line
  */
-export function nothingInCommon(
-  login: ReachedLogin,
+export function algorithmMismatchError(
+  login: EffectiveLogin,
   error: Error,
   reported: readonly string[],
 ): HostError | undefined {
   if (!/no matching/.test(error.message)) return undefined;
-  const found = lists.find(([pattern]) => pattern.test(error.message));
+  const found = mismatchPatterns.find(([pattern]) => pattern.test(error.message));
   const { host, algorithms } = login;
   const [, debug, kind] = found ?? [];
   const line = reported.findLast((text) => text.includes("(remote)") && debug?.test(text));
@@ -120,21 +123,21 @@ export function nothingInCommon(
     .filter((name) => /^[\w@.+-]{1,64}$/.test(name))
     .slice(0, 20);
   const weak = kind === undefined ? [] : offers.filter((name) => isWeak(kind, name));
-  const what = kind === undefined ? "algorithms" : names[kind];
+  const what = kind === undefined ? "algorithms" : kindLabels[kind];
   const source = kind && algorithms.sources[kind];
   return new HostError(
     "algorithms",
     host,
     `${host} supports none of the allowed ${what}${source ? ` (${source})` : ""}. It offers: ${offers.join(", ") || "none"}`,
     weak.length > 0
-      ? `These algorithms are weak, so upgrade or reconfigure sshd on the host. To allow one until then, set ${settingOf(kind!)} = "+${weak[0]}" in the ssh block of this host.`
+      ? `These algorithms are weak, so upgrade or reconfigure sshd on the host. To allow one until then, set ${toSettingName(kind!)} = "+${weak[0]}" in the ssh block of this host.`
       : 'Try transport = "openssh", which may support one of them.',
     false,
     { cause: error },
   );
 }
 
-const names: Readonly<Record<AlgorithmKind, string>> = {
+const kindLabels: Readonly<Record<AlgorithmKind, string>> = {
   kexAlgorithms: "key exchange algorithms",
   hostKeyAlgorithms: "host key algorithms",
   ciphers: "ciphers",

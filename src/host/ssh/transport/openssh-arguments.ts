@@ -2,12 +2,12 @@
  * @module The arguments of the system's `ssh`: the settings of the login itself. Everything else is left to `ssh` and its
  * configuration files. Arguments never have secrets.
  */
-import type { ReachedLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
 import type { HostKeyChecking, Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 
 /** What was made for one `ssh`. */
-export interface MadeFor {
+export interface PreparedCredentials {
   /** The socket of the agent that holds the key which the login gives as text. */
   readonly agentSocket: string | undefined;
   /** Options that let only the key pass which the login names. */
@@ -16,59 +16,67 @@ export interface MadeFor {
 
 /**
  * @param login as the user set it
- * @param reached the same with what the configuration files say: for time limits, which we keep ourselves too
+ * @param effective the same with what the configuration files say: for time limits, which we keep ourselves too
  */
-export function opensshArguments(login: Login, reached: ReachedLogin, made: MadeFor): string[] {
+export function opensshArguments(
+  login: Login,
+  effective: EffectiveLogin,
+  prepared: PreparedCredentials,
+): string[] {
   const isSet = (name: keyof Login): boolean => login[name] !== undefined && !login.defaulted?.includes(name);
   const option = (name: string, value: string | number): string[] => ["-o", `${name}=${value}`];
-  const ownAgent = made.agentSocket;
+  const ownAgent = prepared.agentSocket;
   // `path` escapes tokens such as %h, so they are expanded first.
-  const namedFile = login.knownHostsFile?.includes("%") ? reached.knownHostsFiles[0] : login.knownHostsFile;
+  const namedFile = login.knownHostsFile?.includes("%") ? effective.knownHostsFiles[0] : login.knownHostsFile;
   const configuredFile = isSet("knownHostsFile") ? namedFile : undefined;
-  const hostKeyChecking = made.hostKey === undefined ? reached.hostKeyChecking : "strict";
+  const hostKeyChecking = prepared.hostKey === undefined ? effective.hostKeyChecking : "strict";
   // Without checking, ssh would record the unverified key, and later strict logins would trust it.
   const knownHostsFile =
-    isSet("hostKeyChecking") && reached.hostKeyChecking === "off" ? "/dev/null" : configuredFile;
+    isSet("hostKeyChecking") && effective.hostKeyChecking === "off" ? "/dev/null" : configuredFile;
   return [
     ...(login.sshConfigFile === undefined
       ? []
       : ["-F", login.sshConfigFile.toLowerCase() === "none" ? "none" : expandHome(login.sshConfigFile)]),
-    ...identity(login, ownAgent, option),
-    ...(made.hostKey?.flatMap((line) => ["-o", line]) ??
-      (knownHostsFile === undefined ? [] : option("UserKnownHostsFile", path(knownHostsFile)))),
+    ...identityOptions(login, ownAgent, option),
+    ...(prepared.hostKey?.flatMap((line) => ["-o", line]) ??
+      (knownHostsFile === undefined ? [] : option("UserKnownHostsFile", quoteConfigPath(knownHostsFile)))),
     ...(isSet("port") ? ["-p", String(login.port)] : []),
     ...(isSet("user") ? ["-l", login.user] : []),
     // A weaker value from ssh_config is left to ssh, which also evaluates the blocks that `reached` omits, such as Match exec.
     ...(isSet("hostKeyChecking") || hostKeyChecking === "strict"
-      ? option("StrictHostKeyChecking", checking[hostKeyChecking])
+      ? option("StrictHostKeyChecking", strictHostKeyCheckingValues[hostKeyChecking])
       : []),
-    ...algorithms(login, option),
-    ...option("ConnectTimeout", Math.max(1, Math.ceil(reached.connectTimeout))),
+    ...algorithmOptions(login, option),
+    ...option("ConnectTimeout", Math.max(1, Math.ceil(effective.connectTimeout))),
     // Attempts are made one by one here.
     ...option("ConnectionAttempts", 1),
-    ...option("ServerAliveInterval", Math.ceil(reached.keepalive)),
-    ...option("ServerAliveCountMax", reached.keepaliveCount),
+    ...option("ServerAliveInterval", Math.ceil(effective.keepalive)),
+    ...option("ServerAliveCountMax", effective.keepaliveCount),
     ...option("NumberOfPasswordPrompts", 1),
   ];
 }
 
-function identity(
+function identityOptions(
   login: Login,
   ownAgent: string | undefined,
   option: (name: string, value: string) => string[],
 ): string[] {
   const certificate =
-    login.certificateFile === undefined ? [] : option("CertificateFile", path(login.certificateFile));
+    login.certificateFile === undefined
+      ? []
+      : option("CertificateFile", quoteConfigPath(login.certificateFile));
   if (ownAgent !== undefined) {
     return [
       ...certificate,
       ...option("IdentityFile", "none"),
-      ...option("IdentityAgent", path(ownAgent)),
+      ...option("IdentityAgent", quoteConfigPath(ownAgent)),
       ...option("IdentitiesOnly", "no"),
     ];
   }
   return [
-    ...(login.privateKeyFile === undefined ? [] : option("IdentityFile", path(login.privateKeyFile))),
+    ...(login.privateKeyFile === undefined
+      ? []
+      : option("IdentityFile", quoteConfigPath(login.privateKeyFile))),
     ...certificate,
     ...(login.identitiesOnly ? option("IdentitiesOnly", "yes") : []),
     ...(login.agent ? [] : option("IdentityAgent", "none")),
@@ -76,8 +84,11 @@ function identity(
 }
 
 /** Options for the algorithms that the login itself names. */
-function algorithms(login: Login, option: (name: string, value: string | number) => string[]): string[] {
-  const given = {
+function algorithmOptions(
+  login: Login,
+  option: (name: string, value: string | number) => string[],
+): string[] {
+  const values = {
     HostKeyAlgorithms: login.hostKeyAlgorithms,
     KexAlgorithms: login.kexAlgorithms,
     Ciphers: login.ciphers,
@@ -85,14 +96,14 @@ function algorithms(login: Login, option: (name: string, value: string | number)
     PubkeyAcceptedAlgorithms: login.pubkeyAcceptedAlgorithms,
     RequiredRSASize: login.requiredRsaSize,
   };
-  return Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : option(name, value)));
+  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : option(name, value)));
 }
 
-const checking: Readonly<Record<HostKeyChecking, string>> = {
+const strictHostKeyCheckingValues: Readonly<Record<HostKeyChecking, string>> = {
   strict: "yes",
   "accept-new": "accept-new",
   off: "no",
 };
 
 /** A path in a configuration value: in quotes, with its percent signs doubled. */
-const path = (name: string): string => `"${expandHome(name).replaceAll("%", "%%")}"`;
+const quoteConfigPath = (name: string): string => `"${expandHome(name).replaceAll("%", "%%")}"`;

@@ -5,15 +5,15 @@
 import { join } from "node:path";
 import { writeFile } from "../../../platform/files/write.ts";
 import { quote } from "../../shell/script.ts";
-import type { Passphrases } from "../auth/asked-passphrases.ts";
-import { reachedLogin } from "../config/reached-login.ts";
+import type { PassphraseProvider } from "../auth/asked-passphrases.ts";
+import { loadEffectiveLogin } from "../config/reached-login.ts";
 import { HostError } from "../host-error.ts";
 import type { Bastion, Login } from "../login/login.ts";
-import { jumpHostLogin, jumpHostsOf } from "./jump-path.ts";
-import { weaknessesOf } from "./offered-algorithms.ts";
+import { jumpHostLogin, listJumpHosts } from "./jump-path.ts";
+import { weakAlgorithmWarnings } from "./offered-algorithms.ts";
 import { opensshArguments } from "./openssh-arguments.ts";
-import { askpassEnvironment, canAnswer, writeAskpass, writeProxyShell } from "./openssh-secrets.ts";
-import type { HeldAgent, PrivateAgents } from "./private-agent.ts";
+import { askpassEnvironment, hasAskpassSecret, writeAskpass, writeProxyShell } from "./openssh-secrets.ts";
+import type { AgentLease, PrivateAgentPool } from "./private-agent.ts";
 
 export interface OpensshCommand {
   /** For the `ssh` that goes to the host itself, the address apart. */
@@ -24,12 +24,12 @@ export interface OpensshCommand {
 }
 
 /** Written by a host's program when its `ssh` fails. */
-export const jumpHostFailed = "conn3x: on the way: ";
+export const jumpHostFailurePrefix = "conn3x: on the way: ";
 
 /** What jump paths are made with. */
-export interface CommandMeans {
-  readonly agents: PrivateAgents;
-  readonly passphrases: Passphrases | undefined;
+export interface CommandDependencies {
+  readonly agents: PrivateAgentPool;
+  readonly passphrases: PassphraseProvider | undefined;
   /** Called for each jump host, and for the host itself, that is allowed weak algorithms. */
   warn?(text: string): void;
 }
@@ -38,39 +38,39 @@ export interface CommandMeans {
  * @param directory private; what is written there is no secret
  * @throws HostError with code `login_settings`
  */
-export async function opensshCommand(
+export async function prepareOpensshCommand(
   login: Login,
   directory: string,
-  { agents, passphrases, warn }: CommandMeans,
+  { agents, passphrases, warn }: CommandDependencies,
 ): Promise<OpensshCommand> {
   const logins: Login[] = [];
-  const held: HeldAgent[] = [];
+  const leases: AgentLease[] = [];
   const release = (): void => {
-    for (const agent of held) agent.release();
+    for (const agent of leases) agent.release();
   };
-  const argumentsFor = async (given: Login, author: Login): Promise<string[]> => {
-    const reached = await reachedLogin(given);
-    for (const text of weaknessesOf(reached)) warn?.(text);
-    const passphrase = await passphrases?.(reached);
-    const own = passphrase === undefined ? given : { ...given, passphrase };
+  const argumentsFor = async (hop: Login, declaringLogin: Login): Promise<string[]> => {
+    const effective = await loadEffectiveLogin(hop);
+    for (const text of weakAlgorithmWarnings(effective)) warn?.(text);
+    const passphrase = await passphrases?.(effective);
+    const own = passphrase === undefined ? hop : { ...hop, passphrase };
     const index = logins.push(own) - 1;
     const hostKey = await hostKeyOptions(own, directory, index);
-    const agent = own.privateKey === undefined ? undefined : await agents.hold(own);
-    if (agent !== undefined) held.push(agent);
+    const agent = own.privateKey === undefined ? undefined : await agents.acquire(own);
+    if (agent !== undefined) leases.push(agent);
     const files = { agentSocket: agent?.socket, hostKey };
     return [
-      ...opensshArguments(own, reached, files),
+      ...opensshArguments(own, effective, files),
       "-o",
-      `BatchMode=${mayBeAsked(own) ? "no" : "yes"}`,
-      ...(await jumpArguments(own, author)),
+      `BatchMode=${needsAskpass(own) ? "no" : "yes"}`,
+      ...(await jumpArguments(own, declaringLogin)),
     ];
   };
-  const jumpArguments = async (own: Login, author: Login): Promise<string[]> => {
-    const jumpHosts = jumpHostsOf(own);
+  const jumpArguments = async (own: Login, declaringLogin: Login): Promise<string[]> => {
+    const jumpHosts = listJumpHosts(own);
     const last = jumpHosts.at(-1);
     if (last !== undefined) {
       const program = join(directory, `p${logins.length}`);
-      await writeJumpHost(program, author, last, jumpHosts.slice(0, -1));
+      await writeJumpHost(program, declaringLogin, last, jumpHosts.slice(0, -1));
       return ["-o", `ProxyCommand=sh ${quote(program).replaceAll("%", "%%")} %h %p`];
     }
     if (own.proxyJump !== undefined) return ["-o", "ProxyJump=none"];
@@ -78,19 +78,19 @@ export async function opensshCommand(
   };
   const writeJumpHost = async (
     program: string,
-    author: Login,
+    declaringLogin: Login,
     last: Bastion,
     before: readonly Bastion[],
   ): Promise<void> => {
-    const jumpHost = jumpHostLogin(author, last, before);
+    const jumpHost = jumpHostLogin(declaringLogin, last, before);
     const index = logins.length;
-    const args = await argumentsFor(jumpHost, before.length > 0 ? author : jumpHost);
+    const args = await argumentsFor(jumpHost, before.length > 0 ? declaringLogin : jumpHost);
     await writeFile(program, jumpHostProgram(jumpHost, index, args), { mode: 0o600 });
   };
 
   try {
     const args = await argumentsFor(login, login);
-    if (!logins.some(canAnswer)) return { args, env: process.env, release };
+    if (!logins.some(hasAskpassSecret)) return { args, env: process.env, release };
     const program = join(directory, "a");
     await writeAskpass(program);
     const hasPassword = logins.some(({ password }) => password !== undefined);
@@ -103,7 +103,7 @@ export async function opensshCommand(
 }
 
 /** The passphrase of a key that an agent of ours holds was asked for before. */
-const mayBeAsked = ({ password, passphrase, privateKey }: Login): boolean =>
+const needsAskpass = ({ password, passphrase, privateKey }: Login): boolean =>
   password !== undefined || (passphrase !== undefined && privateKey === undefined);
 
 /** Called with the address and the port that the next host is reached at from this one. */
@@ -114,14 +114,14 @@ function jumpHostProgram({ address }: Login, index: number, args: readonly strin
   return [
     `CONN3X_HOP=${index}; export CONN3X_HOP; unset CONN3X_IN_PROXY`,
     `${words} -W "[$1]:$2" -- ${quote(address)} && exit`,
-    `echo ${quote(`${jumpHostFailed}${address}`)} >&2`,
+    `echo ${quote(`${jumpHostFailurePrefix}${address}`)} >&2`,
     "exit 255",
     "",
   ].join("\n");
 }
 
 /** The name under which a key that the login names is looked up. */
-const pinned = "conn3x-host";
+const pinnedHostAlias = "conn3x-host";
 
 /** Options that let no other key pass than the one that the login names, if it names one. */
 async function hostKeyOptions(
@@ -133,12 +133,12 @@ async function hostKeyOptions(
   const key = hostKey.trim();
   const only = (name: string, value: string): string[] => [
     `${name}=${value}`,
-    `HostKeyAlias=${pinned}`,
+    `HostKeyAlias=${pinnedHostAlias}`,
     "GlobalKnownHostsFile=none",
   ];
   if (/^SHA256:[A-Za-z0-9+/]{43}=?$/.test(key)) {
     const program = join(directory, `f${index}`);
-    const known = `[ "$3" = ${quote(key.replace(/=$/, ""))} ] && echo "${pinned} $1 $2"\nexit 0\n`;
+    const known = `[ "$3" = ${quote(key.replace(/=$/, ""))} ] && echo "${pinnedHostAlias} $1 $2"\nexit 0\n`;
     await writeFile(program, known, { mode: 0o600 });
     return [...only("KnownHostsCommand", `/bin/sh "${program}" %t %K %f`), "UserKnownHostsFile=none"];
   }
@@ -151,6 +151,6 @@ async function hostKeyOptions(
     );
   }
   const file = join(directory, `k${index}`);
-  await writeFile(file, `${pinned} ${key}\n`, { mode: 0o600 });
+  await writeFile(file, `${pinnedHostAlias} ${key}\n`, { mode: 0o600 });
   return only("UserKnownHostsFile", file);
 }

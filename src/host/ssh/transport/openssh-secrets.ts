@@ -11,7 +11,7 @@ import askpassScript from "./askpass.sh";
 type Secrets = Pick<Login, "password" | "passphrase">;
 
 /** Whether `ssh` may have to ask for something that is there to be answered. */
-export const canAnswer = ({ password, passphrase }: Secrets): boolean =>
+export const hasAskpassSecret = ({ password, passphrase }: Secrets): boolean =>
   password !== undefined || passphrase !== undefined;
 
 const askpass = `#!/bin/sh\n${askpassScript}\n`;
@@ -21,7 +21,7 @@ export const writeAskpass = (path: string): Promise<void> => writeFile(path, ask
 
 /** @param logins the host's own, then those of the jump hosts; `CONN3X_HOP` says whose answers are meant */
 export function askpassEnvironment(program: string, logins: readonly Secrets[]): NodeJS.ProcessEnv {
-  const answers = logins.flatMap(({ password, passphrase }, index) => [
+  const variables = logins.flatMap(({ password, passphrase }, index) => [
     [`CONN3X_PASSWORD_${index}`, password ?? ""],
     [`CONN3X_PASSPHRASE_${index}`, passphrase ?? ""],
   ]);
@@ -30,7 +30,7 @@ export function askpassEnvironment(program: string, logins: readonly Secrets[]):
     SSH_ASKPASS_REQUIRE: "force",
     DISPLAY: process.env.DISPLAY ?? ":0",
     CONN3X_HOP: "0",
-    ...Object.fromEntries(answers),
+    ...Object.fromEntries(variables),
   };
 }
 

@@ -6,25 +6,25 @@ import type { Duplex } from "node:stream";
 import type { Client } from "ssh2";
 
 /** Called as it comes, before `ssh2` acts on it. */
-export interface Overheard {
+export interface ServerMessageEvents {
   /** A text for people. */
-  reported(text: string): void;
+  message(text: string): void;
   /** The answer to an offer: what else the host takes, and whether the offer was good for a part (RFC 4252, 5.1). */
-  answered(methods: readonly string[], partial: boolean): void;
+  authFailure(methods: readonly string[], partial: boolean): void;
   /** The host wants another password. */
   wantsNewPassword(): void;
 }
 
 /** Characters that are taken of lines before SSH. */
-const longestGreeting = 1000;
+const maxGreetingLength = 1000;
 
 /** Lines that are no SSH: RFC 4253, 4.2 allows them before it, and sshd says there why it takes nobody. */
-export function overhearGreeting(stream: Duplex, reported: (text: string) => void): void {
+export function captureGreeting(stream: Duplex, reported: (text: string) => void): void {
   let greeting = "";
   const take = (chunk: Buffer): void => {
-    greeting += chunk.toString("latin1", 0, longestGreeting);
+    greeting += chunk.toString("latin1", 0, maxGreetingLength);
     const start = greeting.search(/^SSH-/m);
-    if (start < 0 && greeting.length < longestGreeting) return;
+    if (start < 0 && greeting.length < maxGreetingLength) return;
     end();
   };
   const end = (): void => {
@@ -39,7 +39,7 @@ export function overhearGreeting(stream: Duplex, reported: (text: string) => voi
 
 type Handler = (protocol: unknown, ...values: readonly unknown[]) => void;
 
-const handlersOf = (client: Client): Record<string, Handler> | undefined =>
+const protocolHandlers = (client: Client): Record<string, Handler> | undefined =>
   (client as unknown as { _protocol?: { _handlers?: Record<string, Handler> } })._protocol?._handlers;
 
 /**
@@ -49,17 +49,17 @@ const handlersOf = (client: Client): Record<string, Handler> | undefined =>
  * @param client has begun to connect
  */
 export function ignoreAnnouncedKeys(client: Client): void {
-  const handlers = handlersOf(client);
+  const handlers = protocolHandlers(client);
   const handle = handlers?.GLOBAL_REQUEST;
   if (handle !== undefined)
     handlers!.GLOBAL_REQUEST = (protocol, _name, wantsReply) => handle(protocol, "", wantsReply);
 }
 
 /** Listens to messages of the protocol. @param client has begun to connect */
-export function overhear(client: Client, heard: Overheard): void {
-  const handlers = handlersOf(client);
+export function captureServerMessages(client: Client, events: ServerMessageEvents): void {
+  const handlers = protocolHandlers(client);
   if (handlers === undefined) return;
-  const before = (name: string, listen: (...values: readonly unknown[]) => void): void => {
+  const intercept = (name: string, listen: (...values: readonly unknown[]) => void): void => {
     const handle = handlers[name];
     handlers[name] = (protocol, ...values) => {
       listen(...values);
@@ -67,21 +67,21 @@ export function overhear(client: Client, heard: Overheard): void {
     };
   };
   const record = (text: unknown): void => {
-    if (typeof text === "string" && text.trim() !== "") heard.reported(text);
+    if (typeof text === "string" && text.trim() !== "") events.message(text);
   };
-  before("USERAUTH_BANNER", record);
-  before("DISCONNECT", (_reason, description) => record(description));
-  before("USERAUTH_FAILURE", (methods, partial) =>
-    heard.answered(Array.isArray(methods) ? methods.map(String) : [], partial === true),
+  intercept("USERAUTH_BANNER", record);
+  intercept("DISCONNECT", (_reason, description) => record(description));
+  intercept("USERAUTH_FAILURE", (methods, partial) =>
+    events.authFailure(Array.isArray(methods) ? methods.map(String) : [], partial === true),
   );
-  before("USERAUTH_INFO_REQUEST", (name, instructions, prompts) => {
+  intercept("USERAUTH_INFO_REQUEST", (name, instructions, prompts) => {
     // With questions they are for who answers.
     if (Array.isArray(prompts) && prompts.length > 0) return;
     record(name);
     record(instructions);
   });
-  before("USERAUTH_PASSWD_CHANGEREQ", (prompt) => {
+  intercept("USERAUTH_PASSWD_CHANGEREQ", (prompt) => {
     record(prompt);
-    heard.wantsNewPassword();
+    events.wantsNewPassword();
   });
 }

@@ -7,47 +7,47 @@ import type { Readable, Writable } from "node:stream";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { makeShortDirectory } from "../../../platform/files/run-directory.ts";
 import { startProgram } from "../../../platform/process/start.ts";
-import { namedKey, repaired } from "../auth/private-key.ts";
-import { type Used, use } from "../concurrency.ts";
+import { loadConfiguredKey, normalizeKeyText } from "../auth/private-key.ts";
+import { type RefCounted, retain } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { askpassEnvironment, writeAskpass } from "./openssh-secrets.ts";
 
 /** An agent in use by whoever holds this. */
-export interface HeldAgent {
+export interface AgentLease {
   readonly socket: string;
   /** May be called more than once. */
   release(): void;
 }
 
-export interface PrivateAgents {
+export interface PrivateAgentPool {
   /**
    * An agent that holds the login's `privateKey` and nothing else.
    * @throws HostError with code `login_settings` when the key or its passphrase cannot be used
    */
-  hold(login: Login): Promise<HeldAgent>;
+  acquire(login: Login): Promise<AgentLease>;
 }
 
 /** Milliseconds for an agent to be there. */
-const startTime = 5000;
+const startTimeoutMs = 5000;
 
-interface Shared extends Used {
-  readonly agent: Promise<Running>;
+interface SharedAgent extends RefCounted {
+  readonly agent: Promise<RunningAgent>;
 }
 
-interface Running {
+interface RunningAgent {
   readonly socket: string;
   end(): void;
 }
 
-export function createPrivateAgents(): PrivateAgents {
-  const open = new Map<string, Shared>();
+export function createPrivateAgentPool(): PrivateAgentPool {
+  const open = new Map<string, SharedAgent>();
   return {
-    async hold(login) {
+    async acquire(login) {
       const key = JSON.stringify([login.privateKey, login.passphrase]);
-      const shared = open.get(key) ?? { agent: startWith(login), users: 0 };
+      const shared = open.get(key) ?? { agent: startAgent(login), users: 0 };
       open.set(key, shared);
-      const release = use(shared, () => {
+      const release = retain(shared, () => {
         open.delete(key);
         shared.agent.then((agent) => agent.end(), ignore);
       });
@@ -61,7 +61,7 @@ export function createPrivateAgents(): PrivateAgents {
   };
 }
 
-async function startWith(login: Login): Promise<Running> {
+async function startAgent(login: Login): Promise<RunningAgent> {
   const { path: directory, remove } = await makeShortDirectory();
   const socket = join(directory, "s");
   // The agent ends by itself some seconds after the command does: also when this process is killed.
@@ -75,7 +75,7 @@ async function startWith(login: Login): Promise<Running> {
     remove();
   };
   try {
-    pid = await started(login, command);
+    pid = await waitForAgent(login, command);
     await addKey(login, socket, directory);
     return { socket, end };
   } catch (error) {
@@ -93,7 +93,7 @@ function endProcess(pid: number): void {
 }
 
 /** @returns the agent's process, which makes its socket before it runs the command */
-function started(login: Login, command: ChildProcessByStdio<Writable, Readable, null>): Promise<number> {
+function waitForAgent(login: Login, command: ChildProcessByStdio<Writable, Readable, null>): Promise<number> {
   return new Promise((resolve, reject) => {
     const fail = (why: string): void => {
       clearTimeout(timer);
@@ -107,7 +107,7 @@ function started(login: Login, command: ChildProcessByStdio<Writable, Readable, 
         ),
       );
     };
-    const timer = setTimeout(() => fail("it did not respond"), startTime);
+    const timer = setTimeout(() => fail("it did not respond"), startTimeoutMs);
     command.on("error", (error) => fail(systemReason(error)));
     command.on("exit", () => fail("it exited unexpectedly"));
     command.stdin.on("error", ignore);
@@ -121,20 +121,20 @@ function started(login: Login, command: ChildProcessByStdio<Writable, Readable, 
 async function addKey(login: Login, socket: string, directory: string): Promise<void> {
   const program = join(directory, "a");
   await writeAskpass(program);
-  const reported = await fed("ssh-add", ["-q", "-"], repaired(login.privateKey!), {
+  const reported = await runWithInput("ssh-add", ["-q", "-"], normalizeKeyText(login.privateKey!), {
     ...process.env,
     ...askpassEnvironment(program, [login]),
     SSH_AUTH_SOCK: socket,
   });
   if (reported === undefined) return;
   // It says better what is wrong with the key.
-  await namedKey(login);
+  await loadConfiguredKey(login);
   const message = `The key in private_key cannot be used: ${reported}`;
   throw new HostError("login_settings", login.host, message, "The key must be in OpenSSH or PEM format.");
 }
 
 /** @returns undefined when the program did what it was to do, else what it reported */
-function fed(
+function runWithInput(
   program: string,
   args: readonly string[],
   text: string,

@@ -18,7 +18,7 @@ export interface ProcessChannel extends Channel {
  * @param program in words: `the program ssh`
  * @throws HostError with code `login_settings` when it cannot be
  */
-export function startedProcess(child: ChildProcess, host: string, program: string): Promise<void> {
+export function waitForSpawn(child: ChildProcess, host: string, program: string): Promise<void> {
   return new Promise((resolve, reject) => {
     child.once("spawn", resolve);
     // The listener stays: a signal that cannot be sent is reported by this event as well.
@@ -39,7 +39,7 @@ export function startedProcess(child: ChildProcess, host: string, program: strin
  * @param child has been started, and nothing of it was read
  * @param whyLost asked when the process has ended: whether its end means that a connection was lost
  */
-export function processChannel(
+export function createProcessChannel(
   child: ChildProcessWithoutNullStreams,
   events: ChannelEvents,
   whyLost: (status: number) => Promise<HostError | undefined>,
@@ -68,7 +68,7 @@ export function processChannel(
   });
   child.on("close", () => void status.then(close));
   const usable = (): boolean => open && child.stdin.writable;
-  const leave = (): void => {
+  const destroyStreams = (): void => {
     child.stdin.destroy();
     child.stdout.destroy();
     child.stderr.destroy();
@@ -92,11 +92,11 @@ export function processChannel(
     },
     close() {
       open = false;
-      leave();
+      destroyStreams();
     },
     lose(why) {
       close(why);
-      leave();
+      destroyStreams();
     },
   };
 }

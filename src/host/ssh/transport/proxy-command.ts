@@ -5,10 +5,10 @@
 import { Duplex } from "node:stream";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { startProgram } from "../../../platform/process/start.ts";
-import { lastWords } from "../host-error.ts";
+import { tailAtWordBoundary } from "../host-error.ts";
 
 /** Characters of the command's complaints that are kept for messages. */
-const longestComplaint = 500;
+const maxStderrLength = 500;
 
 export interface CommandStream {
   readonly stream: Duplex;
@@ -19,10 +19,10 @@ export interface CommandStream {
 /** Starts the command; it is ended with its stream, by SIGHUP as `ssh` does. */
 export function startProxyCommand(command: string): CommandStream {
   const child = startProgram(process.env.SHELL || "/bin/sh", ["-c", `exec ${command}`], { stdio: "pipe" });
-  let reported = "";
+  let stderr = "";
   let end: string | undefined;
   child.stderr.on("data", (chunk: Buffer) => {
-    reported = (reported + chunk.toString("utf8")).slice(-longestComplaint - 1);
+    stderr = (stderr + chunk.toString("utf8")).slice(-maxStderrLength - 1);
   });
   const stream = new Duplex({
     read: () => child.stdout.resume(),
@@ -54,7 +54,7 @@ export function startProxyCommand(command: string): CommandStream {
   return {
     stream,
     complaint() {
-      const words = lastWords(reported, longestComplaint).trim().replace(/\s+/g, " ");
+      const words = tailAtWordBoundary(stderr, maxStderrLength).trim().replace(/\s+/g, " ");
       return end === undefined ? undefined : `${end}${words === "" ? "" : `. Output: ${words}`}`;
     },
   };

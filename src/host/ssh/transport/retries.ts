@@ -5,17 +5,24 @@ import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 
 /** Milliseconds, more or less; the last one stands for all that follow. */
-const backOff = [200, 400, 800, 1600, 3200];
+const backoffMs = [200, 400, 800, 1600, 3200];
 
 /** What the system says of a host that may be there in a moment. */
-const passing = ["ECONNREFUSED", "EHOSTUNREACH", "EHOSTDOWN", "ENETUNREACH", "EAI_AGAIN", "ETIMEDOUT"];
+const transientErrorCodes = [
+  "ECONNREFUSED",
+  "EHOSTUNREACH",
+  "EHOSTDOWN",
+  "ENETUNREACH",
+  "EAI_AGAIN",
+  "ETIMEDOUT",
+];
 
 /** RFC 4254, 5.1: SSH_OPEN_CONNECT_FAILED, which is what a jump host answers. */
 const connectFailed = 2;
 
 /** Milliseconds before another attempt: not the same for all hosts of a fleet. @param attempts made so far */
-export const pauseAfter = (attempts: number): number =>
-  (backOff[attempts - 1] ?? backOff.at(-1)!) * (0.75 + Math.random() / 2);
+export const retryDelay = (attempts: number): number =>
+  (backoffMs[attempts - 1] ?? backoffMs.at(-1)!) * (0.75 + Math.random() / 2);
 
 /**
  * Whether there is to be another attempt. Unless the login says how many, a host that refuses is not asked again: most
@@ -24,7 +31,7 @@ export const pauseAfter = (attempts: number): number =>
  * @param failure `dropped` when the connection was closed before anything was reported, `refused` when there was none
  * @param attempts made so far
  */
-export function mayTryAgain(
+export function canRetry(
   { retries }: Pick<Login, "retries">,
   failure: "dropped" | "refused",
   attempts: number,
@@ -36,12 +43,12 @@ export function mayTryAgain(
 export function wasRefused(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const { code, reason } = error as { code?: unknown; reason?: unknown };
-  if (typeof code === "string" && passing.includes(code)) return true;
+  if (typeof code === "string" && transientErrorCodes.includes(code)) return true;
   return reason === connectFailed || wasRefused(error.cause);
 }
 
 /** The error of the last attempt, which says how many there were. */
-export function afterAttempts(error: HostError, attempts: number): HostError {
+export function withAttemptCount(error: HostError, attempts: number): HostError {
   if (attempts < 2) return error;
   const { code, host, message, advice } = error;
   return new HostError(code, host, `${message} (tried ${attempts} times)`, advice, false, { cause: error });

@@ -10,25 +10,25 @@ import type { Login } from "../login/login.ts";
 import type { Connection, Transport } from "./transport.ts";
 
 /** Files that are left for everything else: the program, its journal, keys, logs. */
-const kept = 40;
+const reservedDescriptors = 40;
 /** What a connection takes: a socket and what is read for it, or processes with three pipes each. */
-const [ofSocket, ofProcesses] = [2, 12];
+const [socketCost, processCost] = [2, 12];
 /** Milliseconds between looks for somebody who can do without. */
-const pause = 50;
+const pollIntervalMs = 50;
 /** Milliseconds after which whoever waits goes on: those that have what it needs may wait for it. */
-const patience = 60_000;
+const maxWaitMs = 60_000;
 
 /** A holder of a connection. */
-export interface Holder {
+export interface ConnectionHolder {
   readonly login: Login;
   /** Ends its connection, unless it is needed now. @returns whether it was ended */
   rest(): Promise<boolean>;
 }
 
-export interface Sparing {
+export interface ConnectionLimiter {
   readonly transport: Transport;
   /** Whoever connects with the transport, from the one that may give up first to the last. */
-  holders: () => Iterable<Holder>;
+  holders: () => Iterable<ConnectionHolder>;
 }
 
 /** Files that this process may have open; Infinity where that is not known. */
@@ -42,52 +42,58 @@ export function openFilesLimit(): number {
 }
 
 /** @param limit see {@link openFilesLimit} */
-export function sparingTransport(transport: Transport, limit: number): Sparing {
-  let taken = 0;
-  const standing = new Set<Login>();
-  const sparing: Sparing = { transport: { connect }, holders: () => [] };
+export function createConnectionLimiter(transport: Transport, limit: number): ConnectionLimiter {
+  let usedDescriptors = 0;
+  const connected = new Set<Login>();
+  const limiter: ConnectionLimiter = { transport: { connect }, holders: () => [] };
 
   /** Ends one connection that nobody needs now. */
-  async function free(): Promise<void> {
-    for (const holder of sparing.holders()) {
-      if (standing.has(holder.login) && (await holder.rest())) return;
+  async function closeIdleConnection(): Promise<void> {
+    for (const holder of limiter.holders()) {
+      if (connected.has(holder.login) && (await holder.rest())) return;
     }
   }
-  async function room(cost: number, signal: AbortSignal): Promise<void> {
-    const end = Date.now() + patience;
-    while (taken > 0 && taken + cost > limit - kept && Date.now() < end && !signal.aborted) {
-      await free();
-      if (taken + cost > limit - kept) await sleep(pause, undefined, { signal }).catch(() => {});
+  async function waitForCapacity(cost: number, signal: AbortSignal): Promise<void> {
+    const end = Date.now() + maxWaitMs;
+    while (
+      usedDescriptors > 0 &&
+      usedDescriptors + cost > limit - reservedDescriptors &&
+      Date.now() < end &&
+      !signal.aborted
+    ) {
+      await closeIdleConnection();
+      if (usedDescriptors + cost > limit - reservedDescriptors)
+        await sleep(pollIntervalMs, undefined, { signal }).catch(() => {});
     }
   }
   async function connect(login: Login, signal: AbortSignal): Promise<Connection> {
     const isSocket = login.transport === undefined || login.transport === "ssh2";
-    const cost = isSocket && login.proxyCommand === undefined ? ofSocket : ofProcesses;
-    for (const end = Date.now() + patience; ; ) {
-      await room(cost, signal);
-      taken += cost;
+    const cost = isSocket && login.proxyCommand === undefined ? socketCost : processCost;
+    for (const end = Date.now() + maxWaitMs; ; ) {
+      await waitForCapacity(cost, signal);
+      usedDescriptors += cost;
       try {
         const connection = await transport.connect(login, signal);
-        standing.add(login);
+        connected.add(login);
         connection.ended.then(() => {
-          taken -= cost;
-          standing.delete(login);
+          usedDescriptors -= cost;
+          connected.delete(login);
         });
         return connection;
       } catch (error) {
-        taken -= cost;
+        usedDescriptors -= cost;
         const cause = error instanceof HostError ? (error.cause ?? error) : error;
-        if (!isShortage(cause) || signal.aborted || Date.now() > end) throw ofHost(login, error);
-        await free();
-        await sleep(pause, undefined, { signal }).catch(() => {});
+        if (!isShortage(cause) || signal.aborted || Date.now() > end) throw toHostError(login, error);
+        await closeIdleConnection();
+        await sleep(pollIntervalMs, undefined, { signal }).catch(() => {});
       }
     }
   }
-  return sparing;
+  return limiter;
 }
 
 /** What no one foresaw still names its host. */
-function ofHost({ host }: Login, error: unknown): HostError {
+function toHostError({ host }: Login, error: unknown): HostError {
   if (error instanceof HostError) return error;
   const message = `Failed to connect to ${host}: ${systemReason(error)}`;
   return new HostError("unreachable", host, message, "", false, { cause: error });

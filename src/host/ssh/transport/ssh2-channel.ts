@@ -5,19 +5,19 @@ import { constants } from "node:os";
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel, PseudoTtyOptions } from "ssh2";
 import type { HostError } from "../host-error.ts";
-import { printable } from "../host-error.ts";
+import { printableExcerpt } from "../host-error.ts";
 import type { Channel, ChannelEvents } from "./transport.ts";
-import { ChannelRefused } from "./transport.ts";
+import { ChannelRefusedError } from "./transport.ts";
 
 /** What a channel has to do with its connection. */
-export interface ChannelLine {
+export interface ChannelContext {
   readonly client: Client;
   /** What the connection goes over. */
   readonly socket: Duplex;
   /** Why the connection has ended, once it has. */
   whyDead(): HostError | undefined;
   /** The error for a request that the end of the connection answers. */
-  over(): HostError;
+  endError(): HostError;
   /** Ends the connection: the host does what no server does. */
   fail(why: string): void;
   /** Counts bytes that came by a channel. */
@@ -25,7 +25,7 @@ export interface ChannelLine {
 }
 
 /** A stream with listeners for what may come before anyone else can listen. */
-export interface EarlyStream {
+export interface BufferedStream {
   readonly stream: ClientChannel;
   listen(deliver: (event: (events: ChannelEvents) => void) => void): void;
   /** The connection has ended: whatever the stream still waits for, it is closed. */
@@ -33,7 +33,7 @@ export interface EarlyStream {
 }
 
 /** The host gives no terminal. */
-export class NoTerminal extends Error {
+export class TerminalRefusedError extends Error {
   override readonly name = "NoTerminal";
 }
 
@@ -52,33 +52,37 @@ const rawTerminal: PseudoTtyOptions = {
  * Bytes of the smallest packets that a host may ask for: RFC 4253, 6.1 has all take 32,768. With none `ssh2` would send
  * empty ones without end, with few it would be busy with one host alone.
  */
-const smallestPacket = 256;
+const minPacketSize = 256;
 
 /** What `ssh2` keeps of a channel that its types leave out. */
-interface Inner {
+interface ChannelInternals {
   readonly outgoing?: { readonly packetSize?: number };
 }
 
 /** Whether nothing can be sent on a stream as the host wants it. */
-export const takesTooLittle = (stream: unknown): boolean =>
-  ((stream as Inner).outgoing?.packetSize ?? smallestPacket) < smallestPacket;
+export const hasTinyPacketSize = (stream: unknown): boolean =>
+  ((stream as ChannelInternals).outgoing?.packetSize ?? minPacketSize) < minPacketSize;
 
-/** @throws ChannelRefused, NoTerminal, HostError */
-export function openStream(line: ChannelLine, command: string, terminal: boolean): Promise<EarlyStream> {
+/** @throws ChannelRefusedError, TerminalRefusedError, HostError */
+export function openStream(
+  context: ChannelContext,
+  command: string,
+  terminal: boolean,
+): Promise<BufferedStream> {
   return new Promise((resolve, reject) => {
     const failed = (error: Error & { reason?: unknown }): void =>
       reject(
-        line.whyDead() !== undefined || error.reason === undefined
-          ? line.over()
-          : new ChannelRefused(printable(error.message)),
+        context.whyDead() !== undefined || error.reason === undefined
+          ? context.endError()
+          : new ChannelRefusedError(printableExcerpt(error.message)),
       );
     try {
-      line.client.exec(command, terminal ? { pty: rawTerminal } : {}, (error, stream) => {
+      context.client.exec(command, terminal ? { pty: rawTerminal } : {}, (error, stream) => {
         if (!error) {
-          if (takesTooLittle(stream)) line.fail("it requested a packet size that is too small");
-          resolve(listenEarly(stream, line));
-        } else if (/pseudo-terminal/i.test(error.message)) reject(new NoTerminal(error.message));
-        else if (/unable to exec/i.test(error.message)) reject(new ChannelRefused(error.message));
+          if (hasTinyPacketSize(stream)) context.fail("it requested a packet size that is too small");
+          resolve(bufferEvents(stream, context));
+        } else if (/pseudo-terminal/i.test(error.message)) reject(new TerminalRefusedError(error.message));
+        else if (/unable to exec/i.test(error.message)) reject(new ChannelRefusedError(error.message));
         else failed(error);
       });
     } catch (error) {
@@ -88,7 +92,7 @@ export function openStream(line: ChannelLine, command: string, terminal: boolean
 }
 
 /** `ssh2` reports `exit` and `close` once, perhaps in the packet that opened the channel: they are kept until wanted. */
-function listenEarly(stream: ClientChannel, line: ChannelLine): EarlyStream {
+function bufferEvents(stream: ClientChannel, context: ChannelContext): BufferedStream {
   let deliver: ((event: (events: ChannelEvents) => void) => void) | undefined;
   const early: ((events: ChannelEvents) => void)[] = [];
   let reported = false;
@@ -99,19 +103,19 @@ function listenEarly(stream: ClientChannel, line: ChannelLine): EarlyStream {
   };
   const open = { stdout: true, stderr: true, channel: true };
   const closed = (): void => {
-    report((events) => events.closed(line.whyDead()));
+    report((events) => events.closed(context.whyDead()));
     reported = true;
   };
-  const over = (what: keyof typeof open): void => {
-    open[what] = false;
+  const over = (part: keyof typeof open): void => {
+    open[part] = false;
     if (!open.stdout && !open.stderr && !open.channel) closed();
   };
   stream.on("data", (chunk: Buffer) => {
-    line.wanted(chunk.length);
+    context.wanted(chunk.length);
     report((events) => events.stdout(chunk));
   });
   stream.stderr.on("data", (chunk: Buffer) => {
-    line.wanted(chunk.length);
+    context.wanted(chunk.length);
     report((events) => events.stderr(chunk));
   });
   stream.on("exit", (code: number | null, signal?: string) => {
@@ -132,7 +136,7 @@ function listenEarly(stream: ClientChannel, line: ChannelLine): EarlyStream {
   };
 }
 
-export function wrapStream(early: EarlyStream, events: ChannelEvents, line: ChannelLine): Channel {
+export function wrapStream(early: BufferedStream, events: ChannelEvents, context: ChannelContext): Channel {
   const { stream, listen } = early;
   let open = true;
   // After this turn, so that whoever opened the channel holds it before the first event.
@@ -141,13 +145,13 @@ export function wrapStream(early: EarlyStream, events: ChannelEvents, line: Chan
       if (open) event(events);
     }),
   );
-  const usable = (): boolean => open && !line.whyDead() && stream.writable;
+  const usable = (): boolean => open && !context.whyDead() && stream.writable;
   /** `ssh2` throws from whatever it can send no more. */
   const attempt = (work: () => void): void => {
     try {
       work();
     } catch {
-      line.fail("it violated the SSH protocol");
+      context.fail("it violated the SSH protocol");
     }
   };
   return {
@@ -157,9 +161,9 @@ export function wrapStream(early: EarlyStream, events: ChannelEvents, line: Chan
     async drained() {
       while (usable()) {
         // A host whose window has no end holds nothing back: then the network does.
-        const full = [stream, line.socket].find((one) => one.writableNeedDrain);
+        const full = [stream, context.socket].find((one) => one.writableNeedDrain);
         if (full === undefined) return;
-        await drainOf(full, stream);
+        await waitForDrain(full, stream);
       }
     },
     end() {
@@ -168,13 +172,13 @@ export function wrapStream(early: EarlyStream, events: ChannelEvents, line: Chan
     close() {
       if (!open) return;
       open = false;
-      if (!line.whyDead()) attempt(() => stream.close());
+      if (!context.whyDead()) attempt(() => stream.close());
     },
   };
 }
 
 /** Resolves when the stream takes more, or the channel has ended. */
-function drainOf(full: Duplex, channel: Duplex): Promise<void> {
+function waitForDrain(full: Duplex, channel: Duplex): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
       full.off("drain", done).off("close", done);

@@ -4,23 +4,23 @@
  */
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
-import { deferred, milliseconds } from "../concurrency.ts";
-import type { ReachedLogin } from "../config/reached-login.ts";
-import { HostError, lookAtIt, printable, tooMuch } from "../host-error.ts";
+import { deferred, toTimerDelay } from "../concurrency.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
+import { excessOutputError, HostError, printableExcerpt, unresponsiveHostAdvice } from "../host-error.ts";
 import {
-  type ChannelLine,
-  type EarlyStream,
-  NoTerminal,
+  type BufferedStream,
+  type ChannelContext,
+  hasTinyPacketSize,
   openStream,
-  takesTooLittle,
+  TerminalRefusedError,
   wrapStream,
 } from "./ssh2-channel.ts";
-import { reasonOf } from "./ssh2-errors.ts";
-import type { Traffic } from "./traffic.ts";
+import { describeSsh2Error } from "./ssh2-errors.ts";
+import type { TrafficMonitor } from "./traffic.ts";
 import type { Connection } from "./transport.ts";
 
 /** Milliseconds that a host has to close its side. */
-const goodbye = 1000;
+const closeTimeoutMs = 1000;
 
 /** A connection that can also carry others. */
 export interface Ssh2Connection extends Connection {
@@ -32,35 +32,35 @@ export interface Ssh2Connection extends Connection {
 }
 
 /** What a logged-in client goes over. */
-export interface Wire {
+export interface MonitoredSocket {
   readonly socket: Duplex;
-  readonly traffic: Traffic;
+  readonly traffic: TrafficMonitor;
   /** To be called with why, when the host sends what nobody asked for. */
   onExcess(fail: (why: string) => void): void;
 }
 
 /** @param client has just become ready */
-export function wrapClient(client: Client, wire: Wire, login: ReachedLogin): Ssh2Connection {
+export function wrapClient(client: Client, wire: MonitoredSocket, login: EffectiveLogin): Ssh2Connection {
   const { socket, traffic } = wire;
   const ended = deferred<HostError | undefined>();
   /** Rejects when the connection has ended, for whoever waits for an answer on it. */
   const dead = deferred<never>();
-  const streams = new Set<EarlyStream>();
+  const streams = new Set<BufferedStream>();
   let reason = "the host closed it";
   let isExcess = false;
   let ending = false;
   let isDead = false;
 
-  const over = (): HostError => {
+  const endError = (): HostError => {
     if (ending) return closedError(login);
     const lost = lostError(login, reason);
-    return isExcess ? tooMuch(login.host, lost.message) : lost;
+    return isExcess ? excessOutputError(login.host, lost.message) : lost;
   };
   const die = (): void => {
     if (isDead) return;
     isDead = true;
-    dead.reject(over());
-    ended.resolve(ending ? undefined : over());
+    dead.reject(endError());
+    ended.resolve(ending ? undefined : endError());
     // What had arrived before is delivered first.
     setImmediate(() => {
       for (const stream of streams) stream.lose();
@@ -74,7 +74,7 @@ export function wrapClient(client: Client, wire: Wire, login: ReachedLogin): Ssh
     socket.destroy();
     die();
   };
-  client.on("error", (error) => fail(reasonOf(error)));
+  client.on("error", (error) => fail(describeSsh2Error(error)));
   client.on("close", die);
   watchStreams(client, (stream) => stream.on("error", () => fail("it sent data after the end of a stream")));
   wire.onExcess((why) => {
@@ -82,37 +82,37 @@ export function wrapClient(client: Client, wire: Wire, login: ReachedLogin): Ssh
     fail(why);
   });
 
-  const line: ChannelLine = {
+  const context: ChannelContext = {
     client,
     socket,
-    over,
+    endError,
     fail,
-    whyDead: () => (isDead ? over() : undefined),
+    whyDead: () => (isDead ? endError() : undefined),
     wanted: traffic.wanted,
   };
   return {
     ended: ended.promise,
     async open(command, events, terminal = false) {
-      if (isDead || ending) throw over();
+      if (isDead || ending) throw endError();
       const timer = setTimeout(
         () => fail(`it did not open a channel within ${login.connectTimeout} s`),
-        milliseconds(login.connectTimeout),
+        toTimerDelay(login.connectTimeout),
       );
       try {
-        const opening = openStream(line, command, terminal);
+        const opening = openStream(context, command, terminal);
         const stream = await Promise.race([opening, dead.promise]);
         streams.add(stream);
         stream.stream.on("close", () => streams.delete(stream));
-        return wrapStream(stream, events, line);
+        return wrapStream(stream, events, context);
       } catch (error) {
-        throw error instanceof NoTerminal ? noTerminal(login) : error;
+        throw error instanceof TerminalRefusedError ? noTerminalError(login) : error;
       } finally {
         clearTimeout(timer);
       }
     },
     async forward(address, port) {
-      if (isDead || ending) throw over();
-      const opening = openForward(line, login, address, port);
+      if (isDead || ending) throw endError();
+      const opening = openForward(context, login, address, port);
       return Promise.race([opening, dead.promise]);
     },
     async end() {
@@ -121,7 +121,7 @@ export function wrapClient(client: Client, wire: Wire, login: ReachedLogin): Ssh
       const timer = setTimeout(() => {
         socket.destroy();
         die();
-      }, goodbye);
+      }, closeTimeoutMs);
       try {
         client.end();
       } catch {
@@ -133,33 +133,38 @@ export function wrapClient(client: Client, wire: Wire, login: ReachedLogin): Ssh
   };
 }
 
-const closedError = ({ host }: ReachedLogin): HostError =>
+const closedError = ({ host }: EffectiveLogin): HostError =>
   new HostError("closed", host, `The connection to ${host} was closed`);
 
-const lostError = (login: ReachedLogin, reason: string): HostError =>
+const lostError = (login: EffectiveLogin, reason: string): HostError =>
   new HostError(
     "lost",
     login.host,
-    `The connection to ${login.host} was lost: ${inWords(reason, login)}`,
-    reason === silent ? lookAtIt : "",
+    `The connection to ${login.host} was lost: ${describeLossReason(reason, login)}`,
+    reason === keepaliveTimeoutMessage ? unresponsiveHostAdvice : "",
   );
 
 /** What `ssh2` says of keep-alive messages that nobody answers. */
-const silent = "Keepalive timeout";
+const keepaliveTimeoutMessage = "Keepalive timeout";
 
-function openForward(line: ChannelLine, login: ReachedLogin, address: string, port: number): Promise<Duplex> {
+function openForward(
+  context: ChannelContext,
+  login: EffectiveLogin,
+  address: string,
+  port: number,
+): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     try {
-      line.client.forwardOut("127.0.0.1", 0, address, port, (error, stream) => {
-        if (error) return reject(line.whyDead() ?? notForwarded(login, address, port, error));
-        if (takesTooLittle(stream)) line.fail("it requested a packet size that is too small");
+      context.client.forwardOut("127.0.0.1", 0, address, port, (error, stream) => {
+        if (error) return reject(context.whyDead() ?? forwardingError(login, address, port, error));
+        if (hasTinyPacketSize(stream)) context.fail("it requested a packet size that is too small");
         // Paused, so that nothing is lost before its reader listens.
         stream.pause();
-        stream.on("data", (chunk: Buffer) => line.wanted(chunk.length));
+        stream.on("data", (chunk: Buffer) => context.wanted(chunk.length));
         resolve(stream);
       });
     } catch {
-      reject(line.over());
+      reject(context.endError());
     }
   });
 }
@@ -167,13 +172,13 @@ function openForward(line: ChannelLine, login: ReachedLogin, address: string, po
 /** RFC 4254, 5.1: SSH_OPEN_ADMINISTRATIVELY_PROHIBITED. */
 const prohibitedReason = 1;
 
-function notForwarded(
-  login: ReachedLogin,
+function forwardingError(
+  login: EffectiveLogin,
   address: string,
   port: number,
   error: Error & { reason?: unknown },
 ): HostError {
-  const reported = printable(error.message.replace(/^\(SSH\) Channel open failure: /, ""));
+  const reported = printableExcerpt(error.message.replace(/^\(SSH\) Channel open failure: /, ""));
   const prohibited = error.reason === prohibitedReason;
   return new HostError(
     "unreachable",
@@ -187,13 +192,13 @@ function notForwarded(
   );
 }
 
-function inWords(reason: string, login: ReachedLogin): string {
-  return reason === silent
+function describeLossReason(reason: string, login: EffectiveLogin): string {
+  return reason === keepaliveTimeoutMessage
     ? `no response to keep-alive messages for ${login.keepalive * (login.keepaliveCount + 1)} s`
     : reason;
 }
 
-function noTerminal({ host, becomeMethod }: ReachedLogin): HostError {
+function noTerminalError({ host, becomeMethod }: EffectiveLogin): HostError {
   return new HostError(
     "become_refused",
     host,

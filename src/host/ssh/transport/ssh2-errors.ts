@@ -2,22 +2,22 @@
  * @module Why an attempt to connect and log in with `ssh2` failed, in words for people.
  */
 import type { Authentication } from "../auth/authentication.ts";
-import type { ReachedLogin } from "../config/reached-login.ts";
-import { HostError, printable } from "../host-error.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
+import { HostError, printableExcerpt } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { nothingInCommon } from "./offered-algorithms.ts";
+import { algorithmMismatchError } from "./offered-algorithms.ts";
 
 /** A handshake that ended before the keys were exchanged: nothing was reported yet, so it is safe to try again. */
-export class DroppedEarly extends Error {
+export class HandshakeDroppedError extends Error {
   override readonly name = "DroppedEarly";
 }
 
 /** How far the attempt has come; the words complete "no answer while …". */
-export type Stage = "connecting" | "exchanging keys" | "logging in";
+export type LoginStage = "connecting" | "exchanging keys" | "logging in";
 
 /** What has happened in an attempt so far. */
-export interface Progress {
-  stage: Stage;
+export interface LoginProgress {
+  stage: LoginStage;
   /** What the host reported besides its answers: lines before SSH, banners, texts of PAM, its last words. */
   reported: string;
   /** What `ssh2` reported of both sides' algorithms. */
@@ -26,75 +26,84 @@ export interface Progress {
   wantsNewPassword: boolean;
 }
 
-export function tooSlow(login: Login, { stage, reported }: Progress): HostError {
-  const what =
+export function loginTimeoutError(login: Login, { stage, reported }: LoginProgress): HostError {
+  const summary =
     stage === "connecting"
       ? `Failed to connect to ${login.address} port ${login.port}`
       : `${login.address} port ${login.port} accepted the connection but did not finish ${stage === "logging in" ? "authentication" : "the key exchange"}`;
   return new HostError(
     "unreachable",
     login.host,
-    withWords(`${what} within ${login.connectTimeout} s`, reported),
+    withServerMessage(`${summary} within ${login.connectTimeout} s`, reported),
     "Increase connect_timeout to wait longer.",
   );
 }
 
 /** The connection was closed without an error: an expired account is reported before that (RFC 4252, 5.4). */
-export function closedEarly(login: Login, progress: Progress, authentication: Authentication): Error {
+export function closedEarlyError(
+  login: Login,
+  progress: LoginProgress,
+  authentication: Authentication,
+): Error {
   if (progress.stage !== "logging in")
-    return new DroppedEarly(withWords("connection closed", progress.reported));
-  if (progress.wantsNewPassword) return passwordExpired(login, progress.reported);
+    return new HandshakeDroppedError(withServerMessage("connection closed", progress.reported));
+  if (progress.wantsNewPassword) return passwordExpiredError(login, progress.reported);
   const message = `${login.host} closed the connection during authentication`;
-  const { advice } = authentication.refused();
-  return new HostError("unreachable", login.host, withWords(message, progress.reported), advice);
+  const { advice } = authentication.refusalError();
+  return new HostError("unreachable", login.host, withServerMessage(message, progress.reported), advice);
 }
 
-export function explain(
-  login: ReachedLogin,
-  progress: Progress,
+export function translateSsh2Error(
+  login: EffectiveLogin,
+  progress: LoginProgress,
   error: Ssh2Error,
   authentication: Authentication,
 ): Error {
   const { stage, reported, algorithms } = progress;
   if (error.code === "ECONNRESET" && stage !== "logging in")
-    return new DroppedEarly(withWords(reasonOf(error), reported));
-  if (stage === "connecting") return noConnection(login, error);
+    return new HandshakeDroppedError(withServerMessage(describeSsh2Error(error), reported));
+  if (stage === "connecting") return connectionError(login, error);
   if (stage === "exchanging keys") {
     const dropped = error.level === "client-socket" || error.message === "Connection lost before handshake";
-    if (dropped) return new DroppedEarly(withWords(reasonOf(error), reported));
-    return nothingInCommon(login, error, algorithms) ?? noSsh(login, error, reported);
+    if (dropped) return new HandshakeDroppedError(withServerMessage(describeSsh2Error(error), reported));
+    return algorithmMismatchError(login, error, algorithms) ?? handshakeError(login, error, reported);
   }
-  if (progress.wantsNewPassword) return passwordExpired(login, reported);
+  if (progress.wantsNewPassword) return passwordExpiredError(login, reported);
   // A disconnect message of the host carries a number: "Too many authentication failures".
   if (error.level === "client-authentication" || typeof error.code === "number")
-    return authentication.refused(
-      (error.level === "client-authentication" ? printable(reported) : reasonOf(error)) || undefined,
+    return authentication.refusalError(
+      (error.level === "client-authentication" ? printableExcerpt(reported) : describeSsh2Error(error)) ||
+        undefined,
     );
-  const message = `${login.host} closed the connection during authentication: ${reasonOf(error)}`;
-  return new HostError("unreachable", login.host, withWords(message, reported), "", false, { cause: error });
+  const message = `${login.host} closed the connection during authentication: ${describeSsh2Error(error)}`;
+  return new HostError("unreachable", login.host, withServerMessage(message, reported), "", false, {
+    cause: error,
+  });
 }
 
-export function passwordExpired({ host, user }: Login, reported: string): HostError {
+export function passwordExpiredError({ host, user }: Login, reported: string): HostError {
   return new HostError(
     "login_refused",
     host,
-    withWords(`The password of ${user} on ${host} has expired`, reported),
+    withServerMessage(`The password of ${user} on ${host} has expired`, reported),
     `To set a new password, log in manually with ssh, or run "passwd ${user}" as root on the host.`,
   );
 }
 
-function noSsh(login: Login, error: Ssh2Error, reported: string): HostError {
-  const message = `The SSH handshake with ${login.address} port ${login.port} failed: ${reasonOf(error)}`;
-  return new HostError("unreachable", login.host, withWords(message, reported), "", false, { cause: error });
+function handshakeError(login: Login, error: Ssh2Error, reported: string): HostError {
+  const message = `The SSH handshake with ${login.address} port ${login.port} failed: ${describeSsh2Error(error)}`;
+  return new HostError("unreachable", login.host, withServerMessage(message, reported), "", false, {
+    cause: error,
+  });
 }
 
-function withWords(message: string, reported: string): string {
-  const words = printable(reported);
+function withServerMessage(message: string, reported: string): string {
+  const words = printableExcerpt(reported);
   return words === "" ? message : `${message}. Server message: ${words}`;
 }
 
 /** The usual errors of a socket in words. */
-function noConnection(login: Login, error: Ssh2Error): HostError {
+function connectionError(login: Login, error: Ssh2Error): HostError {
   const where = `${login.address} port ${login.port}`;
   const known: Record<string, string> = {
     ECONNREFUSED: `${where} refused the connection`,
@@ -104,7 +113,7 @@ function noConnection(login: Login, error: Ssh2Error): HostError {
     ENETUNREACH: `There is no route to ${where}`,
     ETIMEDOUT: `Failed to connect to ${where}: timed out`,
   };
-  const message = known[String(error.code)] ?? `Failed to connect to ${where}: ${reasonOf(error)}`;
+  const message = known[String(error.code)] ?? `Failed to connect to ${where}: ${describeSsh2Error(error)}`;
   return new HostError("unreachable", login.host, message, "", false, { cause: error });
 }
 
@@ -120,7 +129,7 @@ export interface Ssh2Error extends Error {
  * The words of `ssh2`, of the system or of the host. What was thrown while a packet of the host was read has words for
  * nobody: the packet was none of the protocol's.
  */
-export function reasonOf(error: Ssh2Error): string {
+export function describeSsh2Error(error: Ssh2Error): string {
   const isKnown = error.level !== undefined || error.code !== undefined;
-  return isKnown ? printable(error.message) : "it violated the SSH protocol";
+  return isKnown ? printableExcerpt(error.message) : "it violated the SSH protocol";
 }

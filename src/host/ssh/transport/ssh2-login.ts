@@ -9,38 +9,38 @@ import { fingerprint, keyType } from "../../shell/ssh-keys.ts";
 import type { Authentication } from "../auth/authentication.ts";
 import { createAuthentication } from "../auth/authentication.ts";
 import type { HostKeyPolicy } from "../auth/host-key.ts";
-import { hostKeyPolicy } from "../auth/host-key.ts";
-import { deferred, milliseconds } from "../concurrency.ts";
-import type { ReachedLogin } from "../config/reached-login.ts";
-import { HostError, printable } from "../host-error.ts";
+import { loadHostKeyPolicy } from "../auth/host-key.ts";
+import { deferred, toTimerDelay } from "../concurrency.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
+import { HostError, printableExcerpt } from "../host-error.ts";
 import { probeHostCertificate } from "./certificate-probe.ts";
-import { type Negotiated, offeredAlgorithms, weaknessesOf } from "./offered-algorithms.ts";
-import { ignoreAnnouncedKeys, overhear, overhearGreeting } from "./overheard.ts";
-import { type Ssh2Connection, type Wire, wrapClient } from "./ssh2-connection.ts";
+import { type NegotiatedAlgorithms, offeredAlgorithms, weakAlgorithmWarnings } from "./offered-algorithms.ts";
+import { captureGreeting, captureServerMessages, ignoreAnnouncedKeys } from "./overheard.ts";
+import { type MonitoredSocket, type Ssh2Connection, wrapClient } from "./ssh2-connection.ts";
 import type { Ssh2Error } from "./ssh2-errors.ts";
 import {
-  closedEarly,
-  DroppedEarly,
-  explain,
-  type Progress,
-  passwordExpired,
-  tooSlow,
+  closedEarlyError,
+  HandshakeDroppedError,
+  type LoginProgress,
+  loginTimeoutError,
+  passwordExpiredError,
+  translateSsh2Error,
 } from "./ssh2-errors.ts";
-import { type Traffic, watchTraffic } from "./traffic.ts";
-import type { Authenticated } from "./transport.ts";
+import { type TrafficMonitor, watchTraffic } from "./traffic.ts";
+import type { AuthenticatedLogin } from "./transport.ts";
 
 /** The byte stream to a host's sshd. */
-export interface Stream {
+export interface ServerStream {
   readonly stream: Duplex;
   /** What the program at the other end of it reported when it ended, if it is one. */
   complaint?(): string | undefined;
 }
 
 /** Opens the stream; rejects with HostError, or with the system's error for a plain TCP connection. */
-export type OpenStream = (signal: AbortSignal) => Promise<Stream>;
+export type OpenStream = (signal: AbortSignal) => Promise<ServerStream>;
 
 /** How one attempt is made. */
-export interface Attempt {
+export interface LoginAttempt {
   readonly open: OpenStream;
   /** Types of host keys to ask for first, besides those that are known. */
   readonly keyTypes: readonly string[];
@@ -54,41 +54,44 @@ export interface Attempt {
 }
 
 /** What has happened in an attempt so far. */
-interface State extends Progress {
+interface LoginState extends LoginProgress {
   /** Set when the host key was refused: that is then the error, whatever `ssh2` says. */
   refusedKey?: HostError;
   hostKey?: Buffer;
-  opened?: Stream;
-  traffic?: Traffic;
+  opened?: ServerStream;
+  traffic?: TrafficMonitor;
   /** The host's answer to the last offer, until that is looked at. */
-  answer?: { readonly methods: readonly string[]; readonly partial: boolean };
+  lastAuthFailure?: { readonly methods: readonly string[]; readonly partial: boolean };
   /** Whether the host has answered to any offer. */
-  answered?: true;
+  hasAuthResponse?: true;
   /** What the host says to everybody, before it knows who comes. */
   banner: string;
 }
 
-/** Characters of {@link Progress.reported} that are kept. */
-const longestWords = 4000;
+/** Characters of {@link LoginProgress.reported} that are kept. */
+const maxServerTextLength = 4000;
 /** Lines of what `ssh2` reports of algorithms, and characters of each. */
-const [mostLines, longestLine] = [32, 2000];
+const [maxDebugLines, maxDebugLineLength] = [32, 2000];
 
-/** @throws HostError when there is no point in trying again, DroppedEarly when there is */
-export async function logIn(login: ReachedLogin, attempt: Attempt): Promise<Ssh2Connection> {
+/** @throws HostError when there is no point in trying again, HandshakeDroppedError when there is */
+export async function logIn(login: EffectiveLogin, attempt: LoginAttempt): Promise<Ssh2Connection> {
   const { signal } = attempt;
-  const [policy, authentication] = await Promise.all([hostKeyPolicy(login), createAuthentication(login)]);
+  const [policy, authentication] = await Promise.all([loadHostKeyPolicy(login), createAuthentication(login)]);
   const algorithms = offeredAlgorithms(login, [...policy.preferred, ...attempt.keyTypes]);
   const client = new ssh2.Client();
   const outcome = deferred<void>();
   const stop = new AbortController();
-  const progress: State = {
+  const progress: LoginState = {
     stage: "connecting",
     reported: "",
     banner: "",
     algorithms: [],
     wantsNewPassword: false,
   };
-  const timer = setTimeout(() => outcome.reject(tooSlow(login, progress)), Math.max(0, attempt.limit));
+  const timer = setTimeout(
+    () => outcome.reject(loginTimeoutError(login, progress)),
+    Math.max(0, attempt.limit),
+  );
   const abort = (): void =>
     outcome.reject(
       new HostError("closed", login.host, `The attempt to connect to ${login.host} was cancelled`),
@@ -99,20 +102,24 @@ export async function logIn(login: ReachedLogin, attempt: Attempt): Promise<Ssh2
   const fail = (error: Ssh2Error): void => {
     // The agent's own trouble ends its offer, not the login: `ssh2` goes on with the next one.
     if (error.level === "agent") return;
-    outcome.reject(known(login, progress) ?? explain(login, progress, error, authentication));
+    outcome.reject(
+      findRootCause(login, progress) ?? translateSsh2Error(login, progress, error, authentication),
+    );
   };
   client.on("error", fail);
   client.on("close", () => {
     const reported = `${progress.banner}\n${progress.reported}`;
-    outcome.reject(known(login, progress) ?? closedEarly(login, { ...progress, reported }, authentication));
+    outcome.reject(
+      findRootCause(login, progress) ?? closedEarlyError(login, { ...progress, reported }, authentication),
+    );
   });
   client.on("ready", () => outcome.resolve());
   let onExcess = (why: string): void =>
     outcome.reject(new HostError("unreachable", login.host, `Failed to log in to ${login.host}: ${why}`));
-  follow(client, progress, (negotiated) => {
-    for (const text of weaknessesOf(login, negotiated)) attempt.warn?.(text);
+  trackHandshake(client, progress, (negotiated) => {
+    for (const text of weakAlgorithmWarnings(login, negotiated)) attempt.warn?.(text);
   });
-  const begin = (opened: Stream): void => {
+  const begin = (opened: ServerStream): void => {
     progress.opened = opened;
     if (stop.signal.aborted) return void opened.stream.destroy();
     progress.stage = "exchanging keys";
@@ -122,30 +129,30 @@ export async function logIn(login: ReachedLogin, attempt: Attempt): Promise<Ssh2
       ...connectConfig(login, policy, attempt, progress),
       algorithms,
       sock: opened.stream,
-      authHandler: handlerBy(authentication, policy, progress, attempt.report, outcome.reject),
+      authHandler: createAuthHandler(authentication, policy, progress, attempt.report, outcome.reject),
     });
     ignoreAnnouncedKeys(client);
     progress.traffic = watchTraffic(opened.stream, (why) => onExcess(why));
-    listen(client, opened, progress, () =>
-      outcome.reject(passwordExpired(login, `${progress.banner}\n${progress.reported}`)),
+    collectServerMessages(client, opened, progress, () =>
+      outcome.reject(passwordExpiredError(login, `${progress.banner}\n${progress.reported}`)),
     );
   };
   openChecked(attempt.open, policy, algorithms, stop.signal).then(begin, (error) =>
-    error instanceof HostError || error instanceof DroppedEarly
+    error instanceof HostError || error instanceof HandshakeDroppedError
       ? outcome.reject(error)
       : fail(error as Ssh2Error),
   );
 
   try {
     await outcome.promise;
-    const wire: Wire = {
+    const wire: MonitoredSocket = {
       socket: progress.opened!.stream,
       traffic: progress.traffic!,
       onExcess(excess) {
         onExcess = excess;
       },
     };
-    const authenticated = authenticatedBy(login, authentication.offeredKey(), progress.hostKey!);
+    const authenticated = toAuthenticatedLogin(login, authentication.lastOfferedKey(), progress.hostKey!);
     return { ...wrapClient(client, wire, login), authenticated };
   } catch (error) {
     stop.abort();
@@ -163,7 +170,7 @@ async function openChecked(
   { checkCertificate }: HostKeyPolicy,
   algorithms: ssh2.Algorithms,
   signal: AbortSignal,
-): Promise<Stream> {
+): Promise<ServerStream> {
   if (checkCertificate !== undefined) {
     const probe = await open(signal);
     const certificate = await probeHostCertificate(probe.stream, algorithms, signal).catch((error) => {
@@ -177,17 +184,21 @@ async function openChecked(
   return open(signal);
 }
 
-function authenticatedBy(
-  { user, port }: ReachedLogin,
+function toAuthenticatedLogin(
+  { user, port }: EffectiveLogin,
   key: Buffer | undefined,
   hostKey: Buffer,
-): Authenticated {
+): AuthenticatedLogin {
   const text = (wire: Buffer): string => `${keyType(wire)} ${wire.toString("base64")}`;
   return { user, port, key: key === undefined ? null : text(key), hostKey: text(hostKey) };
 }
 
 /** @param negotiated gets the result of the first key exchange */
-function follow(client: ssh2.Client, progress: State, negotiated: (outcome: Negotiated) => void): void {
+function trackHandshake(
+  client: ssh2.Client,
+  progress: LoginState,
+  negotiated: (outcome: NegotiatedAlgorithms) => void,
+): void {
   client.on("handshake", () => {
     progress.stage = "logging in";
   });
@@ -195,18 +206,25 @@ function follow(client: ssh2.Client, progress: State, negotiated: (outcome: Nego
 }
 
 /** Keeps what the host says. */
-function listen(client: ssh2.Client, { stream }: Stream, progress: State, expired: () => void): void {
-  const add = (before: string, text: string): string => `${before}\n${text}`.trim().slice(-longestWords);
+function collectServerMessages(
+  client: ssh2.Client,
+  { stream }: ServerStream,
+  progress: LoginState,
+  expired: () => void,
+): void {
+  const add = (before: string, text: string): string =>
+    `${before}\n${text}`.trim().slice(-maxServerTextLength);
   const reported = (text: string): void => {
-    if (progress.stage === "logging in" && !progress.answered) progress.banner = add(progress.banner, text);
+    if (progress.stage === "logging in" && !progress.hasAuthResponse)
+      progress.banner = add(progress.banner, text);
     else progress.reported = add(progress.reported, text);
   };
-  overhearGreeting(stream, reported);
-  overhear(client, {
-    reported,
-    answered(methods, partial) {
-      progress.answered = true;
-      progress.answer = { methods, partial };
+  captureGreeting(stream, reported);
+  captureServerMessages(client, {
+    message: reported,
+    authFailure(methods, partial) {
+      progress.hasAuthResponse = true;
+      progress.lastAuthFailure = { methods, partial };
     },
     wantsNewPassword() {
       progress.wantsNewPassword = true;
@@ -216,29 +234,29 @@ function listen(client: ssh2.Client, { stream }: Stream, progress: State, expire
 }
 
 /** The error that is known from elsewhere, and says more than what `ssh2` reports. */
-const known = (login: ReachedLogin, { refusedKey, opened }: State): HostError | undefined =>
-  refusedKey ?? commandFailed(login, opened);
+const findRootCause = (login: EffectiveLogin, { refusedKey, opened }: LoginState): HostError | undefined =>
+  refusedKey ?? proxyCommandError(login, opened);
 
 const connectConfig = (
-  login: ReachedLogin,
+  login: EffectiveLogin,
   policy: HostKeyPolicy,
-  { report }: Attempt,
-  progress: State,
+  { report }: LoginAttempt,
+  progress: LoginState,
 ): ssh2.ConnectConfig => ({
   username: login.user,
   readyTimeout: 0,
-  keepaliveInterval: milliseconds(login.keepalive),
+  keepaliveInterval: toTimerDelay(login.keepalive),
   keepaliveCountMax: login.keepaliveCount,
   // For what it reports of the host's algorithms.
   debug(text) {
-    if (text.startsWith("Handshake: (remote)") && progress.algorithms.length < mostLines)
-      progress.algorithms.push(text.slice(0, longestLine));
+    if (text.startsWith("Handshake: (remote)") && progress.algorithms.length < maxDebugLines)
+      progress.algorithms.push(text.slice(0, maxDebugLineLength));
   },
-  hostVerifier: verifierBy(policy, report, progress),
+  hostVerifier: createHostVerifier(policy, report, progress),
 });
 
 /** A plain connection over the network. */
-export function openTcp(login: ReachedLogin, signal: AbortSignal): Promise<Stream> {
+export function openTcp(login: EffectiveLogin, signal: AbortSignal): Promise<ServerStream> {
   const stream = connectTcp({ host: login.address, port: login.port, noDelay: true });
   return new Promise((resolve, reject) => {
     signal.addEventListener("abort", () => stream.destroy(), { once: true });
@@ -251,16 +269,16 @@ export function openTcp(login: ReachedLogin, signal: AbortSignal): Promise<Strea
 }
 
 /** The error of a command that ended says more than that of the connection lost with it. */
-function commandFailed(login: ReachedLogin, opened: Stream | undefined): HostError | undefined {
+function proxyCommandError(login: EffectiveLogin, opened: ServerStream | undefined): HostError | undefined {
   const complaint = opened?.complaint?.();
   if (complaint === undefined) return undefined;
   return new HostError("unreachable", login.host, `The proxy command for ${login.host} failed: ${complaint}`);
 }
 
 /** @param progress gets the key, or the reason before its refusal ends the connection */
-function verifierBy(policy: HostKeyPolicy, report: Attempt["report"], progress: State) {
+function createHostVerifier(policy: HostKeyPolicy, report: LoginAttempt["report"], progress: LoginState) {
   return (key: Buffer): boolean => {
-    const refusal = policy.judge(key);
+    const refusal = policy.verify(key);
     report?.(`host key ${fingerprint(key)} (${keyType(key)}) ${refusal ? "refused" : "accepted"}`);
     if (refusal) progress.refusedKey = refusal;
     else progress.hostKey = key;
@@ -268,26 +286,28 @@ function verifierBy(policy: HostKeyPolicy, report: Attempt["report"], progress: 
   };
 }
 
-function handlerBy(
+function createAuthHandler(
   authentication: Authentication,
   policy: HostKeyPolicy,
-  progress: State,
-  report: Attempt["report"],
+  progress: LoginState,
+  report: LoginAttempt["report"],
   failed: (error: unknown) => void,
 ): AuthHandlerMiddleware {
   // Of an agent's key `ssh2` does not report that it was good for a part.
   return (_accepted, _partial, offer) => {
-    const { methods: accepted, partial } = progress.answer ?? { methods: null, partial: false };
-    delete progress.answer;
+    const { methods: accepted, partial } = progress.lastAuthFailure ?? { methods: null, partial: false };
+    delete progress.lastAuthFailure;
     if (accepted)
       report?.(
-        `the host accepts ${printable(accepted.join(", "))}${partial ? ", and requires further authentication" : ""}`,
+        `the host accepts ${printableExcerpt(accepted.join(", "))}${partial ? ", and requires further authentication" : ""}`,
       );
     policy
       .recorded()
       .then(() => authentication.next(accepted, partial))
       .then((method) => {
-        report?.(method ? `trying ${authentication.offered()}` : "no more authentication methods to try");
+        report?.(
+          method ? `trying ${authentication.lastOfferLabel()}` : "no more authentication methods to try",
+        );
         return method;
       })
       // `false` ends the attempts; the package's types leave it out.

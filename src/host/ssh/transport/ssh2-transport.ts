@@ -4,26 +4,26 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { mayStartPrograms } from "../../../platform/process/start.ts";
-import type { Passphrases } from "../auth/asked-passphrases.ts";
+import type { PassphraseProvider } from "../auth/asked-passphrases.ts";
 import { keyTypeRounds } from "../auth/host-key.ts";
-import { milliseconds } from "../concurrency.ts";
-import type { ReachedLogin } from "../config/reached-login.ts";
-import { createGate } from "../gate.ts";
-import { HostError, programRefused } from "../host-error.ts";
+import { toTimerDelay } from "../concurrency.ts";
+import type { EffectiveLogin } from "../config/reached-login.ts";
+import { createSemaphore } from "../gate.ts";
+import { HostError, programRefusedError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import { logNameOf, type ReportHostEvent } from "../trace/host-event.ts";
-import { createJumpHosts, type HeldJumpHost, type JumpHosts } from "./jump-hosts.ts";
-import { type JumpPath, jumpPathTo } from "./jump-path.ts";
+import { hostLogName, type ReportHostEvent } from "../trace/host-event.ts";
+import { createJumpHostPool, type JumpHostLease, type JumpHostPool } from "./jump-hosts.ts";
+import { type JumpPath, resolveJumpPath } from "./jump-path.ts";
 import { startProxyCommand } from "./proxy-command.ts";
-import { afterAttempts, mayTryAgain, pauseAfter, wasRefused } from "./retries.ts";
+import { canRetry, retryDelay, wasRefused, withAttemptCount } from "./retries.ts";
 import type { Ssh2Connection } from "./ssh2-connection.ts";
-import { DroppedEarly } from "./ssh2-errors.ts";
+import { HandshakeDroppedError } from "./ssh2-errors.ts";
 import { logIn, type OpenStream, openTcp } from "./ssh2-login.ts";
 import type { LoginWarning, Transport } from "./transport.ts";
 
 export interface Ssh2TransportOptions {
   /** Asked for the passphrase of a key that a login needs and has none for. */
-  readonly passphrases?: Passphrases;
+  readonly passphrases?: PassphraseProvider;
   /** How many hosts may be connected to and logged in to at the same time; 64. */
   readonly handshakes?: number;
   /** Gets what a person should know, once per connection. */
@@ -34,23 +34,28 @@ export interface Ssh2TransportOptions {
 
 /** Makes the transport; it holds nothing open by itself. */
 export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transport {
-  const handshakes = createGate(options.handshakes ?? 64);
-  const jumpHosts = createJumpHosts((jumpPath, signal) => connectBy(jumpPath, signal));
+  const handshakes = createSemaphore(options.handshakes ?? 64);
+  const jumpHosts = createJumpHostPool((jumpPath, signal) => connectAlongPath(jumpPath, signal));
 
-  const connectBy = async (jumpPath: JumpPath, signal: AbortSignal): Promise<Ssh2Connection> => {
+  const connectAlongPath = async (jumpPath: JumpPath, signal: AbortSignal): Promise<Ssh2Connection> => {
     const { via } = jumpPath;
     if (via !== "network")
-      options.report?.({ host: logNameOf(jumpPath.login), kind: "login", text: jumpPathText(via) });
+      options.report?.({ host: hostLogName(jumpPath.login), kind: "login", text: describeRoute(via) });
     const passphrase = await options.passphrases?.(jumpPath.login);
     const login = passphrase === undefined ? jumpPath.login : { ...jumpPath.login, passphrase };
     // Whoever waits for a jump host must not take the turn that the jump host needs.
     const jumpHost =
       via !== "network" && "jumpHost" in via
-        ? await holdJumpHost(jumpHosts, login, via.jumpHost, signal)
+        ? await acquireJumpHost(jumpHosts, login, via.jumpHost, signal)
         : undefined;
-    const leave = await handshakes.enter();
+    const leave = await handshakes.acquire();
     try {
-      const connection = await logInPatiently(login, streamBy(jumpPath, jumpHost), signal, options);
+      const connection = await logInWithRetries(
+        login,
+        createStreamOpener(jumpPath, jumpHost),
+        signal,
+        options,
+      );
       connection.ended.then(() => jumpHost?.release());
       return connection;
     } catch (error) {
@@ -62,67 +67,70 @@ export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transpo
   };
   return {
     async connect(login, signal) {
-      const jumpPath = await jumpPathTo(login);
-      for (const text of warningsOf(jumpPath)) options.warn?.({ about: "ssh_config", text });
-      return connectBy(jumpPath, signal);
+      const jumpPath = await resolveJumpPath(login);
+      for (const text of collectWarnings(jumpPath)) options.warn?.({ about: "ssh_config", text });
+      return connectAlongPath(jumpPath, signal);
     },
   };
 }
 
-const jumpPathText = (via: Exclude<JumpPath["via"], "network">): string =>
+const describeRoute = (via: Exclude<JumpPath["via"], "network">): string =>
   "jumpHost" in via
     ? `connecting through ${via.jumpHost.login.host}`
     : "connecting through the proxy command";
 
-function streamBy({ login, via }: JumpPath, jumpHost: HeldJumpHost | undefined): OpenStream {
+function createStreamOpener({ login, via }: JumpPath, jumpHost: JumpHostLease | undefined): OpenStream {
   if (jumpHost) {
     return async () => ({
       stream: await jumpHost.connection.forward(login.address, login.port).catch((error) => {
-        throw onJumpPath(login, error);
+        throw wrapJumpHostError(login, error);
       }),
     });
   }
   if (via !== "network" && "command" in via) {
-    if (!mayStartPrograms()) throw programRefused(login.host, "The proxy command");
+    if (!mayStartPrograms()) throw programRefusedError(login.host, "The proxy command");
     return async () => startProxyCommand(via.command);
   }
   return (signal) => openTcp(login, signal);
 }
 
-async function holdJumpHost(
-  jumpHosts: JumpHosts,
-  login: ReachedLogin,
+async function acquireJumpHost(
+  jumpHosts: JumpHostPool,
+  login: EffectiveLogin,
   jumpHost: JumpPath,
   signal: AbortSignal,
-): Promise<HeldJumpHost> {
+): Promise<JumpHostLease> {
   try {
-    return await jumpHosts.hold(jumpHost, signal);
+    return await jumpHosts.acquire(jumpHost, signal);
   } catch (error) {
-    throw onJumpPath(login, error);
+    throw wrapJumpHostError(login, error);
   }
 }
 
 /** An error of a jump host as one of the host behind it: the message names both. */
-function onJumpPath(login: ReachedLogin, error: unknown): unknown {
+function wrapJumpHostError(login: EffectiveLogin, error: unknown): unknown {
   if (!(error instanceof HostError) || error.code === "closed") return error;
   const message = `Cannot reach ${login.host} through its jump host: ${error.message}`;
   return new HostError(error.code, login.host, message, error.advice, false, { cause: error });
 }
 
-function warningsOf({ login, via }: JumpPath): readonly string[] {
-  return [...login.warnings, ...(via !== "network" && "jumpHost" in via ? warningsOf(via.jumpHost) : [])];
+function collectWarnings({ login, via }: JumpPath): readonly string[] {
+  return [
+    ...login.warnings,
+    ...(via !== "network" && "jumpHost" in via ? collectWarnings(via.jumpHost) : []),
+  ];
 }
 
 /** Attempts until one counts, all of them within the login's time limit. */
-async function logInPatiently(
-  login: ReachedLogin,
+async function logInWithRetries(
+  login: EffectiveLogin,
   open: OpenStream,
   signal: AbortSignal,
   { report, warn }: Ssh2TransportOptions,
 ): Promise<Ssh2Connection> {
   const weak = warn && ((text: string): void => warn({ about: "algorithms", text }));
-  const log = report && ((text: string): void => report({ host: logNameOf(login), kind: "login", text }));
-  const deadline = Date.now() + milliseconds(login.connectTimeout);
+  const log = report && ((text: string): void => report({ host: hostLogName(login), kind: "login", text }));
+  const deadline = Date.now() + toTimerDelay(login.connectTimeout);
   const rounds = [...keyTypeRounds(login)];
   for (let attempts = 1; ; ) {
     try {
@@ -140,11 +148,12 @@ async function logInPatiently(
         log?.("retrying with another host key type");
         continue;
       }
-      const failure = error instanceof DroppedEarly ? "dropped" : wasRefused(error) ? "refused" : undefined;
-      if (failure === undefined) throw expected(login, error);
-      const pause = pauseAfter(attempts);
-      if (!mayTryAgain(login, failure, attempts) || Date.now() + pause >= deadline)
-        throw givenUp(login, error, attempts);
+      const failure =
+        error instanceof HandshakeDroppedError ? "dropped" : wasRefused(error) ? "refused" : undefined;
+      if (failure === undefined) throw toHostError(login, error);
+      const pause = retryDelay(attempts);
+      if (!canRetry(login, failure, attempts) || Date.now() + pause >= deadline)
+        throw finalError(login, error, attempts);
       attempts++;
       log?.(`retrying in ${Math.round(pause)} ms: ${(error as Error).message}`);
       await sleep(pause, undefined, { signal }).catch(() => {});
@@ -152,19 +161,19 @@ async function logInPatiently(
   }
 }
 
-const givenUp = (login: Login, error: unknown, attempts: number): HostError =>
-  error instanceof DroppedEarly
-    ? droppedToTheEnd(login, attempts, error)
-    : afterAttempts(expected(login, error), attempts);
+const finalError = (login: Login, error: unknown, attempts: number): HostError =>
+  error instanceof HandshakeDroppedError
+    ? handshakeDroppedError(login, attempts, error)
+    : withAttemptCount(toHostError(login, error), attempts);
 
 /** What no one foresaw still names its host. */
-function expected(login: Login, error: unknown): HostError {
+function toHostError(login: Login, error: unknown): HostError {
   if (error instanceof HostError) return error;
   const message = `Failed to log in to ${login.host}: ${systemReason(error)}`;
   return new HostError("unreachable", login.host, message, "", false, { cause: error });
 }
 
-function droppedToTheEnd(login: Login, attempts: number, cause: Error): HostError {
+function handshakeDroppedError(login: Login, attempts: number, cause: Error): HostError {
   return new HostError(
     "unreachable",
     login.host,

@@ -26,7 +26,7 @@ export interface Transport {
 }
 
 /** What a connection logged in with, after `ssh_config` was applied. Keys as `TYPE BASE64`. */
-export interface Authenticated {
+export interface AuthenticatedLogin {
   readonly user: string;
   readonly port: number;
   /** The public key that the host accepted last; null after another method; absent where the transport cannot know. */
@@ -37,12 +37,12 @@ export interface Authenticated {
 /** One logged-in connection. */
 export interface Connection {
   /** Absent without SSH. */
-  readonly authenticated?: Authenticated;
+  readonly authenticated?: AuthenticatedLogin;
   /**
    * Runs `command` with the login shell on a channel of its own.
    * @param terminal whether it gets a terminal that changes no byte and repeats none; all output is then `stdout`, and
    *   {@link Channel.end} cannot be seen by the command
-   * @throws ChannelRefused when the host allows no further channel
+   * @throws ChannelRefusedError when the host allows no further channel
    * @throws HostError with code `lost` when the connection was lost, `closed` after {@link end}
    */
   open(command: string, events: ChannelEvents, terminal?: boolean): Promise<Channel>;
@@ -80,6 +80,6 @@ export interface Channel {
 }
 
 /** The host refused a further channel on this connection (`MaxSessions`). */
-export class ChannelRefused extends Error {
+export class ChannelRefusedError extends Error {
   override readonly name = "ChannelRefused";
 }
