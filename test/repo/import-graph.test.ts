@@ -352,7 +352,7 @@ const ungatedReaders = [
   "src/platform/files/run-directory.ts",
   "src/plugins/program/discovery.ts",
   "src/plugins/program/private-group.ts",
-  "src/host/ssh/transport/sparing-transport.ts",
+  "src/host/ssh/transport/connection-limit.ts",
   "src/platform/v8/cache-file.ts",
   "src/platform/v8/code-cache.ts",
 ];

@@ -7,11 +7,11 @@ import { createPutJob, createPutNewJob, parsePutResult, putError } from "./files
 import { HostError, TerminalRequiredError, UnresponsiveHostError, withStarted } from "./host-error.ts";
 import type { Login } from "./login/login.ts";
 import { createRenewableLink, createServerState, type SharedServerState } from "./login/renewable-link.ts";
-import { createReadBudget } from "./reading-time.ts";
+import { createReadBudget } from "./read-budget.ts";
 import type { CommandResult, RunRequest, Session } from "./session.ts";
-import { createRequestQueue } from "./shell/ask-queue.ts";
-import { createOrphanTracker } from "./shell/leftovers.ts";
 import { createRunId } from "./shell/operation-mark.ts";
+import { createOrphanTracker } from "./shell/orphan-tracker.ts";
+import { createRequestQueue } from "./shell/request-queue.ts";
 import { runCommand } from "./shell/run-command.ts";
 import type { Environment } from "./shell/shell-lines.ts";
 import type { Transport } from "./transport/transport.ts";

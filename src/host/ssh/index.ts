@@ -3,7 +3,7 @@
  * over whichever transport that names. What goes wrong with a host is a {@link HostError}.
  */
 export { canSendInline } from "./files/put-file.ts";
-export { type RequestPipeline, type PipelineSlot, createRequestPipeline } from "./shell/chain.ts";
+export { type RequestPipeline, type PipelineSlot, createRequestPipeline } from "./shell/request-pipeline.ts";
 export { PipelineAbortedError, HostError, type HostErrorCode } from "./host-error.ts";
 export type { Bastion, Login } from "./login/login.ts";
 export type { LoginWarning } from "./transport/transport.ts";
@@ -20,7 +20,7 @@ export type {
 } from "./session.ts";
 export { createSessionPool, type SessionPoolOptions } from "./session-pool.ts";
 export type { ResponseEvent, RequestEvent, HostEvent, Tracing } from "./trace/host-event.ts";
-export { createRedactor } from "./trace/concealer.ts";
+export { createRedactor } from "./trace/redactor.ts";
 export { hiddenFromLog } from "./trace/traced-session.ts";
 export { SshConfigError } from "./config/config-lookup.ts";
 export { listConfiguredHosts } from "./config/configured-hosts.ts";

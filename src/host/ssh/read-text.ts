@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isShortage } from "../../diagnostics/system-error.ts";
 import { readLoginFile } from "../../platform/files/read-regular.ts";
-import { createSemaphore } from "./gate.ts";
+import { createSemaphore } from "./semaphore.ts";
 
 /** As many as Node reads at the same time anyway. */
 const readSlots = createSemaphore(4);

@@ -4,20 +4,20 @@
 
 import { shortestHidden } from "../../diagnostics/hidden-texts.ts";
 import { secretParts } from "../../values/secrets/secret-registry.ts";
-import { withRefusalAdvice } from "./advised-session.ts";
-import { createPassphraseProvider, type SecretPrompt } from "./auth/asked-passphrases.ts";
+import { createPassphraseProvider, type SecretPrompt } from "./auth/passphrase-provider.ts";
 import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
 import type { Login } from "./login/login.ts";
 import { createServerState, type SharedServerState } from "./login/renewable-link.ts";
+import { withRefusalAdvice } from "./refusal-advice.ts";
 import type { SessionPool } from "./session.ts";
 import { createRunId } from "./shell/operation-mark.ts";
-import { createRedactor } from "./trace/concealer.ts";
 import { type HostEvent, mapEventStrings, type Tracing } from "./trace/host-event.ts";
+import { createRedactor } from "./trace/redactor.ts";
 import { tracedSession } from "./trace/traced-session.ts";
 import { tracedTransport } from "./trace/traced-transport.ts";
 import { createTransport } from "./transport/choose-transport.ts";
-import { createConnectionLimiter, openFilesLimit } from "./transport/sparing-transport.ts";
+import { createConnectionLimiter, openFilesLimit } from "./transport/connection-limit.ts";
 import type { LoginWarning, Transport } from "./transport/transport.ts";
 
 export interface SessionPoolOptions {

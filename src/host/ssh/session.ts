@@ -7,7 +7,7 @@ import type { PutRequest } from "../shell/put-request.ts";
 import type { Script } from "../shell/script.ts";
 import type { HostError } from "./host-error.ts";
 import type { Login } from "./login/login.ts";
-import type { PipelineSlot } from "./shell/chain.ts";
+import type { PipelineSlot } from "./shell/request-pipeline.ts";
 import type { AuthenticatedLogin } from "./transport/transport.ts";
 
 /** The answer of a command. Bytes are exact. */

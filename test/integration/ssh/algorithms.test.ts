@@ -9,7 +9,7 @@ import {
   isWeak,
   resolveAlgorithms,
 } from "../../../src/host/ssh/config/algorithms.ts";
-import { loadEffectiveLogin } from "../../../src/host/ssh/config/reached-login.ts";
+import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { weakAlgorithmWarnings } from "../../../src/host/ssh/transport/offered-algorithms.ts";
 

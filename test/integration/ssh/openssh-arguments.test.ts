@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { loadEffectiveLogin } from "../../../src/host/ssh/config/reached-login.ts";
+import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login.ts";
 import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { opensshArguments } from "../../../src/host/ssh/transport/openssh-arguments.ts";

@@ -7,7 +7,7 @@ import { createPutNewJob, parsePutResult } from "../../../src/host/ssh/files/put
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { NewFilePut, PutResult } from "../../../src/host/ssh/session.ts";
-import { createRequestPipeline } from "../../../src/host/ssh/shell/chain.ts";
+import { createRequestPipeline } from "../../../src/host/ssh/shell/request-pipeline.ts";
 import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
 
 const demo = demoSession();

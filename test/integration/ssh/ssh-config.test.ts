@@ -8,9 +8,9 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lookUpHostConfig } from "../../../src/host/ssh/config/config-lookup.ts";
+import type { EffectiveLogin } from "../../../src/host/ssh/config/effective-login.ts";
+import { loadEffectiveLogin } from "../../../src/host/ssh/config/effective-login.ts";
 import { isKeyword } from "../../../src/host/ssh/config/keywords.ts";
-import type { EffectiveLogin } from "../../../src/host/ssh/config/reached-login.ts";
-import { loadEffectiveLogin } from "../../../src/host/ssh/config/reached-login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 
 let directory: string;

@@ -5,7 +5,7 @@ import type { Duplex } from "node:stream";
 import type { GetStreamCallback, ParsedKey } from "ssh2";
 import ssh2, { type OpenSSHAgent } from "ssh2";
 import { PlainError } from "../../../diagnostics/defect.ts";
-import type { EffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
 import { loadConfiguredPublicKeys } from "./private-key.ts";
 
 /** Milliseconds in which an agent lists its keys. (For a signature it may ask a person.) */

@@ -4,7 +4,7 @@
 import type { AnyAuthMethod, ParsedKey } from "ssh2";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
-import type { EffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
 import type { HostError } from "../host-error.ts";
 import { LockedKeyError } from "../host-error.ts";
 import { type CachedAgent, canAgentProvideKey, createCachedAgent, isOneOfKeys } from "./agent-keys.ts";

@@ -9,7 +9,7 @@ import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/bo
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { appendFile } from "../../../platform/files/write.ts";
 import { fingerprint, hashHostName, keyType } from "../../shell/ssh-keys.ts";
-import type { EffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { readText } from "../read-text.ts";

@@ -9,7 +9,7 @@ import type {
   SignCallback,
   SigningRequestOptions,
 } from "ssh2";
-import type { EffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
 import { printableExcerpt } from "../host-error.ts";
 import { findOriginalKey, rsaBits, signatureVariants } from "./rsa-signatures.ts";
 

@@ -6,7 +6,7 @@ import type { ParsedKey } from "ssh2";
 import ssh2 from "ssh2";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { fingerprint } from "../../shell/ssh-keys.ts";
-import type { EffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError, LockedKeyError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";

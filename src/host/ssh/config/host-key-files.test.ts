@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { loadHostKeyPolicy } from "../auth/host-key.ts";
 import { resolveLogin } from "../login/resolve-login.ts";
-import { loadEffectiveLogin } from "./reached-login.ts";
+import { loadEffectiveLogin } from "./effective-login.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-host-key-files-"));
 afterAll(() => rmSync(directory, { recursive: true }));

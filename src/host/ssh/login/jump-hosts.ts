@@ -2,7 +2,7 @@
  * @module Jump hosts in one text, as `ssh -J` and ProxyJump have them.
  */
 import { HostError } from "../host-error.ts";
-import { checkHostName, checkUserName } from "./checked-names.ts";
+import { checkHostName, checkUserName } from "./check-names.ts";
 import type { Bastion, Login } from "./login.ts";
 
 /**

@@ -1,10 +1,10 @@
 /**
  * @module A link that can log in a second time while its first login still stands, and then go on with the new one.
  */
-import type { ReadBudget } from "../reading-time.ts";
+import type { ReadBudget } from "../read-budget.ts";
 import type { CommandResult, SessionAccess } from "../session.ts";
-import { createRequestQueue } from "../shell/ask-queue.ts";
-import { createHostLink, type HostLink, type LinkEvents } from "../transport/link.ts";
+import { createRequestQueue } from "../shell/request-queue.ts";
+import { createHostLink, type HostLink, type LinkEvents } from "../transport/host-link.ts";
 import type { AuthenticatedLogin, Transport } from "../transport/transport.ts";
 import type { Login } from "./login.ts";
 

@@ -11,11 +11,11 @@ import {
   withStarted,
 } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { ReadBudget } from "../reading-time.ts";
+import type { ReadBudget } from "../read-budget.ts";
 import { type CommandResult, maxResponseBytes } from "../session.ts";
-import { createResultCollector } from "./answers.ts";
-import { skippedStatus } from "./chain.ts";
+import { skippedStatus } from "./request-pipeline.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";
+import { createResultCollector } from "./result-collector.ts";
 import type { OpenChannel, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
 

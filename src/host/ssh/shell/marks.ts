@@ -6,7 +6,7 @@
  */
 
 import type { HostError } from "../host-error.ts";
-import { createByteBuffer } from "./bytes.ts";
+import { createByteBuffer } from "./byte-buffer.ts";
 
 export interface MarkReader {
   /** Takes the next bytes of the stream; calls back for every mark that is complete. */

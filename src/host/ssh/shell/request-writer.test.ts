@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { walk } from "../../shell/walk/go.ts";
-import { createRequestPipeline } from "./chain.ts";
+import { createRequestPipeline } from "./request-pipeline.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";
 
 const shells = ["sh", "bash --posix", "busybox sh"].filter(

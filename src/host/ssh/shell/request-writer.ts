@@ -2,7 +2,7 @@
  * @module The text of the requests to one fact shell, in few bytes and for few processes.
  */
 import { repeatedPassages } from "../../shell/repeated-passages.ts";
-import type { PipelineSlot } from "./chain.ts";
+import type { PipelineSlot } from "./request-pipeline.ts";
 import { inSubshell, requestLine, terminalRequestLine, toEvalCommand } from "./shell-lines.ts";
 
 export interface ShellRequest {

@@ -8,9 +8,9 @@
 import { quote } from "../../shell/script.ts";
 import { slowly } from "../../shell/slowly.ts";
 import type { Login } from "../login/login.ts";
-import { slowLabel } from "./answers.ts";
-import { guardWithPipeline, type PipelineSlot } from "./chain.ts";
 import { markVariable } from "./operation-mark.ts";
+import { guardWithPipeline, type PipelineSlot } from "./request-pipeline.ts";
+import { slowLabel } from "./result-collector.ts";
 import { shellOptions, unsetInterferingVariables } from "./shell-environment.ts";
 
 /** Directories of system tools that a login user's PATH often lacks; appended, so that nothing is shadowed. */

@@ -9,9 +9,9 @@ import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
 import type { ShellEvents, Stream } from "./marks.ts";
-import { createShellStartup } from "./shell-entry.ts";
 import type { Environment } from "./shell-lines.ts";
 import { isPlainUser, prologue } from "./shell-lines.ts";
+import { createShellStartup } from "./shell-startup.ts";
 
 export interface Shell {
   /** What the shell's marks start with. */

@@ -7,8 +7,8 @@ import type { CommandResult } from "../session.ts";
 import { createSessionPool } from "../session-pool.ts";
 import { noAccess } from "../testing/no-access.ts";
 import type { Transport } from "../transport/transport.ts";
-import { createRedactor } from "./concealer.ts";
 import type { HostEvent } from "./host-event.ts";
+import { createRedactor } from "./redactor.ts";
 import { hiddenFromLog, tracedSession } from "./traced-session.ts";
 
 const login = resolveLogin({ address: "192.0.2.1", host: "web1" });

@@ -2,8 +2,8 @@
  * @module A jump path: straight to the host, through a command's streams, or through other hosts, each looked up with its
  * own configuration.
  */
-import type { EffectiveLogin } from "../config/reached-login.ts";
-import { loadEffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
+import { loadEffectiveLogin } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
 import { parseJumpHosts } from "../login/jump-hosts.ts";
 import type { Bastion, Login } from "../login/login.ts";

@@ -9,7 +9,7 @@ import {
   isWeak,
   toSettingName,
 } from "../config/algorithms.ts";
-import type { EffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
 
 /**

@@ -2,7 +2,7 @@
  * @module The arguments of the system's `ssh`: the settings of the login itself. Everything else is left to `ssh` and its
  * configuration files. Arguments never have secrets.
  */
-import type { EffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
 import type { HostKeyChecking, Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 

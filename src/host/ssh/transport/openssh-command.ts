@@ -5,8 +5,8 @@
 import { join } from "node:path";
 import { writeFile } from "../../../platform/files/write.ts";
 import { quote } from "../../shell/script.ts";
-import type { PassphraseProvider } from "../auth/asked-passphrases.ts";
-import { loadEffectiveLogin } from "../config/reached-login.ts";
+import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
+import { loadEffectiveLogin } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
 import type { Bastion, Login } from "../login/login.ts";
 import { jumpHostLogin, listJumpHosts } from "./jump-path.ts";

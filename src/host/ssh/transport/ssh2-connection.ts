@@ -5,7 +5,7 @@
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
 import { deferred, toTimerDelay } from "../concurrency.ts";
-import type { EffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
 import { excessOutputError, HostError, printableExcerpt, unresponsiveHostAdvice } from "../host-error.ts";
 import {
   type BufferedStream,
@@ -16,7 +16,7 @@ import {
   wrapStream,
 } from "./ssh2-channel.ts";
 import { describeSsh2Error } from "./ssh2-errors.ts";
-import type { TrafficMonitor } from "./traffic.ts";
+import type { TrafficMonitor } from "./traffic-monitor.ts";
 import type { Connection } from "./transport.ts";
 
 /** Milliseconds that a host has to close its side. */

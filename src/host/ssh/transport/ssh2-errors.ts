@@ -2,7 +2,7 @@
  * @module Why an attempt to connect and log in with `ssh2` failed, in words for people.
  */
 import type { Authentication } from "../auth/authentication.ts";
-import type { EffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError, printableExcerpt } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { algorithmMismatchError } from "./offered-algorithms.ts";

@@ -11,11 +11,11 @@ import { createAuthentication } from "../auth/authentication.ts";
 import type { HostKeyPolicy } from "../auth/host-key.ts";
 import { loadHostKeyPolicy } from "../auth/host-key.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
-import type { EffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError, printableExcerpt } from "../host-error.ts";
 import { probeHostCertificate } from "./certificate-probe.ts";
 import { type NegotiatedAlgorithms, offeredAlgorithms, weakAlgorithmWarnings } from "./offered-algorithms.ts";
-import { captureGreeting, captureServerMessages, ignoreAnnouncedKeys } from "./overheard.ts";
+import { captureGreeting, captureServerMessages, ignoreAnnouncedKeys } from "./server-messages.ts";
 import { type MonitoredSocket, type Ssh2Connection, wrapClient } from "./ssh2-connection.ts";
 import type { Ssh2Error } from "./ssh2-errors.ts";
 import {
@@ -26,7 +26,7 @@ import {
   passwordExpiredError,
   translateSsh2Error,
 } from "./ssh2-errors.ts";
-import { type TrafficMonitor, watchTraffic } from "./traffic.ts";
+import { type TrafficMonitor, watchTraffic } from "./traffic-monitor.ts";
 import type { AuthenticatedLogin } from "./transport.ts";
 
 /** The byte stream to a host's sshd. */

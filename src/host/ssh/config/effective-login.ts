@@ -2,7 +2,7 @@
  * @module The effective login: the user's settings, then those of the `ssh_config` files, then the defaults.
  */
 import { HostError } from "../host-error.ts";
-import { checkHostName, checkLoginNames, checkUserName } from "../login/checked-names.ts";
+import { checkHostName, checkLoginNames, checkUserName } from "../login/check-names.ts";
 import { parseJumpHosts } from "../login/jump-hosts.ts";
 import type { HostKeyChecking, Login } from "../login/login.ts";
 import { currentUser, expandHome, homeDirectory } from "../login/resolve-login.ts";

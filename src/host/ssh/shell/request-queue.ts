@@ -4,8 +4,8 @@
 
 import { type HostError, withStarted } from "../host-error.ts";
 import type { CommandResult } from "../session.ts";
-import type { PipelineSlot } from "./chain.ts";
 import type { FactRequest, FactShell } from "./fact-shell.ts";
+import type { PipelineSlot } from "./request-pipeline.ts";
 
 export interface RequestQueue {
   /** Asks together with all others of this tick. */

@@ -9,8 +9,8 @@ import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
 import type { ShellEvents, Stream } from "./marks.ts";
 import { createMarkReader } from "./marks.ts";
-import { shellStartError } from "./no-shell.ts";
 import { bootstrapLine, type Environment } from "./shell-lines.ts";
+import { shellStartError } from "./shell-start-errors.ts";
 
 export interface ShellStartup {
   /** The command to run. */

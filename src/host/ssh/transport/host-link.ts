@@ -4,9 +4,9 @@
 import { needsDialogue } from "../auth/become-dialogue.ts";
 import { type HostError, TerminalRequiredError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { ReadBudget } from "../reading-time.ts";
-import type { ChannelPool } from "../shell/channels.ts";
-import { createChannelPool } from "../shell/channels.ts";
+import type { ReadBudget } from "../read-budget.ts";
+import type { ChannelPool } from "../shell/channel-pool.ts";
+import { createChannelPool } from "../shell/channel-pool.ts";
 import type { FactRequest, FactShell } from "../shell/fact-shell.ts";
 import { openFactShell } from "../shell/fact-shell.ts";
 import type { Transport } from "./transport.ts";

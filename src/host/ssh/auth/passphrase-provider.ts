@@ -1,7 +1,7 @@
 /**
  * @module Passphrases that a person is asked for, each once, however many hosts share the key.
  */
-import type { EffectiveLogin } from "../config/reached-login.ts";
+import type { EffectiveLogin } from "../config/effective-login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-text.ts";
 import { canAgentProvideKey } from "./agent-keys.ts";

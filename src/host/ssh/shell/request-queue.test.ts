@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createRequestQueue } from "./ask-queue.ts";
 import type { FactRequest } from "./fact-shell.ts";
+import { createRequestQueue } from "./request-queue.ts";
 
 /** A queue to a shell that answers each script with its number in the order of arrival. */
 function queue() {

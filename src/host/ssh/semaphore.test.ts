@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createSemaphore } from "./gate.ts";
+import { createSemaphore } from "./semaphore.ts";
 
 it("lets no more in than its limit, and the others in their order", async () => {
   const gate = createSemaphore(2);

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { quote } from "../../shell/script.ts";
-import { createRedactor } from "./concealer.ts";
+import { createRedactor } from "./redactor.ts";
 
 const redactorWith = (...secrets: string[]) => {
   const concealer = createRedactor();
