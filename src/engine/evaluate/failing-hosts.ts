@@ -1,5 +1,6 @@
 /**
- * @module An expression is written once and evaluated for each host: where it does not fail alike on all, its error names them.
+ * @module Adds the affected hosts to an error in an expression that is evaluated once per host, unless the expression
+ * fails in the same way on every host.
  */
 
 import { isHostsLocalName } from "../../compiler/index.ts";
@@ -12,10 +13,10 @@ import { compareText } from "../../values/set-order.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { isEntries } from "../../values/walk.ts";
 
-/** More hosts than this are counted. */
+/** The maximum number of host names in a message. Additional hosts appear only as a count. */
 const mostHosts = 20;
 
-/** Appends `This error occurs on h2 and h3.` @param hosts not empty */
+/** Appends a sentence such as `This error occurs on h2 and h3.` to the diagnostic. `hosts` must not be empty. */
 export function failingOn(diagnostic: Diagnostic, hosts: Iterable<string>): Diagnostic {
   const all = [...hosts].sort(compareText);
   const names = all.length > mostHosts ? [...all.slice(0, mostHosts), `${all.length - mostHosts} more`] : all;
@@ -23,13 +24,13 @@ export function failingOn(diagnostic: Diagnostic, hosts: Iterable<string>): Diag
   return { ...diagnostic, detail: `${diagnostic.detail}\n\nThis error occurs on ${list}.`.trimStart() };
 }
 
-/** Equal for one mistake in one expression, whichever values it shows with. */
+/** Returns a key that identifies an error by its summary and source range, regardless of the values in its detail. */
 export const mistakeKey = ({ summary, range }: Diagnostic): string =>
   JSON.stringify([summary, range?.file.name, range?.start, range?.end]);
 
 /**
- * Names the hosts in the errors of a step's `for_each`. That is one expression over all hosts, so it is evaluated again with
- * one host at a time.
+ * Adds the names of the failing hosts to the errors from a step's `for_each`. The compiled `for_each` is a single
+ * expression that covers all hosts, so this function evaluates it again for each host separately.
  */
 export function namingHosts(
   diagnostics: readonly Diagnostic[],
@@ -50,7 +51,7 @@ export function namingHosts(
     };
     return evaluate(forEach, { ...scope, resolve }).diagnostics.map(mistakeKey);
   };
-  // With no host at all, to learn which there are.
+  // This first evaluation uses an empty host map. Its only purpose is to capture the real hosts in `hosts`.
   mistakesWith(objectValue({}));
   const tried = [...hosts].map((host) => ({
     name: host[0],

@@ -6,7 +6,7 @@ import { foreignBlocks } from "./foreign-blocks.ts";
 const compiled = (text: string) =>
   compileFiles([new SourceFile("main.tf", text)], { directory: ".", kinds: new Map() });
 
-/** What is said of the blocks, each with the text that it points to. */
+/** Returns one line per unsupported block, with the source text of its header and the reason. */
 function said(text: string, isCalled = false): readonly string[] {
   return foreignBlocks(compiled(text), isCalled).map(
     ({ range, why }) => `${range.file.text.slice(range.start, range.end)}: ${why}`,
@@ -14,24 +14,24 @@ function said(text: string, isCalled = false): readonly string[] {
 }
 
 describe("backends", () => {
-  test.each(["local", "http", "pg"])("%s is one of this engine's", (type) => {
+  test.each(["local", "http", "pg"])("accepts the %s backend", (type) => {
     expect(said(`terraform {\n  backend "${type}" {}\n}`)).toEqual([]);
   });
 
-  test("another one is pointed to, and named", () => {
+  test("reports an unsupported backend with its name and location", () => {
     expect(said('terraform {\n  backend "s3" {\n    bucket = "b"\n  }\n}')).toEqual([
       'backend "s3": The embedded engine does not support the "s3" backend.',
     ]);
   });
 
-  test("is known beside a block that is not for this engine", () => {
+  test("recognises the backend next to an unsupported block", () => {
     const text = 'terraform {\n  backend "http" {}\n  encryption {}\n}';
     expect(said(text)).toEqual([expect.stringContaining('"encryption"')]);
     expect(compiled(text).backend?.type).toBe("http");
   });
 });
 
-test("only the root module configures the provider", () => {
+test("allows a provider block only in the root module", () => {
   const text = 'provider "conn3x" {}';
   expect(said(text)).toEqual([]);
   expect(said(text, true)).toEqual([

@@ -1,20 +1,23 @@
-/**
- * @module Blocks of a configuration that the embedded engine does not act on.
- */
+/** @module Finds the configuration blocks that the embedded engine does not support. */
 import type { Configuration } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { isOwnBackend } from "../state/backend/backends.ts";
 
+/** A block that the embedded engine does not support. */
 export interface ForeignBlock {
-  /** The block's header: the same object each time, also for a module that is called twice. */
+  /** The source range of the block's header. The object is shared between all calls of the same module. */
   readonly range: SourceRange;
-  /** A sentence that says what this engine does not do. */
+  /** A sentence that explains which feature the embedded engine lacks. */
   readonly why: string;
 }
 
-/** @param isCalled whether the configuration is a called module, which cannot configure the provider */
+/**
+ * Returns the blocks of one module that the embedded engine does not support.
+ *
+ * @param isCalled whether the configuration is a child module, which must not configure the provider
+ */
 export function foreignBlocks(
   { foreign, backend, providers }: Configuration,
   isCalled: boolean,
@@ -33,7 +36,7 @@ export function foreignBlocks(
   return found;
 }
 
-/** Such blocks as errors: nothing is planned with them. */
+/** Returns an error for each block that the embedded engine does not support. These errors prevent planning. */
 export const foreignProblems = (configuration: Configuration, isCalled: boolean): readonly Diagnostic[] =>
   foreignBlocks(configuration, isCalled).map(({ range, why }) =>
     errorDiagnostic("external-engine-required", "External engine required", `${why} Use -engine=tofu.`, {

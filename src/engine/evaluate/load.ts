@@ -1,6 +1,7 @@
 /**
- * @module Prepares a configuration for evaluation: its variables have values, its resources decoders and an order, and
- * everything that is wrong without evaluating any instance has been reported.
+ * @module Prepares a configuration for evaluation. Loading assigns values to variables, creates a decoder for each
+ * resource, sorts the resources by dependency, and reports every error that can be detected without evaluating an
+ * instance.
  */
 import type { Circuit, Configuration, Resource } from "../../compiler/index.ts";
 import type { ProviderSchema } from "../../core/index.ts";
@@ -33,52 +34,57 @@ import { checkFixedInputs, checkRootVariables } from "./variables/given-values.t
 import type { VariableInput } from "./variables/input-value.ts";
 import { constraintOf, loadVariables } from "./variables/variables.ts";
 
-/** A resource of one instance of a module that can be evaluated. */
+/** A resource in one module instance, ready to be evaluated. */
 export interface LoadedResource extends ResourceReferences {
-  /** As configured; its address, and the name of its circuit, are those that they have in all modules. */
+  /** The configured resource. Its address and circuit name include the module path. */
   readonly resource: Resource;
   readonly module: ModuleInstance;
   readonly type: LoadedType;
   readonly decoder: BodyDecoder;
   readonly lifecycle: Lifecycle;
   /**
-   * Whether a replacement is made before the old object is deleted: because its `lifecycle` says so, or that of a
-   * resource which comes after it, directly or not (or else neither could be the first).
+   * Whether a replacement is created before the old object is deleted. This is true if the resource's `lifecycle` block
+   * sets `create_before_destroy`, or if any direct or indirect dependent sets it. Otherwise the operations would form a
+   * cycle.
    */
   readonly createBeforeDestroy: boolean;
-  /** What it comes after: references and `depends_on`. */
+  /** The addresses of the resource's direct dependencies, from references and `depends_on`. */
   readonly after: readonly string[];
-  /** The same with all that those come after; sorted. */
+  /** The sorted addresses of the resource's direct and indirect dependencies. */
   readonly allAfter: readonly string[];
-  /** The same without the keys of modules: what the state keeps as `dependencies`. */
+  /** The direct and indirect dependencies without module instance keys, as the state stores them in `dependencies`. */
   readonly dependencies: readonly string[];
 }
 
-/** What is worked out once for a resource type. */
+/** The schema of a resource type, with derived data that is computed only once. */
 export interface LoadedType {
   readonly name: string;
   readonly schema: ResourceSchema;
-  /** The type of its objects. */
+  /** The value type of the resource's objects. */
   readonly objectType: Type;
-  /** Paths that the schema says are sensitive, those in repeated blocks apart (`sensitiveIn`). */
+  /**
+   * The paths that the schema marks as sensitive. Paths inside repeated blocks depend on the object and are not
+   * included.
+   */
   readonly sensitive: readonly MarkedPath[];
 }
 
+/** A configuration that is ready to be planned or applied. */
 export interface Loaded {
   readonly configuration: Configuration;
   readonly planTime: Date;
   readonly surroundings: Surroundings;
   readonly types: ReadonlyMap<string, LoadedType>;
-  /** By address, dependencies first. */
+  /** The resources by address, in dependency order. */
   readonly resources: ReadonlyMap<string, LoadedResource>;
-  /** The root module first. */
+  /** All module instances, starting with the root module. */
   readonly modules: readonly ModuleInstance[];
-  /** Those with hosts, by the name that they have in all modules: `web`, `module.a["x"].web`. */
+  /** The circuits that have hosts, indexed by qualified name, such as `web` or `module.a["x"].web`. */
   readonly circuits: ReadonlyMap<string, LoadedCircuit>;
 }
 
 export interface LoadedCircuit {
-  /** The circuit as configured, with the name that it has in all modules. */
+  /** The configured circuit. Its name includes the module path. */
   readonly circuit: Circuit;
   readonly module: ModuleInstance;
 }
@@ -87,22 +93,26 @@ export interface LoadOptions {
   readonly configuration: Configuration;
   readonly schema: ProviderSchema;
   readonly variables: readonly VariableInput[];
-  /** The functions as they are while planning. */
+  /** The function table to use during planning. */
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
   readonly planTime: Date;
-  /** What becomes of a variable without a value and without a default. Default: an error. */
+  /** Whether a variable without a value or default is an error (the default) or evaluates to an unknown value. */
   readonly unset?: "error" | "unknown";
-  /** Whether blocks that this engine does not accept are passed over. Default false: they are errors. */
+  /** Whether to ignore blocks that the embedded engine does not support. By default they are errors. */
   readonly passesForeign?: boolean;
 }
 
-/** @returns what could be loaded: not to be worked with when there were errors */
+/**
+ * Loads a configuration for evaluation. If any error is reported to `problems`, the result is incomplete and must not
+ * be used.
+ */
 export function load(options: LoadOptions, problems: Problems): Loaded {
   const { configuration, schema, functions } = options;
-  // Its warnings are the compiler's to give; with its errors there is nothing to work with.
+  // Only the compiler's errors are repeated here, because they prevent evaluation. The compiler reports its own
+  // warnings.
   const errors = configuration.diagnostics.filter(({ severity }) => severity === "error");
   problems.reportAll(errors);
-  // What shows in the text has been reported then, better.
+  // If compilation failed, further static errors are discarded because the compiler has reported them more precisely.
   const ofText = errors.length > 0 ? new Problems() : problems;
   const configurations = new Set([...configurationsOf(configuration)].map((called) => called.configuration));
   if (!options.passesForeign)
@@ -164,7 +174,10 @@ const circuitsOf = (module: ModuleInstance): readonly (readonly [string, LoadedC
       return [name, { circuit: { ...circuit, name }, module }];
     });
 
-/** A command loads a configuration several times, with the same seventy schemas. */
+/**
+ * Caches the loaded types, because one command loads the configuration several times with the same seventy or so
+ * schemas.
+ */
 const loadedTypes = new WeakMap<object, ReadonlyMap<string, LoadedType>>();
 
 function loadTypes(schemas: ReadonlyMap<string, ResourceSchema>): ReadonlyMap<string, LoadedType> {
@@ -181,7 +194,7 @@ const loadType = (name: string, schema: ResourceSchema): LoadedType => ({
   sensitive: schemaMarks(schema),
 });
 
-/** What all instances of a module share of a resource. */
+/** The parts of a loaded resource that all instances of its module share. */
 type PreparedResource = Pick<LoadedResource, "type" | "decoder" | "lifecycle">;
 
 function prepared(
@@ -247,7 +260,9 @@ function loadResources(
   );
 }
 
-/** Addresses of resources whose replacements are made before the old objects are deleted. */
+/**
+ * Returns the addresses of the resources that use `create_before_destroy`, either directly or because a dependent does.
+ */
 function createdFirst(
   resources: ReadonlyMap<string, Pick<LoadedResource, "lifecycle">>,
   allAfter: ReadonlyMap<string, ReadonlySet<string>>,
@@ -261,7 +276,10 @@ function createdFirst(
   return found;
 }
 
-/** The same list where no module is in it: thousands of instances keep it. */
+/**
+ * Removes module instance keys from dependency addresses. If no address is in a module, the original array is returned
+ * so that thousands of instances can share it.
+ */
 const asStored = (addresses: readonly string[]): readonly string[] =>
   addresses.some((address) => address.startsWith("module."))
     ? [...new Set(addresses.map(withoutModuleKeys))].sort(compareText)

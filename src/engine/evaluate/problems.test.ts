@@ -6,7 +6,7 @@ import { Problems } from "./problems.ts";
 
 const range = { file: new SourceFile("main.tf", "a = b"), start: 0, end: 5 };
 
-test("the same problem of many hosts is said once, with their names", () => {
+test("reports a problem that affects many hosts once and lists the hosts", () => {
   const problems = new Problems();
   for (const host of ["h1", "h2", "h1", "h3", "h4", "h5"]) {
     problems.report(
@@ -24,7 +24,7 @@ test("the same problem of many hosts is said once, with their names", () => {
   });
 });
 
-test("hosts are named in order, whichever answered first", () => {
+test("lists hosts in alphabetical order, regardless of which responded first", () => {
   const problems = new Problems();
   for (const host of ["h3", "h1", "h4", "h2"]) {
     problems.report(
@@ -44,7 +44,7 @@ test("hosts are named in order, whichever answered first", () => {
   ]);
 });
 
-test("problems without a place in the configuration are told apart by host and address", () => {
+test("distinguishes problems without a source range by host and address", () => {
   const problems = new Problems();
   for (const host of ["h1", "h2", "h1"])
     problems.report(warningDiagnostic("test-problem", "Down", "It is down.", { host }));
@@ -52,7 +52,7 @@ test("problems without a place in the configuration are told apart by host and a
   expect(problems.failed).toBe(false);
 });
 
-test("what is the matter with a host is said once, for whatever instances", () => {
+test("reports a host-level problem once, even if several instances encounter it", () => {
   const problems = new Problems();
   for (const start of [0, 2, 4]) {
     for (const host of ["h1", "h2"]) {
@@ -68,7 +68,7 @@ test("what is the matter with a host is said once, for whatever instances", () =
   expect(problems.all.map(({ detail }) => detail)).toEqual(["h1 is down.", "h2 is down."]);
 });
 
-test("the same mistake in two places is said for both", () => {
+test("reports the same error separately for two source locations", () => {
   const problems = new Problems();
   for (const start of [0, 2]) {
     for (const host of ["h1", "h2"]) {
@@ -87,7 +87,7 @@ test("the same mistake in two places is said for both", () => {
   ]);
 });
 
-test("another place, text or severity is another problem", () => {
+test("treats a different location, message or severity as a separate problem", () => {
   const problems = new Problems();
   problems.report(errorDiagnostic("test-problem", "A", "B", { range }));
   expect(problems.report(errorDiagnostic("test-problem", "A", "B", { range }))).toBe(false);

@@ -1,5 +1,6 @@
 /**
- * @module Collects diagnostics without duplicates: a faulty expression fails in the same way for every host.
+ * @module Collects diagnostics and removes duplicates, which are common because an invalid expression fails in the same
+ * way for every host.
  */
 
 import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
@@ -9,34 +10,39 @@ import { compareText } from "../../values/set-order.ts";
 import { failingOn, mistakeKey } from "./failing-hosts.ts";
 
 interface Found {
-  /** On the first of the hosts by name: hosts answer in any order. */
+  /**
+   * The diagnostic of the alphabetically first host. This keeps the output stable, since hosts respond in any order.
+   */
   diagnostic: Diagnostic;
   readonly otherHosts: Set<string>;
 }
 
-/** An error in an expression that is evaluated for each host. */
+/** An error in an expression that is evaluated once per host. */
 interface Mistake {
   readonly first: Diagnostic;
   readonly failing: Set<string>;
   readonly evaluated: ReadonlySet<string>;
-  /** Whether it reads differently on some host. */
+  /** Whether the error's detail differs between hosts. */
   varies: boolean;
 }
 
 /**
- * Two are the same when they say the same about the same location, on whatever hosts, or the same about the same host,
- * for whatever instances.
+ * A collection of diagnostics without duplicates. Two diagnostics are duplicates if they have the same message and
+ * source location (even on different hosts), or the same message and host (even for different instances).
  */
 export class Problems {
   readonly #found: Found[] = [];
   readonly #byLocation = new Map<string, Found>();
   readonly #byHost = new Map<string, Found>();
   readonly #mistakes = new Map<string, Mistake>();
-  /** For which hosts each block was evaluated. */
+  /** The hosts for which each block has been evaluated. */
   readonly #evaluated = new Map<object, Set<string>>();
   #failed = false;
 
-  /** All that was reported, in order, without repetitions. What is the same on several hosts says so. */
+  /**
+   * The unique diagnostics in the order in which they were reported. A diagnostic that occurred on several hosts lists
+   * those hosts.
+   */
   get all(): readonly Diagnostic[] {
     return this.#found.map(({ diagnostic, otherHosts }) =>
       otherHosts.size === 0
@@ -56,9 +62,10 @@ export class Problems {
   }
 
   /**
-   * Notes that a block is evaluated for a host.
+   * Records that a block is being evaluated for a host.
    *
-   * @returns reports an error in one of its expressions: once, with the hosts, unless it fails alike on all of them
+   * @returns a callback for errors in the block's expressions. Each error is reported once and lists the affected
+   *   hosts, unless it is identical on all hosts.
    */
   evaluating(block: object, host: string): Report {
     const evaluated = this.#evaluated.get(block) ?? new Set<string>();
@@ -73,18 +80,18 @@ export class Problems {
       };
       this.#mistakes.set(key, mistake);
       const isNewHost = !mistake.failing.has(host);
-      // All that the first host has to say is reported; the others are named.
+      // Only the errors of the first failing host are reported in full. Later hosts are listed by name.
       if (mistake.failing.add(host).size === 1) this.report(error);
       else if (isNewHost) mistake.varies ||= error.detail !== mistake.first.detail;
     };
   }
 
-  /** Whether one of them is an error. */
+  /** Whether any reported diagnostic is an error. */
   get failed(): boolean {
     return this.#failed;
   }
 
-  /** @returns whether it is new */
+  /** Adds a diagnostic. Returns false if it duplicates an earlier one. */
   report(diagnostic: Diagnostic): boolean {
     this.#failed ||= diagnostic.severity === "error";
     const location = locationKey(diagnostic);
@@ -102,14 +109,14 @@ export class Problems {
     return true;
   }
 
-  /** @returns whether none of them is an error */
+  /** Adds several diagnostics. Returns true if none of them is an error. */
   reportAll(diagnostics: readonly Diagnostic[]): boolean {
     for (const diagnostic of diagnostics) this.report(diagnostic);
     return diagnostics.every(({ severity }) => severity !== "error");
   }
 }
 
-/** Another host that has the same. */
+/** Records that an existing diagnostic also occurred on another host. */
 function noteHost(found: Found, diagnostic: Diagnostic): void {
   const { host } = found.diagnostic;
   if (diagnostic.host === undefined || diagnostic.host === host) return;
@@ -122,7 +129,10 @@ function noteHost(found: Found, diagnostic: Diagnostic): void {
   found.diagnostic = diagnostic;
 }
 
-/** Without a range the instance is the location. */
+/**
+ * Returns the key for detecting duplicates at one location. If the diagnostic has no source range, its instance serves
+ * as the location.
+ */
 function locationKey({ severity, summary, detail, range, attribute, address, host }: Diagnostic): string {
   const location =
     range === undefined
@@ -131,7 +141,10 @@ function locationKey({ severity, summary, detail, range, attribute, address, hos
   return JSON.stringify([severity, summary, detail, ...location]);
 }
 
-/** Undefined for what is not about a host as a whole. */
+/**
+ * Returns the key for detecting duplicates on one host, or undefined if the diagnostic has no host or concerns a
+ * specific attribute.
+ */
 const hostKey = ({ severity, summary, detail, attribute, host }: Diagnostic): string | undefined =>
   host === undefined || attribute !== undefined
     ? undefined

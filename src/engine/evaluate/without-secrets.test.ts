@@ -7,7 +7,7 @@ import { withoutSecrets } from "./without-secrets.ts";
 test.each([
   ['No user wwww-data. Did you mean "www-data"? Or make it.', "No user (sensitive value). Or make it."],
   ['No group admm. Did you mean "adm"?', 'No group admm. Did you mean "adm"?'],
-])("the nearest name is left out only where it is near a secret: %s", (detail, shown) => {
+])("removes a name suggestion only if it could reveal a secret: %s", (detail, shown) => {
   const object = objectValue({ owner: stringValue("wwww-data"), group: stringValue("admm") });
   const marks = [{ path: at("owner"), marks: new Set(["sensitive"] as const) }];
   expect(withoutSecrets([errorDiagnostic("test-problem", "Unknown", detail)], object, marks)).toMatchObject([

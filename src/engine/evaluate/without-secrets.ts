@@ -1,5 +1,6 @@
 /**
- * @module Removes sensitive values from diagnostics of the provider, which does not know which values are sensitive.
+ * @module Redacts sensitive values from provider diagnostics. The engine must do this because the provider receives
+ * values without their sensitive marks.
  */
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
@@ -13,7 +14,12 @@ import { secretParts, textsOf } from "../../values/secrets/secret-registry.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 
-/** @param marks of `object`, which has none itself */
+/**
+ * Returns the diagnostics with the sensitive values of an object redacted.
+ *
+ * @param object the unmarked object that the diagnostics refer to
+ * @param marks the marked paths that were removed from `object`
+ */
 export function withoutSecrets(
   diagnostics: readonly Diagnostic[],
   object: Value,
@@ -25,7 +31,7 @@ export function withoutSecrets(
   for (const text of [...secrets, ...secretParts(secrets)].flatMap(secretVariants))
     secretForms(text).forEach(hidden.add);
   const { hide } = hidden;
-  // Where a setting has a text that is in many words, all that is reported of it is left out.
+  // A very short secret also occurs inside ordinary words and cannot be masked, so the entire detail is replaced.
   const hidesSetting = ({ attribute = [] }: Diagnostic): boolean =>
     marks.some(
       ({ path }) =>
@@ -51,7 +57,7 @@ export function withoutSecrets(
   });
 }
 
-/** The texts at a path, without empty ones. */
+/** Returns the non-empty strings in the value at a path. */
 function textsAt(object: Value, path: Path): readonly string[] {
   const value = getPath(object, path);
   return value === undefined ? [] : textsOf(value).filter((text) => text !== "");

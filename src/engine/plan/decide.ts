@@ -1,6 +1,6 @@
 /**
- * @module Decides about everything before anything is touched (X6): reads, plans in dependency order, and puts the
- * plan together.
+ * @module Creates the complete plan before any host is changed (X6). It refreshes the state, plans the resources in
+ * dependency order and assembles the result.
  */
 
 import { contradictions } from "../../core/index.ts";
@@ -37,7 +37,11 @@ import { type RefreshedInstances, type RefreshOptions, refresh, refreshDeposed }
 import { refreshOnlyPlan } from "./stored/refresh-only.ts";
 import { stillConfigured } from "./stored/still-configured.ts";
 
-/** @returns undefined when there were errors: nothing may be done then */
+/**
+ * Refreshes the state and plans all selected instances.
+ *
+ * @returns the plan with the data needed to apply it, or undefined if errors were reported
+ */
 export async function decide(options: DecideOptions, problems: Problems): Promise<Decided | undefined> {
   const { loaded, mode, moves, selection } = options;
   const found = await readHosts(options, problems);
@@ -80,7 +84,10 @@ function pendingRemovals({ selection, refreshed, planned }: Planning): readonly 
   });
 }
 
-/** With what all that is configured comes to: what was not looked at is not known, unless there is no instance of it. */
+/**
+ * Adds a result for every configured check to the plan. A check without a result is unknown in a partial or destroy
+ * run. In a full run it passes, because it has no instances.
+ */
 function withChecks(
   plan: Plan,
   results: readonly CheckResult[],
@@ -102,7 +109,7 @@ const nothingToDo = {
   forgotten: new Set<string>(),
 } satisfies Partial<Decided>;
 
-/** Stored, begun and deposed instances as read from the hosts. */
+/** The stored, interrupted and deposed instances after the refresh, with the helpers that planning reuses. */
 type OnHosts = Pick<Planning, "refreshed" | "begun" | "deposed" | "window" | "share">;
 
 async function readHosts(options: DecideOptions, problems: Problems): Promise<OnHosts> {
@@ -122,7 +129,7 @@ async function readHosts(options: DecideOptions, problems: Problems): Promise<On
     window,
     share,
   });
-  // In the same tick, so that what all ask of a host travels together.
+  // All reads start in the same tick, so that the queries for one host are sent together.
   const [refreshed, begun, deposed] = await Promise.all([
     refresh(reading(state.resources), problems),
     refresh(reading(options.begun), problems),
@@ -147,9 +154,10 @@ function begin(options: DecideOptions, found: OnHosts, problems: Problems): Plan
 }
 
 /**
- * Plans what the configuration has, and looks at what it says besides.
+ * Plans all configured resources, then evaluates named values, checks and output preconditions, and validates imports
+ * and moves.
  *
- * @returns what those checks and conditions come to that the run is about
+ * @returns the results of the checks and conditions that this run evaluates
  */
 async function planConfigured(planning: Planning, problems: Problems): Promise<readonly CheckResult[]> {
   const { world, loaded, selection } = planning;
@@ -171,7 +179,7 @@ function outputsOf({ mode, selection, world, loaded, state }: Planning, problems
   return selection.isPartial ? outputsOfPart(outputs) : outputs;
 }
 
-/** Reports imports with keys that their resources do not have. */
+/** Reports import blocks that target an instance key which the resource does not have. */
 function reportUnplannedImports({ imports, planned }: Planning, problems: Problems): void {
   for (const target of imports.values()) {
     const instances = planned.get(target.resource);
@@ -180,7 +188,7 @@ function reportUnplannedImports({ imports, planned }: Planning, problems: Proble
   }
 }
 
-/** Reports addresses of `-replace` that do not exist. */
+/** Reports `-replace` addresses that are not in the state. */
 function reportUnknownReplacements({ replace, refreshed }: Planning, problems: Problems): void {
   if (replace.size === 0) return;
   const known = [...refreshed.values()].flatMap((instances) =>
@@ -190,7 +198,7 @@ function reportUnknownReplacements({ replace, refreshed }: Planning, problems: P
 }
 
 /**
- * Reports the addresses of `-replace` that do not exist.
+ * Returns an error for each `-replace` address that is not in the state.
  *
  * @param known the addresses of all stored instances
  */
@@ -214,8 +222,9 @@ export function unknownReplacements(
 }
 
 /**
- * Selects the objects from an interrupted run that now represent their instances. The object of a create always does.
- * The object of an update does once the stored object is gone from its host.
+ * Filters the objects left by an interrupted run to those that now represent their instances. An object from an
+ * interrupted create is always kept. An object from an interrupted update is kept only if the stored object no longer
+ * exists on the host.
  */
 function begunObjects(
   begun: RefreshedInstances,

@@ -1,6 +1,4 @@
-/**
- * @module Everything that was decided, and the plan of it that is shown.
- */
+/** @module Combines the decisions for all instances into the displayed plan and the data needed to apply it. */
 
 import { keepObject, type ObjectChange, type Retention, removesObject } from "../../core/index.ts";
 import { compareText } from "../../values/set-order.ts";
@@ -20,29 +18,36 @@ import { byResource, referredTo, withReasons } from "./reasons.ts";
 import type { Moves } from "./stored/moves.ts";
 import { type Refreshed, type RefreshedInstances, stateChanged } from "./stored/refresh.ts";
 
+/** The result of planning: the plan that is shown to the user, and the internal data needed to apply it. */
 export interface Decided {
   readonly plan: Plan;
   readonly refreshed: RefreshedInstances;
   readonly moves: Moves;
-  /** What earlier runs began to make and did not end, as it is on the hosts. */
+  /** The refreshed objects whose creation an earlier run started but did not finish. */
   readonly begun: RefreshedInstances;
-  /** Old objects that earlier runs left, as they are on the hosts. */
+  /** The refreshed deposed objects that earlier runs left behind. */
   readonly deposed: readonly Refreshed[];
-  /** Deletes, dependents first; those of old objects too. */
+  /** The planned deletions, including deposed objects, ordered with dependents first. */
   readonly deletes: readonly PlannedInstance[];
-  /** All that stays or comes, in dependency order; unchanged ones too. */
+  /** All instances that are not deleted, including unchanged ones, in dependency order. */
   readonly others: readonly PlannedInstance[];
   readonly reads: readonly PlannedRead[];
-  /** Steps that handlers watch, and that are left out and were never applied. */
+  /** The step instances that notify a planned handler but are not selected and have never been applied. */
   readonly unappliedNotifiers: readonly InstanceToPlan[];
   readonly expansions: ReadonlyMap<string, Expansion>;
-  /** How circuits go through their hosts, where it is not step after step over all of them. */
+  /**
+   * The host schedules by circuit name. Circuits that use the default order and failure policy without a rollout have
+   * no entry.
+   */
   readonly fleets: ReadonlyMap<string, Fleet>;
-  /** Objects, by {@link objectName}, that something else holds as well on the host: they are only forgotten. */
+  /**
+   * The names (see {@link objectName}) of the objects that are removed from the state but stay on the host, for example
+   * because another instance also manages them.
+   */
   readonly forgotten: ReadonlySet<string>;
 }
 
-/** Puts together what was decided about each instance. */
+/** Assembles the planning result from the decisions for the individual instances. */
 export function decided(
   planning: Planning,
   deletes: readonly PlannedInstance[],
@@ -101,7 +106,7 @@ export function decided(
   };
 }
 
-/** Instances that were just planned, as the plan will have them. */
+/** Converts newly planned instances to a plan fragment, before the whole plan is complete. Replacements are omitted. */
 export function planPart(planning: Planning, instances: readonly PlannedInstance[]): PlanPart {
   const settled = instances.filter(({ decision }) => decision.action !== "replace");
   const referred = new Set(settled.flatMap(({ accesses }) => accesses.map(({ resource }) => resource)));
@@ -131,7 +136,7 @@ function withDependants(
   return addresses === undefined ? change : { ...change, dependants: addresses };
 }
 
-/** An object that something else holds too stays on its host. */
+/** Changes the decision so that the object stays on the host if another instance also manages it. */
 function keptWhereShared(instance: PlannedInstance, shared: ReadonlyMap<string, Retention>): PlannedInstance {
   const retention = shared.get(objectName(instance));
   return retention === undefined

@@ -1,6 +1,4 @@
-/**
- * @module The rollouts of circuits in this run.
- */
+/** @module Computes the host schedules of the circuits in a run. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { instanceAddress } from "../../values/address.ts";
@@ -14,7 +12,10 @@ import { subjectFromAddress } from "../evaluate/resources/subject.ts";
 import { concerned } from "./instance-reporter.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
-/** The fleets, by circuit name, of circuits that do not go step after step over all of their hosts. */
+/**
+ * Returns the host schedule of each circuit that sets a rollout or a non-default `order` or `on_failure`, indexed by
+ * circuit name.
+ */
 export function fleetsOf(
   loaded: Loaded,
   instances: readonly PlannedInstance[],
@@ -41,7 +42,10 @@ export function fleetsOf(
   return fleets;
 }
 
-/** Where each host goes on by itself nothing can be known of the others. */
+/**
+ * Returns errors for references to instances on other hosts. With `order = "host"`, hosts proceed independently, so
+ * those instances may not exist yet.
+ */
 function referencesAcross(own: readonly PlannedInstance[]): readonly Diagnostic[] {
   const resources = new Set(own.map(({ resource }) => resource));
   const hostOf = new Map(

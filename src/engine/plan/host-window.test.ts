@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hostWindow } from "./host-window.ts";
 
-test("never are more hosts worked with than may be, everything is done once, and a host's work begins together", async () => {
+test("respects the host limit, runs every task once, and starts a host's tasks together", async () => {
   const works = fc.array(fc.record({ host: fc.nat(6), turns: fc.nat(3) }), { maxLength: 40 });
   await fc.assert(
     fc.asyncProperty(works, fc.integer({ min: 1, max: 4 }), async (list, size) => {
@@ -34,7 +34,7 @@ test("never are more hosts worked with than may be, everything is done once, and
   );
 });
 
-test("work that fails makes room", async () => {
+test("frees the host's slot when a task fails", async () => {
   const window = hostWindow(1);
   const failing = window.run("a", () => Promise.reject(new Error("no")));
   const next = window.run("b", async () => "b");

@@ -1,15 +1,16 @@
 /**
- * @module Limits how many hosts are worked with at once: what a host is asked still travels together, and thousands of hosts
- * neither are connected to in one instant nor keep all that is in flight in memory.
+ * @module Limits the number of hosts that are processed concurrently. This avoids connecting to thousands of hosts at
+ * once and holding all of their responses in memory, while the queries for one host are still sent together.
  */
 
-/** Hosts at once. Far more than a controller's processor keeps busy. */
+/** The default number of concurrent hosts. It is far more than the controller's CPU can keep busy. */
 const hostsAtOnce = 128;
 
+/** Runs tasks while limiting the number of hosts that are active at the same time. */
 export interface HostWindow {
   /**
-   * Begins at once when something for the same host is being done or there is room, else when there is. Everything that
-   * waits for a host begins together. Without a host it begins at once.
+   * Runs a task for a host. The task starts immediately if the host is already active, a slot is free, or `host` is
+   * undefined. Otherwise it waits for a free slot and then starts together with all other queued tasks for that host.
    */
   run<T>(host: string | undefined, work: () => Promise<T>): Promise<T>;
 }

@@ -25,11 +25,14 @@ const taken = (config: PlainObject, stored: PlainObject, ignored: readonly Path[
 
 const key = (name: string) => ({ key: name });
 
-/** Elements of maps by OpenTofu's rule: the configuration with the stored value, or without one, at that key alone. */
+/**
+ * Map elements follow OpenTofu's rule: only the ignored key is copied from the stored map, or removed if it is not
+ * stored.
+ */
 for (const [what, path, config, stored, expected] of [
   ["an attribute", at("content"), { content: "a" }, { content: "b" }, { content: "b" }],
   ["an attribute that is not configured", at("content"), {}, { content: "b" }, { content: "b" }],
-  ["one that was not stored", at("content"), { content: "a" }, {}, {}],
+  ["an attribute that is not stored", at("content"), { content: "a" }, {}, {}],
   [
     "an element of a map",
     at("map", key("x")),
@@ -38,31 +41,37 @@ for (const [what, path, config, stored, expected] of [
     { map: { x: "2", y: "1" } },
   ],
   [
-    "one that is only configured",
+    "a map element that is only configured",
     at("map", key("x")),
     { map: { x: "1", y: "1" } },
     { map: { y: "2" } },
     { map: { y: "1" } },
   ],
   [
-    "one that is only stored",
+    "a map element that is only stored",
     at("map", key("x")),
     { map: { y: "1" } },
     { map: { x: "2" } },
     { map: { x: "2", y: "1" } },
   ],
   [
-    "one of a map that is not configured",
+    "an element of a map that is not configured",
     at("map", key("x")),
     {},
     { map: { x: "2", z: "3" } },
     { map: { x: "2" } },
   ],
-  ["one of a map that was not stored", at("map", key("x")), { map: { x: "1" } }, {}, { map: {} }],
+  ["an element of a map that is not stored", at("map", key("x")), { map: { x: "1" } }, {}, { map: {} }],
   ["an element of a list", at("list", 1), { list: ["1", "1"] }, { list: ["2", "2"] }, { list: ["1", "2"] }],
-  ["one that the list does not have", at("list", 1), { list: ["1"] }, { list: ["2", "2"] }, { list: ["1"] }],
   [
-    "one that was not stored in the list",
+    "an index that is missing from the configured list",
+    at("list", 1),
+    { list: ["1"] },
+    { list: ["2", "2"] },
+    { list: ["1"] },
+  ],
+  [
+    "an index that is missing from the stored list",
     at("list", 1),
     { list: ["1", "1"] },
     { list: ["2"] },
@@ -76,7 +85,7 @@ for (const [what, path, config, stored, expected] of [
     { ssh: { user: "b" } },
   ],
   [
-    "one of a block that was not stored",
+    "an attribute of a block that is not stored",
     at("ssh", "user"),
     { ssh: { user: "a" } },
     {},
@@ -84,17 +93,17 @@ for (const [what, path, config, stored, expected] of [
   ],
   ["a whole block", at("ssh"), { ssh: { user: "a" } }, {}, {}],
 ] as const) {
-  test(`of ${what} the stored value stands`, () => {
+  test(`applies ignore_changes to ${what}`, () => {
     expect(taken(config as PlainObject, stored as PlainObject, [path])).toEqual({ ...empty, ...expected });
   });
 }
 
-test("all is what is stored, without what only the provider sets", () => {
+test("uses all stored values except computed attributes when ignore_changes is all", () => {
   const stored = { content: "b", map: { x: "2" }, id: "i", ssh: { user: "b" } };
   expect(taken({ content: "a", list: ["1"] }, stored, "all")).toEqual({ ...empty, ...stored, id: null });
 });
 
-test("several are taken one after another", () => {
+test("applies several ignored paths in sequence", () => {
   const paths = [at("content"), at("map", key("x")), at("map", key("y"))];
   expect(taken({ content: "a", map: {} }, { content: "b", map: { x: "2", y: "3" } }, paths)).toEqual({
     ...empty,

@@ -1,7 +1,7 @@
 /**
- * @module What `ignore_changes` does: the stored value stands for the configured one.
- * Source: https://opentofu.org/docs/language/meta-arguments/lifecycle/#ignore_changes, and what `tofu plan` 1.12 does
- * with elements of maps that are on one side only.
+ * @module Implements `ignore_changes` by replacing configured values with stored values.
+ * Source: https://opentofu.org/docs/language/meta-arguments/lifecycle/#ignore_changes, and the behaviour of `tofu plan`
+ * 1.12 for map elements that exist only in the configuration or only in the state.
  */
 
 import type { Path, PathStep } from "../../values/path.ts";
@@ -10,8 +10,9 @@ import { nullValue, objectValue, type Value } from "../../values/value.ts";
 import { getStep, isEntries, rebuild } from "../../values/walk.ts";
 
 /**
- * @param stored object of the schema's type
- * @returns the configured object with what is stored at these paths
+ * Returns the configured object with the values at the ignored paths taken from the stored object.
+ *
+ * @param stored the stored object, which must conform to the schema
  */
 export function withStored(
   schema: BlockSchema,
@@ -23,7 +24,7 @@ export function withStored(
   return ignored.reduce((object, path) => take(object, stored, path), config);
 }
 
-/** All that is stored, but for what only the provider sets. */
+/** Returns the stored object with its read-only attributes set to null, so that it can serve as a configuration. */
 function asStored(schema: BlockSchema, stored: Value): Value {
   const entries = [...(stored.data as ReadonlyMap<string, Value>)].map(([name, value]) => {
     const attribute = Object.hasOwn(schema.attributes, name) ? schema.attributes[name] : undefined;
@@ -33,7 +34,9 @@ function asStored(schema: BlockSchema, stored: Value): Value {
   return objectValue(new Map(entries));
 }
 
-/** The value with what `stored` has at `path`; itself where either has no such path. */
+/**
+ * Copies the value at `path` from `stored` into `value`. Returns `value` unchanged if either of them lacks the path.
+ */
 function take(value: Value, stored: Value, path: Path): Value {
   const [step, ...rest] = path;
   if (step === undefined) return stored;
@@ -43,7 +46,10 @@ function take(value: Value, stored: Value, path: Path): Value {
   return rebuild(value, (child, at) => (sameStep(at, step) ? take(child, inner, rest) : child));
 }
 
-/** An element of a map may be on one side only: it comes back, or stays away. */
+/**
+ * Copies one element from the stored map. The element is added if it is only stored, and removed if it is only
+ * configured.
+ */
 function takeElement(map: Value, stored: Value, step: PathStep): Value {
   const name = nameOf(step);
   if (name === undefined || (map.data !== null && !isEntries(map.data))) return map;

@@ -1,6 +1,4 @@
-/**
- * @module Locations for diagnostics about an instance: its address, its host, and the location in the configuration.
- */
+/** @module Adds an instance's address, host and source location to diagnostics. */
 import { isAboutWholeHost } from "../../core/index.ts";
 import { type Diagnostic, type DiagnosticLocation, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
@@ -21,7 +19,10 @@ export function concerned(instance: StepIdentity): DiagnosticLocation {
   };
 }
 
-/** Reports what concerns one instance: with the location in the configuration where there is one, else its address. */
+/**
+ * Creates a callback that reports diagnostics for one instance and adds location details to those without a source
+ * range. The callback returns true if none of the diagnostics is an error.
+ */
 export function reporter(
   problems: Problems,
   subject: Subject,
@@ -43,13 +44,17 @@ export function reporter(
   };
 }
 
-/** A diagnostic about an instance, with all that is known of where that is. @param declared where it is configured */
+/**
+ * Adds an instance's address, host and source range to a diagnostic.
+ *
+ * @param declared the body and range of the instance's block, or undefined if it is no longer configured
+ */
 export function located(
   subject: Subject,
   declared: { readonly body: Body; readonly range: SourceRange | undefined } | undefined,
   diagnostic: Diagnostic,
 ): Diagnostic {
-  // What is wrong with a host is not where one of its steps is.
+  // A problem with the whole host is not caused by any particular step, so it has no source range.
   const range =
     declared === undefined || isAboutWholeHost(diagnostic)
       ? undefined

@@ -1,6 +1,4 @@
-/**
- * @module What instances that a run leaves out mean for those that it plans.
- */
+/** @module Handles the effects that unselected instances have on the instances that a partial run plans. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { at } from "../../values/path.ts";
@@ -14,9 +12,9 @@ import type { PlannedChange } from "../plan.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
-/** Instances that are left out and were never applied, so that they have no values. */
+/** Tracks the instances that are not selected and have never been applied, and therefore have no attribute values. */
 export class Unapplied {
-  /** By the address of the resource, then by host. */
+  /** The instances, indexed by resource address and then by host. */
   readonly #instances = new Map<string, Map<string | undefined, InstanceToPlan[]>>();
 
   add(instance: InstanceToPlan): void {
@@ -31,7 +29,7 @@ export class Unapplied {
     return [...this.#instances.values()].flatMap((onHosts) => [...onHosts.values()].flat());
   }
 
-  /** The error for an instance that needs the values of one of them. */
+  /** Returns an error if the given instance needs a value from an unapplied instance. */
   neededBy({ loaded, subject }: InstanceToPlan, { resources }: Loaded): Diagnostic | undefined {
     for (const address of loaded.uses) {
       const onHosts = this.#instances.get(address);
@@ -50,7 +48,7 @@ export class Unapplied {
     return undefined;
   }
 
-  /** The left-out instances that would notify this handler on its host. */
+  /** Returns the unapplied instances that would notify the given handler on its host. */
   notifying({ loaded, subject }: Pick<PlannedInstance, "loaded" | "subject">): readonly InstanceToPlan[] {
     return (
       loaded?.notifiers.flatMap((address) => this.#instances.get(address)?.get(subject.host) ?? []) ?? []
@@ -58,7 +56,10 @@ export class Unapplied {
   }
 }
 
-/** Gives such an instance the values that handlers watch: it is not in effect, and has no revision. */
+/**
+ * Gives an unapplied instance a placeholder value for handlers to evaluate, in which `applied` is false and `revision`
+ * is null.
+ */
 export const setNotInEffect = (values: PhaseValues, { loaded, key }: InstanceToPlan): void =>
   values.set(loaded.resource.address, key, notInEffect(loaded.type));
 
@@ -74,12 +75,12 @@ function notInEffect({ objectType }: LoadedType): Value {
   );
 }
 
-/** A stored instance that is not configured any more, and whose removal the run leaves out. */
+/** A stored instance that was removed from the configuration, but whose deletion is not selected in this run. */
 export type PendingRemoval = Pick<PlannedChange, "address" | "member" | "before">;
 
 /**
- * Errors for chosen handlers that such a removal notifies. A handler runs when the step leaves its triggers, which would be
- * now, and so not after the removal.
+ * Returns an error for each selected handler that a pending removal would notify. A handler runs as soon as the step
+ * disappears from its triggers, so it would run now instead of after the object is removed.
  */
 export function lostNotifications(
   changes: readonly PlannedChange[],

@@ -33,7 +33,7 @@ function logins() {
   return configuredLogins(loaded);
 }
 
-describe("a login for what is not configured any more", () => {
+describe("the login for an instance that was removed from the configuration", () => {
   const stored = (ssh: PlainObject) =>
     fromPlain(
       { path: "/gone", ssh: { private_key_file: "old", ...ssh } },
@@ -44,7 +44,7 @@ describe("a login for what is not configured any more", () => {
     return login === undefined ? undefined : (toPlain(login) as PlainObject);
   };
 
-  test("is that of a neighbour, and who acts is as stored", () => {
+  test("uses the login of another step on the same host with the stored become settings", () => {
     expect(besides("conn3x_file.web__gone", "h2", { address: "192.0.2.2", become: false })).toMatchObject({
       address: "192.0.2.2",
       private_key_file: "renewed",
@@ -57,11 +57,11 @@ describe("a login for what is not configured any more", () => {
   });
 
   test.each([
-    ["another host", "conn3x_file.web__gone", "h3", "192.0.2.3"],
-    ["a host that has moved", "conn3x_file.web__gone", "h1", "192.0.2.9"],
-    ["another circuit", "conn3x_file.db__gone", "h1", "192.0.2.1"],
-    ["no circuit", "conn3x_file.gone", "h1", "192.0.2.1"],
-  ])("is none for %s", (_, address, key, endpoint) => {
+    ["a host that is not configured", "conn3x_file.web__gone", "h3", "192.0.2.3"],
+    ["a host whose address has changed", "conn3x_file.web__gone", "h1", "192.0.2.9"],
+    ["an instance of another circuit", "conn3x_file.db__gone", "h1", "192.0.2.1"],
+    ["a resource outside any circuit", "conn3x_file.gone", "h1", "192.0.2.1"],
+  ])("is undefined for %s", (_, address, key, endpoint) => {
     expect(besides(address, key, { address: endpoint })).toBeUndefined();
   });
 });

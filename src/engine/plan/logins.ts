@@ -1,6 +1,6 @@
 /**
- * @module How hosts are logged in to for reading and removing: by what is configured now, where it can be known before
- * anything is planned.
+ * @module Determines the logins for refreshing and deleting objects. They come from the current configuration whenever
+ * it can be evaluated before planning.
  */
 
 import { type Endpoint, endpointOf } from "../../host/login/index.ts";
@@ -16,17 +16,21 @@ import { type Expansion, expandResource, hasKey, keysOf, selfOf } from "../evalu
 import { nothingKnown } from "../evaluate/resources/resource-values.ts";
 import { circuitNames, type Subject, subjectOf } from "../evaluate/resources/subject.ts";
 
+/** Looks up the `ssh` settings in the current configuration. */
 export interface Logins {
-  /** The configured login of an instance, where it follows without anything being planned. */
+  /** Returns the configured login of an instance, or undefined if it cannot be evaluated before planning. */
   of(resource: string, key: InstanceKey): Value | undefined;
-  /** What a circuit's host is logged in with, by its first step for which that is known; a circuit as a person names it. */
+  /**
+   * Returns the login for a circuit's host, taken from the first step whose login is known. The circuit name may omit
+   * the module path.
+   */
   ofHost(circuit: string, host: string): Value | undefined;
   /**
-   * A login for an instance that is not configured any more: keys may have been renewed since it was made. It is that of
-   * another instance of its circuit which is configured on the same host, by its name or, where that has changed, by its
-   * address; who acts there is as stored.
+   * Returns a current login for an instance that was removed from the configuration, because the stored keys may have
+   * been rotated. The login is borrowed from another instance of the same circuit on the same host, which is matched by
+   * name or, after a rename, by address. The become settings and command timeout are taken from the stored object.
    *
-   * @param stored the object
+   * @param stored the instance's object in the state
    */
   besides(subject: Subject, stored: Value): Value | undefined;
 }
@@ -38,7 +42,7 @@ interface Instance {
 }
 
 export function configuredLogins(loaded: Loaded): Logins {
-  // What is wrong here is reported when the instance is planned.
+  // Evaluation errors are ignored here because they are reported when the instance is planned.
   const world = createWorld({ ...loaded.surroundings, fixed: new Map() }, nothingKnown, () => undefined);
   const expansions = new Map<string, Expansion | undefined>();
   const expansionOf = ({ resource, module }: LoadedResource): Expansion | undefined => {
@@ -62,7 +66,7 @@ export function configuredLogins(loaded: Loaded): Logins {
     return failed || !isWhollyKnown(login) ? undefined : withoutMarks(login);
   };
   const circuits = new Map<string, ReadonlyMap<string, readonly Instance[]>>();
-  /** A circuit's instances by host, one of each step. */
+  /** Returns a circuit's instances grouped by host, with one instance per step. */
   const instancesOf = (circuit: string): ReadonlyMap<string, readonly Instance[]> => {
     const known = circuits.get(circuit);
     if (known !== undefined) return known;
@@ -89,7 +93,7 @@ export function configuredLogins(loaded: Loaded): Logins {
     }
   }
   const endpoints = new Map<string, ReadonlyMap<Endpoint, Value>>();
-  /** What a circuit's hosts are logged in with, by where they are. */
+  /** Returns the logins of a circuit's hosts, indexed by endpoint. */
   const byEndpoint = (circuit: string): ReadonlyMap<Endpoint, Value> => {
     const known = endpoints.get(circuit);
     if (known !== undefined) return known;
@@ -127,10 +131,10 @@ function withoutMarks(login: Value): Value {
   return unmarkDeep(login).value;
 }
 
-/** What says who acts on the host once logged in, and how long it may take: a step may have settings of its own. */
+/** The login settings that a step may override: privilege escalation and the command timeout. */
 const actor = new Set(["become", "become_user", "become_method", "command_timeout"]);
 
-/** One login with another's actor. */
+/** Returns `login` with the become settings and command timeout of `old`. */
 function actingAs(old: Value, login: Value): Value {
   if (!isEntries(old.data) || !isEntries(login.data)) return login;
   const own = [...old.data].filter(([name]) => actor.has(name));

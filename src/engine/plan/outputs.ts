@@ -1,6 +1,4 @@
-/**
- * @module Outputs: their stored and their planned values.
- */
+/** @module Evaluates the root module's outputs and compares them with their stored values. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { valuesEqual } from "../../values/equal.ts";
@@ -15,7 +13,9 @@ import type { OutputChange } from "../plan.ts";
 import type { State } from "../state/state.ts";
 import { outputValue } from "../state/stored-object.ts";
 
-/** Outputs of a run that is about a part only: what does not become known stays what it was. */
+/**
+ * Adjusts the output changes for a partial run, so that an output whose new value is unknown keeps its stored value.
+ */
 export function outputsOfPart(outputs: readonly OutputChange[]): readonly OutputChange[] {
   return outputs.map((output) => {
     const { before, after } = output;
@@ -24,9 +24,10 @@ export function outputsOfPart(outputs: readonly OutputChange[]): readonly Output
 }
 
 /**
- * Every output that is or was there. One that stays equal has the same value object on both sides.
+ * Returns a change for every configured or stored output. For an unchanged output, `before` and `after` are the same
+ * object.
  *
- * @param world undefined when all outputs go
+ * @param scopes the scope factory, or undefined if all outputs are being destroyed
  */
 export function planOutputs(
   world: World | undefined,
@@ -51,8 +52,8 @@ export function planOutputs(
 }
 
 /**
- * Looks at all local values, and at all variables and outputs of modules, so that what is wrong with one is reported even where nothing refers to it:
- * the world reports it.
+ * Evaluates all local values and all variables and outputs of child modules, so that their errors are found even if
+ * nothing refers to them. The scope factory reports the errors.
  */
 export function evaluateNamedValues(world: World, { modules }: Loaded): void {
   for (const module of modules) {
@@ -65,7 +66,7 @@ export function evaluateNamedValues(world: World, { modules }: Loaded): void {
   }
 }
 
-/** Values of the outputs that are not null, sensitive ones marked. */
+/** Evaluates the root module's outputs. Null and invalid outputs are omitted, and sensitive outputs are marked. */
 export function evaluateOutputs(
   world: World,
   loaded: Loaded,

@@ -1,6 +1,7 @@
 /**
- * @module Data sources in a plan. As in OpenTofu, one is read now unless a part of its configuration is unknown or something that
- * it waits for is to change: then the apply reads it, and until then it is unknown. What is read is not stored in the state.
+ * @module Plans data sources. As in OpenTofu, a data source is read during planning unless its configuration is partly
+ * unknown or one of its dependencies has pending changes. In those cases its value is unknown until it is read during
+ * apply. The results are not stored in the state.
  */
 import { unknownValue, type Value } from "../../values/value.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
@@ -11,7 +12,11 @@ import type { PlannedInstance } from "./planned-instance.ts";
 import type { Planning } from "./planning.ts";
 import { readData } from "./read-data.ts";
 
-/** Adds the instances to `planning.reads`. @returns false when there were errors, which were reported */
+/**
+ * Reads or defers each instance of a data source and adds it to `planning.reads`.
+ *
+ * @returns false if errors were reported
+ */
 export async function planData(
   planning: Planning,
   { resource, after }: LoadedResource,
@@ -34,7 +39,10 @@ export async function planData(
   return results.every(Boolean);
 }
 
-/** An apply orders reads, holds them back and reports their failures as it does with any instance. */
+/**
+ * Wraps a data source instance as a planned instance, so that the apply can order it, skip it and report its failures
+ * like any other instance.
+ */
 function asPlanned({ loaded, subject, key, self }: InstanceToPlan): PlannedInstance {
   const { type, resource } = loaded;
   const unknown: Value = unknownValue(type.objectType);

@@ -1,5 +1,6 @@
 /**
- * @module Plans one instance: asks the provider as OpenTofu's core does, and adds what only the engine knows.
+ * @module Plans one resource instance. It calls the provider in the same way as OpenTofu core, then adds the
+ * information that only the engine has.
  */
 
 import {
@@ -38,37 +39,43 @@ import { destroyPrevented } from "./stored/plan-delete.ts";
 import type { Refreshed } from "./stored/refresh.ts";
 import { forcedReplacement, verdict } from "./verdict.ts";
 
+/** The evaluated configuration of one instance. */
 export interface ConfiguredObject {
-  /** Without marks. */
+  /** The configured object, with its marks removed. */
   readonly config: Value;
-  /** Sensitive paths of `config`. */
+  /** The paths in `config` that were marked as sensitive or ephemeral. */
   readonly marks: readonly MarkedPath[];
 }
 
+/** The inputs for planning one resource instance. */
 export interface InstanceToPlan {
-  /** Its object, where that has been evaluated and validated already. */
+  /** The instance's configuration, if it has already been evaluated and validated. */
   readonly validated: ConfiguredObject | undefined;
   readonly loaded: LoadedResource;
   readonly subject: Subject;
   readonly key: InstanceKey;
   readonly self: Self;
-  /** The stored instance as it was read from its host. */
+  /** The stored instance after the refresh, or undefined if it is not in the state. */
   readonly refreshed: Refreshed | undefined;
-  /** What an interrupted run had begun to create. */
+  /** The object that an interrupted run had started to create, if any. */
   readonly begun: Refreshed | undefined;
-  /** Whether an interrupted run had begun to change the stored object. */
+  /** Whether an interrupted run had started to change the stored object. */
   readonly unsettled: boolean;
-  /** Why an existing object is replaced in any case: `-replace`, or a changed trigger. */
+  /** The reason to replace the object regardless of its configuration: `-replace` or `replace_triggered_by`. */
   readonly replacing: Reason | undefined;
-  /** Keeps equal logins once for all instances. */
+  /** Interns logins, so that instances with equal logins share one value. */
   readonly share: Share;
-  /** The planned changes of instances that this one refers to. */
+  /** Returns the planned changes of the instances that this instance refers to. */
   readonly dependencies: (
     referring: Pick<PlannedInstance, "accesses" | "subject">,
   ) => readonly DependencyChange[];
 }
 
-/** @returns undefined when there were errors, which were reported */
+/**
+ * Evaluates, validates and plans one instance, and checks its conditions.
+ *
+ * @returns the planned instance, or undefined if errors were reported
+ */
 export async function planInstance(
   instance: InstanceToPlan,
   world: World,
@@ -78,7 +85,7 @@ export async function planInstance(
   const { loaded, subject, self, refreshed } = instance;
   const { type, resource } = loaded;
   const report = reporter(problems, subject, resource.body, resource.range);
-  // Conditions have one location for all instances, so each diagnostic names the instance.
+  // All instances share the source location of a condition, so each diagnostic must name its instance.
   const ofThis = (reported: readonly Diagnostic[]) =>
     reported.map((one) => ({ ...concerned(subject), ...one }));
   const before = unmetPreconditions(loaded, self, world);
@@ -111,10 +118,10 @@ export async function planInstance(
   return conditions === undefined ? planned : { ...planned, conditions };
 }
 
-/** What is known of an instance before the provider is asked about it. */
+/** An instance with its evaluated configuration and existing object, ready to be sent to the provider. */
 interface Configured extends ConfiguredObject {
   readonly instance: InstanceToPlan;
-  /** Undefined when there is no object. */
+  /** The existing object, or undefined if the instance is new or its object has disappeared. */
   readonly existing: Refreshed | undefined;
 }
 
@@ -131,7 +138,8 @@ function plannedFrom(
 ): PlannedInstance {
   const { loaded, subject, key, self, begun, unsettled } = instance;
   const { type, resource } = loaded;
-  // Where nothing is to be done the stored object stands for everything: thousands of them are kept.
+  // An unchanged instance reuses the stored object as its configuration and planned value, which saves memory with
+  // thousands of instances.
   const unchanged = decision.action === "none" ? existing!.object : undefined;
   const planned = unchanged ?? final.planned;
   const realNames = final.realNames ?? existing?.realNames;
@@ -157,7 +165,10 @@ function plannedFrom(
   };
 }
 
-/** The instance's marks and those of its schema. Most instances have none of their own and share the type's. */
+/**
+ * Combines an instance's marks with the sensitive paths of its schema. Most instances have no marks and share the
+ * resource type's array.
+ */
 function withMarksOfSchema(
   marks: readonly MarkedPath[],
   type: LoadedType,
@@ -167,7 +178,7 @@ function withMarksOfSchema(
   return marks.length === 0 ? reported : [...marks, ...reported];
 }
 
-/** An instance that the run leaves out: it stays as it is stored. Undefined when it is not stored. */
+/** Returns a no-op plan for an instance that is not selected, or undefined if the instance is not in the state. */
 export function leftAlone({
   loaded,
   subject,
@@ -196,7 +207,9 @@ export function leftAlone({
   };
 }
 
-/** The configured object without marks, and the marks. Undefined when it could not be evaluated. */
+/**
+ * Evaluates an instance's configuration and separates the marks from the value. Returns undefined if evaluation fails.
+ */
 export function configuredObject(
   { loaded, self, refreshed }: Pick<InstanceToPlan, "loaded" | "self" | "refreshed">,
   world: World,
@@ -212,7 +225,7 @@ export function configuredObject(
   return { config: withIgnored(loaded, plain, refreshed), marks: paths };
 }
 
-/** The configured object with the stored values of what `ignore_changes` names. */
+/** Applies `ignore_changes` by copying the ignored values from the existing object into the configuration. */
 function withIgnored(
   { lifecycle, type }: LoadedResource,
   config: Value,
@@ -220,27 +233,33 @@ function withIgnored(
 ): Value {
   const { ignoreChanges } = lifecycle;
   if (ignoreChanges.length === 0 || refreshed === undefined || isNull(refreshed.object)) return config;
-  // A tainted object is replaced by one that is as configured.
+  // A tainted object is replaced, and its replacement must use the configured values.
   if (refreshed.stored.tainted) return config;
   return withStored(type.schema, config, refreshed.object, ignoreChanges);
 }
 
 interface Answers {
-  /** About the existing object. */
+  /** The provider's response to the first plan request, which normally concerns the existing object. */
   readonly first: PlanResponse;
-  /** For a replacement the answer about a new object; otherwise `first`. */
+  /** For a replacement, the provider's plan for the new object. Otherwise it is the same as `first`. */
   readonly final: PlanResponse;
 }
 
 const noPrivate = new Uint8Array();
 
-/** With the private data of an interrupted create, its object is not taken for somebody else's. */
+/**
+ * Returns the private data to send to the provider. Passing the data of an interrupted create keeps the provider from
+ * mistaking that object for a pre-existing one.
+ */
 function privateBefore(existing: Refreshed | undefined, begun: Refreshed | undefined): Uint8Array {
   if (existing !== undefined) return existing.private;
   return begun === undefined || isNull(begun.object) ? noPrivate : begun.private;
 }
 
-/** Asks about the existing object, and about a new one where it is replaced. */
+/**
+ * Requests a plan for the existing object from the provider, and a second plan for the new object if a replacement is
+ * required.
+ */
 async function ask(
   provider: Provider,
   {
@@ -260,7 +279,7 @@ async function ask(
     sensitivePaths: marks.map(({ path }) => path),
   };
   if (existing === undefined || forcedReplacement(existing, instance.replacing) !== undefined) {
-    // The plan of a new object does not compare the recorded UUID, and would accept the other disk.
+    // Planning a new object does not compare the recorded UUID, so it would accept the wrong disk.
     if (existing !== undefined && hasIdentityError(existing.object)) {
       const checked = await provider.planResource({ ...asNew, prior: existing.object });
       if (hasErrors(checked.diagnostics)) return { first: checked, final: checked };
@@ -274,7 +293,7 @@ async function ask(
   return { first, final: replaces ? await provider.planResource(asNew) : first };
 }
 
-/** The provider's decision, with what only the engine knows. */
+/** Extends the provider's decision with forced replacements, `create_before_destroy` and changing dependencies. */
 function decisionOf(
   { first }: Answers,
   { loaded, refreshed, replacing }: InstanceToPlan,

@@ -21,13 +21,14 @@ import { changingDependencies } from "./reasons.ts";
 import { triggeredReplacement } from "./triggered.ts";
 
 /**
- * Each resource is planned as soon as those that its expressions refer to are: what is only to be done later
- * (`depends_on`) can be decided at once, so that questions to hosts travel together.
+ * Plans all resources concurrently. Each resource starts as soon as the resources that it refers to are planned.
+ * `depends_on` affects only the apply order and does not delay planning, which lets more queries be sent to a host
+ * together.
  */
 export async function planResources(planning: Planning, problems: Problems): Promise<void> {
   const started = new Map<string, Promise<void>>();
   for (const [address, resource] of planning.loaded.resources) {
-    // Whether a data source can be read now depends on the plans of all that it waits for.
+    // A data source can be read now only if none of its dependencies changes, so all of them must be planned first.
     const needed = resource.resource.mode === "data" ? resource.after : resource.references;
     const before = needed.map((reference) => started.get(reference));
     started.set(
@@ -38,13 +39,17 @@ export async function planResources(planning: Planning, problems: Problems): Pro
   await Promise.all(started.values());
 }
 
-/** Also of what is stored at another address. */
+/**
+ * Checks whether an interrupted run had started to change an instance, using the old address if the instance was moved.
+ */
 function isUnsettled({ moves, isUnsettled }: Planning, resource: string, key: InstanceKey): boolean {
   const from = moves.get(instanceAddress(resource, key))?.from;
   return isUnsettled(from?.resource ?? resource, from === undefined ? key : from.key);
 }
 
-/** Why an instance is to be replaced whatever it is like. */
+/**
+ * Returns the reason why `replace_triggered_by` or `-replace` forces the replacement of an instance, if either does.
+ */
 function replacing(
   planning: Planning,
   loaded: LoadedResource,
@@ -62,7 +67,7 @@ function replacing(
 async function planResource(planning: Planning, loaded: LoadedResource, problems: Problems): Promise<void> {
   const { world, provider, values } = planning;
   const { address } = loaded.resource;
-  // What it refers to could not be planned: every message about it would be a consequence.
+  // If a referenced resource failed to plan, any error in this resource would only be a consequence of that failure.
   if (!loaded.references.every((reference) => planning.planned.has(reference))) return;
   const instances = instancesOf(planning, loaded, problems);
   if (instances === undefined) return;
@@ -92,7 +97,10 @@ async function planResource(planning: Planning, loaded: LoadedResource, problems
   );
 }
 
-/** The instances that the run is about. Undefined when one of them needs something that is left out, which was reported. */
+/**
+ * Returns the instances that this run selects. Reports an error and returns undefined if one of them needs a value from
+ * an unselected instance that has never been applied.
+ */
 function selectedOf(
   planning: Planning,
   { resource, notifiers }: LoadedResource,
@@ -107,7 +115,7 @@ function selectedOf(
   for (const instance of instances) {
     const { subject, refreshed } = instance;
     const missing = unapplied.notifying(instance);
-    // Creating a handler runs it, which must wait for a run in which something notifies it.
+    // Creating a handler also runs it, so its creation is deferred until a run in which a step notifies it.
     const isEarly = refreshed === undefined && missing.length > 0 && !notified.has(subject.host);
     if (!selection.includes(resource.address, subject) || isEarly) {
       if (refreshed === undefined) unapplied.add(instance);
@@ -127,7 +135,9 @@ function selectedOf(
 const mayBeInEffect = ({ planned }: PlannedInstance): boolean =>
   getPath(planned, at("applied"))?.data !== false;
 
-/** Undefined where it is unknown which there are. */
+/**
+ * Expands a resource into the instances to plan. Returns undefined if its `count` or `for_each` is invalid or unknown.
+ */
 function instancesOf(
   planning: Planning,
   loaded: LoadedResource,

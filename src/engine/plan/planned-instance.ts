@@ -1,6 +1,4 @@
-/**
- * @module The decision about one instance, with everything that acting on it needs.
- */
+/** @module Defines the plan for one instance and converts it to the change that is shown to the user. */
 
 import type { RealNames } from "../../core/index.ts";
 import type { Decision } from "../../revision/decision.ts";
@@ -20,58 +18,71 @@ import type { CheckResult } from "../state/check-results.ts";
 import type { MovedInstance } from "./stored/moves.ts";
 import type { Refreshed } from "./stored/refresh.ts";
 
+/** The planned action for one instance, with all the data needed to apply it. */
 export interface PlannedInstance {
   readonly subject: Subject;
-  /** Address of its resource. */
+  /** The address of the instance's resource. */
   readonly resource: string;
   readonly key: InstanceKey;
-  /** Of an old object that is to be deleted: which one of the instance. Absent: the instance itself. */
+  /** The key of the deposed object to delete. It is absent for the instance's current object. */
   readonly deposed?: string;
   readonly type: LoadedType;
-  /** Undefined for what is not configured any more. */
+  /** The configured resource, or undefined if it was removed from the configuration. */
   readonly loaded: LoadedResource | undefined;
-  /** Undefined for what is not there. */
+  /** The existing object, or undefined if the object does not exist yet. */
   readonly existing: Refreshed | undefined;
-  /** What planning it again is given: kept with the object that there is, or with what was begun of it. */
+  /**
+   * The private data to use when the instance is planned again during apply. It comes from the existing object or from
+   * an interrupted create.
+   */
   readonly priorPrivate: Uint8Array;
-  /** Whether a run was cut off that had begun to change what is stored. */
+  /** Whether an interrupted run had started to change the stored object. */
   readonly unsettled: boolean;
   readonly self: Self;
-  /** Without marks; null for a delete. */
+  /** The configured object without marks, or null for a deletion. */
   readonly config: Packed;
-  /** Without marks; null for a delete. */
+  /** The planned object without marks, or null for a deletion. */
   readonly planned: Value;
   readonly plannedPrivate: Uint8Array;
-  /** Sensitive paths of the planned object, by configuration and schema. */
+  /** The paths in the planned object that the configuration or the schema marks as sensitive. */
   readonly marks: readonly MarkedPath[];
   readonly decision: Decision;
-  /** What the configuration of the instance refers to. */
+  /** The resources and instances that the instance's configuration refers to. */
   readonly accesses: readonly Access[];
-  /** What its host calls its object, where that is another name. */
+  /** The names that the host uses for the object, if they differ from the configured name. */
   readonly realNames?: RealNames;
-  /** The settings that it brings back whenever they are otherwise. */
+  /** The names of the settings that are reverted whenever they drift. */
   readonly wanted?: ReadonlySet<string>;
-  /** Of what is to be made: whether its host did not answer when it was planned. Absent: no. */
+  /** True if the object is to be created and its host was unreachable during planning. */
   readonly unseen?: boolean;
-  /** What its conditions come to, as far as is known while planning. Absent where it has none, or none was looked at. */
+  /**
+   * The plan-time result of the instance's conditions. It is absent if the resource has no conditions or they were not
+   * evaluated.
+   */
   readonly conditions?: CheckResult;
 }
 
-/** An instance of a data source. */
+/** The plan for one instance of a data source. */
 export interface PlannedRead {
   readonly instance: PlannedInstance;
   /** With its marks; undefined when the apply is to read it. */
   readonly object: Value | undefined;
 }
 
-/** A name that no other object has: an old one is stored beside the one that replaced it. */
+/**
+ * Returns a unique name for an object. The address alone is not unique, because a deposed object shares it with its
+ * replacement.
+ */
 export const objectName = ({
   subject: { address },
   deposed,
 }: Pick<PlannedInstance, "subject" | "deposed">): string =>
   deposed === undefined ? address : `${address} (deposed object ${deposed})`;
 
-/** The object as it is shown, and as what refers to it sees it. Where there is no value there is nothing to hide. */
+/**
+ * Applies marks to an object for display and for use in expressions. Null and missing values are not marked, because
+ * they reveal nothing.
+ */
 export function markedObject(type: LoadedType, object: Value, marks: readonly MarkedPath[]): Value {
   const set = withFollowing(type.schema, marks).filter(({ path }) => {
     const value = getPath(object, path);
@@ -81,9 +92,9 @@ export function markedObject(type: LoadedType, object: Value, marks: readonly Ma
 }
 
 /**
- * As the plan shows it.
+ * Converts a planned instance to the change that is shown in the plan.
  *
- * @param read what was read of it
+ * @param read the result of refreshing the instance
  */
 export function plannedChange(
   instance: PlannedInstance,
@@ -134,7 +145,7 @@ const asStored = ({ type, stored, before, object, marks }: Refreshed) => ({
   ...(before === object ? {} : { stored: markedObject(type, before, marks) }),
 });
 
-/** Whether both are the same paths. */
+/** Checks whether two lists of marks cover the same paths. */
 const sameMarks = (a: readonly MarkedPath[], b: readonly MarkedPath[]): boolean =>
   a === b || (a.length === b.length && pathList(a) === pathList(b));
 
@@ -144,7 +155,7 @@ const pathList = (marks: readonly MarkedPath[]): string =>
     .sort()
     .join("\n");
 
-/** The decision with marks on the values in it: the provider gave them without. */
+/** Restores the marks on the values in a decision, because the provider returns them unmarked. */
 function maskedDecision(decision: Decision, marks: readonly MarkedPath[]): Decision {
   if (marks.length === 0 || decision.edits.length + decision.drift.length === 0) return decision;
   const mask = (change: Decision["edits"][number]) => ({
@@ -155,7 +166,7 @@ function maskedDecision(decision: Decision, marks: readonly MarkedPath[]): Decis
   return { ...decision, edits: decision.edits.map(mask), drift: decision.drift.map(mask) };
 }
 
-/** What is at `path` of an object that has these marks. */
+/** Applies an object's marks to the value that is located at `path` within that object. */
 function masked(value: Value, path: Path, marks: readonly MarkedPath[]): Value {
   const inside = marks
     .filter((mark) => mark.path.length > path.length && within(mark.path, path))

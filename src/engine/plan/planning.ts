@@ -1,6 +1,4 @@
-/**
- * @module The state of planning: its input, and what is planned so far.
- */
+/** @module Defines the inputs and the working state of the planner. */
 
 import type { Provider } from "../../core/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
@@ -21,46 +19,52 @@ import type { Imports } from "./stored/imports.ts";
 import type { Moves } from "./stored/moves.ts";
 import type { Refreshed, RefreshedInstances } from "./stored/refresh.ts";
 
-/** What is to be decided about. */
+/** The inputs for creating a plan. */
 export interface DecideOptions {
   readonly loaded: Loaded;
   readonly provider: Provider;
   readonly state: State;
-  /** Instances that `moved` blocks gave another address than they are stored at. By the new one. */
+  /** The instances that `moved` blocks have given a new address, indexed by that new address. */
   readonly moves: Moves;
-  /** What this run imports, in the state already. */
+  /** The instances that this run imports. They have already been added to `state`. */
   readonly imports: Imports;
-  /** What earlier runs began to make and did not end. */
+  /** The objects whose creation an earlier run started but did not finish. */
   readonly begun: ReadonlyMap<string, StateResource>;
-  /** Whether an earlier run began to change what a stored instance stands for and did not end. By its stored address. */
+  /**
+   * Checks whether an earlier run was interrupted while changing an instance. It takes the address under which the
+   * instance is stored.
+   */
   readonly isUnsettled: (resource: string, key: InstanceKey) => boolean;
-  /** Objects that were evaluated and found valid before hosts were read, by instance address. */
+  /** The configurations that were evaluated and validated before any host was read, indexed by instance address. */
   readonly validated: ReadonlyMap<string, ConfiguredObject>;
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
-  /** What the run is about. */
+  /** The instances that are selected for this run. */
   readonly selection: Selection;
-  /** Addresses of instances that are to be replaced. */
+  /** The instance addresses that were passed to `-replace`. */
   readonly replace: ReadonlySet<string>;
   readonly events: EventSink;
   readonly onPlanned?: ((part: PlanPart) => void) | undefined;
 }
 
-/** The same with what is known so far. */
+/** The planner's inputs together with the results that have been collected so far. */
 export interface Planning extends Omit<DecideOptions, "begun"> {
   readonly refreshed: RefreshedInstances;
-  /** What earlier runs began to make and did not end, as it is on the hosts. */
+  /** The refreshed objects whose creation an earlier run started but did not finish. */
   readonly begun: RefreshedInstances;
-  /** Old objects whose replacements were made, and that are still to be deleted. */
+  /** The old objects that have been replaced but not yet deleted. */
   readonly deposed: readonly Refreshed[];
   readonly window: HostWindow;
-  /** Keeps logins of hosts that are equal once. */
+  /** Interns logins, so that instances with equal logins share one value. */
   readonly share: Share;
   readonly values: PhaseValues;
   readonly world: World;
   readonly reads: PlannedRead[];
   readonly unapplied: Unapplied;
   readonly expansions: Map<string, Expansion>;
-  /** By address, where all instances of the resource could be planned. */
+  /**
+   * The planned instances by resource address. A resource is added only if all of its instances were planned
+   * successfully.
+   */
   readonly planned: Map<string, readonly PlannedInstance[]>;
 }

@@ -1,6 +1,4 @@
-/**
- * @module Reads one instance of a data source, while planning or while applying.
- */
+/** @module Reads one instance of a data source during planning or apply. */
 import type { Provider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
@@ -12,7 +10,12 @@ import { failedPostconditions, failedPreconditions } from "./checks/instance-con
 import { configuredObject, type InstanceToPlan } from "./plan-instance.ts";
 import { markedObject } from "./planned-instance.ts";
 
-/** @returns the object with its marks; none with errors, and none while a part of its configuration is unknown */
+/**
+ * Evaluates and reads a data source instance, and checks its conditions.
+ *
+ * @returns the diagnostics and the marked object. The object is absent after an error, or if the configuration is
+ *   partly unknown.
+ */
 export async function readData(
   { loaded, self }: Pick<InstanceToPlan, "loaded" | "self">,
   world: World,

@@ -1,6 +1,4 @@
-/**
- * @module Says which changes of other instances are behind a decision (X4).
- */
+/** @module Determines which changes to other instances cause an instance's planned change (X4). */
 
 import { isChanging, withCauses } from "../../revision/causes.ts";
 import type { DependencyChange } from "../../revision/decision.ts";
@@ -8,7 +6,10 @@ import type { InstanceKey } from "../../values/address.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
-/** What the configuration of an instance refers to, directly or through values, and is updated or replaced; sorted. */
+/**
+ * Returns the updated or replaced instances that an instance refers to, directly or through named values, sorted by
+ * address.
+ */
 export function changingDependencies(
   instance: Pick<PlannedInstance, "accesses" | "subject">,
   planned: ReadonlyMap<string, readonly PlannedInstance[]>,
@@ -27,7 +28,10 @@ export function changingDependencies(
 
 const changingLists = new WeakMap<readonly PlannedInstance[], Map<InstanceKey, PlannedInstance>>();
 
-/** Those of a resource's instances that are updated or replaced: found once for all that refer to it. */
+/**
+ * Returns the instances of a resource that are updated or replaced. The result is cached for all instances that refer
+ * to the resource.
+ */
 function changingOf(instances: readonly PlannedInstance[]): Map<InstanceKey, PlannedInstance> {
   const known = changingLists.get(instances);
   if (known !== undefined) return known;
@@ -36,7 +40,11 @@ function changingOf(instances: readonly PlannedInstance[]): Map<InstanceKey, Pla
   return found;
 }
 
-/** The instances with the addresses of those that are behind their decisions. @param others has all that they refer to */
+/**
+ * Adds to each instance's decision the addresses of the instances that caused it.
+ *
+ * @param others must include every instance that `instances` refer to
+ */
 export function withReasons(
   instances: readonly PlannedInstance[],
   others = instances,
@@ -54,7 +62,7 @@ export function withReasons(
 
 type Instances = ReadonlyMap<string, ReadonlyMap<InstanceKey, PlannedInstance>>;
 
-/** By the address of the resource, then by key. */
+/** Indexes instances by resource address and then by instance key. */
 export function byResource(instances: readonly PlannedInstance[]): Instances {
   const found = new Map<string, Map<InstanceKey, PlannedInstance>>();
   for (const instance of instances) {
@@ -64,7 +72,7 @@ export function byResource(instances: readonly PlannedInstance[]): Instances {
   return found;
 }
 
-/** The instances among these that the configuration of one of them refers to. */
+/** Returns the instances in `among` that the given instance's configuration refers to. */
 export function referredTo(
   { accesses, subject }: Pick<PlannedInstance, "accesses" | "subject">,
   among: Instances,
@@ -79,7 +87,7 @@ export function referredTo(
       continue;
     }
     for (const other of instances.values()) {
-      // A circuit's instance that looks at all of another step's means those of its own host.
+      // Within a circuit, a reference to another step covers only that step's instances on the same host.
       const elsewhere = other.subject.circuit === subject.circuit && other.subject.host !== subject.host;
       if (!elsewhere) found.add(other);
     }

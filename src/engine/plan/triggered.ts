@@ -1,6 +1,6 @@
 /**
- * @module Whether `replace_triggered_by` replaces an instance: what it names is updated or replaced in this plan, and
- * where it names an attribute, that changes.
+ * @module Evaluates `replace_triggered_by`. A trigger fires if the plan updates or replaces the referenced instance
+ * and, for a reference to an attribute, that attribute changes.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -21,8 +21,9 @@ import type { PlannedInstance } from "./planned-instance.ts";
 import type { Planning } from "./planning.ts";
 
 /**
- * @param self what `each` and `count` are for the instance
- * @returns why it is replaced, when it is there; undefined when nothing triggers that
+ * Returns the reason for replacing an existing instance if one of its triggers fires, and undefined otherwise.
+ *
+ * @param self the values of `each` and `count` for the instance
  */
 export function triggeredReplacement(
   { lifecycle, module }: Pick<LoadedResource, "lifecycle" | "module">,
@@ -45,7 +46,7 @@ export function triggeredReplacement(
   };
 }
 
-/** The instances that the trigger names and whose change makes it fire. */
+/** Returns the referenced instances whose planned changes fire a trigger. */
 function triggering(
   { path, expression, key: written }: ReplaceTrigger,
   address: string,
@@ -66,7 +67,7 @@ function triggering(
   });
 }
 
-/** Undefined, and reported why, where it is none. */
+/** Evaluates the instance key of a trigger. Reports an error and returns undefined if the key is invalid or unknown. */
 function keyOf(
   { key, expression }: ReplaceTrigger,
   scope: Scope,

@@ -1,19 +1,20 @@
-/**
- * @module The action for an instance, from the provider's answer and from what only the engine knows.
- */
+/** @module Chooses the action for an instance from the provider's plan and the engine's own reasons for replacement. */
 import type { PlanResponse } from "../../core/index.ts";
 import type { Decision, Reason } from "../../revision/decision.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
 import type { Refreshed } from "./stored/refresh.ts";
 
-/** The reason that says most, as in OpenTofu's core: a trigger, then a failure, then a request. */
+/**
+ * Returns the reason that forces the replacement of an object, if any. As in OpenTofu core, a trigger takes precedence
+ * over a tainted object, which takes precedence over `-replace`.
+ */
 export function forcedReplacement({ stored }: Refreshed, replacing: Reason | undefined): Reason | undefined {
   const isTriggered = replacing !== undefined && replacing.kind !== "requested";
   return stored.tainted && !isTriggered ? { kind: "last_apply_failed" } : replacing;
 }
 
-/** The action that follows from the provider's answer, with reasons that the provider cannot know. */
+/** Chooses the action from the provider's plan, and adds the reasons that only the engine can determine. */
 export function verdict(
   { planned, requiresReplace, decision: { reasons } }: PlanResponse,
   existing: Refreshed | undefined,
@@ -29,9 +30,13 @@ export function verdict(
   return { action: "update", reasons };
 }
 
-/** Why a stored object was not found. */
+/** Returns the reason why a stored object was not found: either it was deleted or the host's address changed. */
 const absence = ({ movedFrom, rebuilt }: Refreshed): Reason =>
   movedFrom === undefined ? goneFrom(rebuilt) : { kind: "config", paths: [at("ssh", "address")] };
 
+/**
+ * Returns the reason for an object that has disappeared from its host. `rebuilt` is true if the host is now a different
+ * machine.
+ */
 export const goneFrom = (rebuilt: true | undefined): Reason =>
   rebuilt ? { kind: "gone", rebuilt } : { kind: "gone" };

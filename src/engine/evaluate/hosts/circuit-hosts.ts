@@ -1,6 +1,4 @@
-/**
- * @module Checks the values of circuits' `hosts` before they are used.
- */
+/** @module Validates the `hosts` argument of each circuit before any step uses it. */
 import { type Circuit, hostsLocalName } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
@@ -16,7 +14,9 @@ import { nothingKnown } from "../resources/resource-values.ts";
 import { anyType } from "../variables/constraint.ts";
 import { type CheckedHosts, checkHosts } from "./host-values.ts";
 
-/** Reports what is wrong with the values of hosts, as far as they are known before anything is read. */
+/**
+ * Reports invalid host definitions in all circuits. Values that depend on resources are still unknown and are skipped.
+ */
 export function checkCircuitHosts(
   modules: readonly ModuleInstance[],
   surroundings: Surroundings,
@@ -25,14 +25,18 @@ export function checkCircuitHosts(
 ): void {
   const check = hostsChecker(surroundings, schema);
   for (const module of modules) {
-    // Why they have no value shows where they are needed.
+    // Evaluation errors are omitted here because they are reported when a step needs the hosts.
     for (const circuit of module.configuration.circuits) problems.reportAll(check(circuit, module).problems);
   }
 }
 
-/** By the module and the names of local values: the hosts where something is wrong with them, as far as they can be used. */
+/**
+ * Replacement values for the local values that hold invalid hosts, indexed by module and local name. The invalid parts
+ * are unknown.
+ */
 export type UsableHosts = ReadonlyMap<ModuleInstance, ReadonlyMap<string, Value>>;
 
+/** Reports all host errors, and returns replacement values in which the invalid hosts and settings are unknown. */
 export function usableHosts(
   modules: readonly ModuleInstance[],
   surroundings: Surroundings,
@@ -60,7 +64,8 @@ export function usableHosts(
 type Check = (circuit: Circuit, module: ModuleInstance) => CheckedHosts & { readonly scope: Scope };
 
 function hostsChecker(surroundings: Surroundings, schema: ProviderSchema): Check {
-  // What is found here is found before anything is known of resources: it is not to be remembered.
+  // These scopes use a separate cache, because values that are computed before any resource is known must not be
+  // reused.
   const worldWith = (changed: Partial<Surroundings>): World =>
     createWorld({ ...surroundings, ...changed, fixed: new Map() }, nothingKnown, () => undefined);
   const world = worldWith({});
@@ -77,10 +82,10 @@ function hostsChecker(surroundings: Surroundings, schema: ProviderSchema): Check
   };
 }
 
-/** The hosts in one form, with unknown values in place of those that cannot be used. */
+/** Returns the host map with every invalid host or setting replaced by an unknown value. */
 function usable(all: Value, { unusable }: CheckedHosts): Value {
   const unknown = unknownValue(dynamicType);
-  // The names of hosts that are sensitive as a whole must reach no address.
+  // If the whole map is sensitive, its host names must not end up in instance addresses.
   if (!isEntries(all.data) || isMarked(all, "sensitive")) return unknown;
   const hosts = [...all.data].map(([name, host]): [string, Value] => {
     const bad = unusable.get(name);

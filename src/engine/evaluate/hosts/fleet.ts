@@ -1,6 +1,4 @@
-/**
- * @module How a circuit goes through its hosts, evaluated: `order`, `on_failure` and `rollout`.
- */
+/** @module Evaluates `order`, `on_failure` and `rollout`, which control how a circuit is applied across its hosts. */
 import type { Circuit } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
@@ -18,29 +16,34 @@ import { isOfHost } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";
 import { hostProblem } from "./unknown-host.ts";
 
+/** The host batches of one circuit, together with its execution order and failure policy. */
 export interface Fleet {
   readonly circuit: string;
   readonly order: Circuit["order"];
   readonly onFailure: Circuit["onFailure"];
-  /** Hosts that something is to be done on, in order, with the number of their batch: all 0 without a rollout. */
+  /**
+   * The zero-based batch number of each host that has changes, in rollout order. Without a rollout, all hosts are in
+   * batch 0.
+   */
   readonly batchOf: ReadonlyMap<string, number>;
-  /** At least 1. */
+  /** The number of host batches, which is at least 1. */
   readonly batches: number;
-  /** More failed hosts than this stop the batches that have not begun. */
+  /** The number of hosts that may fail. If more hosts fail, no further batch starts. */
   readonly maxFailures: number;
-  /** Milliseconds between batches. */
+  /** The pause between host batches, in milliseconds. */
   readonly pause: number;
 }
 
+/** The hosts from which the batches of a circuit are computed. */
 export interface FleetHosts {
-  /** The circuit's hosts that the plan has, also those that are not configured any more. */
+  /** The circuit's hosts that appear in the plan, including hosts that were removed from the configuration. */
   readonly planned: readonly string[];
-  /** Those on which something is to be done. */
+  /** The hosts that have planned changes. */
   readonly changing: readonly string[];
   readonly inventory: Inventory;
 }
 
-/** Reports what is wrong with a rollout as far as it is known before a plan, where not everything has a value. */
+/** Validates a circuit's `rollout` block before planning. Settings whose values are still unknown are skipped. */
 export function checkRollout(circuit: Circuit, all: Inventory, scope: Scope, problems: Problems): void {
   const { rollout } = circuit;
   if (rollout === undefined) return;
@@ -54,12 +57,15 @@ export function checkRollout(circuit: Circuit, all: Inventory, scope: Scope, pro
   if (rollout.pause !== undefined) reader.duration(rollout.pause);
 }
 
-/** Reports what is wrong with a rollout. */
+/**
+ * Evaluates a circuit's rollout settings and assigns its changing hosts to batches. Invalid settings are reported to
+ * `problems`.
+ */
 export function readFleet(circuit: Circuit, hosts: FleetHosts, scope: Scope, problems: Problems): Fleet {
   const { rollout } = circuit;
   const common = { circuit: circuit.name, order: circuit.order, onFailure: circuit.onFailure };
   const inventory = hosts.inventory.of(circuit.name);
-  // Shares are of all hosts, however few of them are chosen.
+  // Percentages refer to all hosts of the circuit, even if only a few of them are selected.
   const all = [...new Set([...inventory.hosts, ...hosts.planned])];
   const reader = new SettingReader(scope, all.length, problems);
   const first = reader.patterns(rollout?.first);
@@ -76,7 +82,7 @@ export function readFleet(circuit: Circuit, hosts: FleetHosts, scope: Scope, pro
   };
 }
 
-/** Errors for the patterns of `first` that fit none of the hosts. */
+/** Returns an error for each pattern in `rollout.first` that matches no host. */
 const unknownFirst = (
   { rollout }: Circuit,
   patterns: readonly string[],
@@ -87,7 +93,7 @@ const unknownFirst = (
     .flatMap((pattern) => hostProblem(pattern, hosts, inventory) ?? [])
     .map((problem) => ({ ...problem, range: rollout!.first! }));
 
-/** The batches of fleets, as a plan has them. */
+/** Converts host schedules to the `rollouts` field of a plan. Circuits with a single batch are omitted. */
 export function rolloutsOf(fleets: Iterable<Fleet>): Pick<Plan, "rollouts"> {
   const rollouts = [...fleets]
     .filter(({ batches }) => batches > 1)
@@ -98,7 +104,9 @@ export function rolloutsOf(fleets: Iterable<Fleet>): Pick<Plan, "rollouts"> {
   return rollouts.length === 0 ? {} : { rollouts };
 }
 
-/** By the first pattern that a host fits, those that fit none last; then by name. */
+/**
+ * Sorts hosts by the first pattern in `first` that they match, and then by name. Hosts that match no pattern come last.
+ */
 function inRolloutOrder(
   hosts: readonly string[],
   first: readonly string[],
@@ -110,7 +118,10 @@ function inRolloutOrder(
   return [...new Set([...first.flatMap(fitting), ...byName])];
 }
 
-/** The last size is that of all further batches; without any, all hosts are one batch. */
+/**
+ * Assigns a batch number to each host. The last size applies to all remaining batches. If `sizes` is empty, all hosts
+ * form one batch.
+ */
 function batched(hosts: readonly string[], sizes: readonly number[]): ReadonlyMap<string, number> {
   const batchOf = new Map<string, number>();
   let batch = 0;
@@ -139,7 +150,7 @@ class SettingReader {
     this.#problems = problems;
   }
 
-  /** A size, or a list of sizes. */
+  /** Evaluates `batch`, which is either one batch size or a list of sizes. */
   sizes(expression: Expression | undefined): readonly number[] {
     if (expression === undefined) return [1];
     const value = this.#evaluate(expression);
@@ -157,7 +168,7 @@ class SettingReader {
     return value === undefined ? least : this.#amountOf(value, expression, least);
   }
 
-  /** A list of hosts, groups and patterns of them. */
+  /** Evaluates a list of host names, group names and patterns. */
   patterns(expression: Expression | undefined): readonly string[] {
     const value = expression && this.#evaluate(expression);
     if (expression === undefined || value === undefined) return [];
@@ -173,7 +184,7 @@ class SettingReader {
     return [];
   }
 
-  /** @returns milliseconds */
+  /** Evaluates a duration and returns it in milliseconds. */
   duration(expression: Expression): number {
     const value = this.#evaluate(expression);
     if (value === undefined) return 0;
@@ -182,7 +193,10 @@ class SettingReader {
     return duration ?? 0;
   }
 
-  /** Undefined for null, which is as if nothing was written, and for what is wrong. */
+  /**
+   * Evaluates a setting. Returns undefined if the value is invalid, unknown or null (which is the same as omitting the
+   * setting).
+   */
   #evaluate(expression: Expression): Value | undefined {
     const { value, diagnostics } = evaluate(expression, this.#scope);
     if (!this.#problems.reportAll(diagnostics) || value.data === null) return undefined;
@@ -192,7 +206,7 @@ class SettingReader {
     return undefined;
   }
 
-  /** A number of hosts, or a share of the circuit's. */
+  /** Converts a number of hosts, or a percentage of the circuit's hosts, to a count that is no lower than `least`. */
   #amountOf({ data }: Value, expression: Expression, least: number): number {
     const share = typeof data === "string" ? /^(\d+(?:\.\d+)?)%$/.exec(data) : null;
     if (share !== null && Number(share[1]) <= 100)
@@ -222,13 +236,17 @@ const durationForm = 'The value must be a duration such as "500ms", "30s", "5m" 
 
 const units = { "": 1000, ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
 
-/** `"500ms"`, `"30s"`, `"5m"`, `"1h"`, or a number of seconds. @returns milliseconds; undefined for anything else */
+/**
+ * Parses a duration such as `"500ms"`, `"30s"`, `"5m"` or `"1h"`. A plain number means seconds.
+ *
+ * @returns the duration in milliseconds, or undefined if the value is not a valid duration
+ */
 export function durationOf({ data }: Value): number | undefined {
   const text = typeof data === "string" ? data : (data as BigFloat | null)?.toNumber?.().toString();
   const [, number, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h|)$/.exec(text ?? "") ?? [];
   return number === undefined ? undefined : Number(number) * units[unit as keyof typeof units];
 }
 
-/** The error for a duration in another form. */
+/** Returns the error for a value that is not a valid duration. */
 export const notADuration = (range: Expression): Diagnostic =>
   errorDiagnostic("invalid-duration", "Invalid duration", durationForm, { range });

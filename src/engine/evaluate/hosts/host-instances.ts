@@ -1,6 +1,8 @@
 /**
- * @module What the compiled model means by a step's instances on a host. For engines that read HCL it is written as a `for`
- * over the instances of all hosts; evaluated so, the hosts together would go through them as many times as there are hosts.
+ * @module Resolves references to the instances of a step on one host. For external engines, the compiler emits such a
+ * reference as a `for` expression over the instances on all hosts. Evaluating that for every host would take quadratic
+ * time, so the embedded engine uses the equivalent direct lookup that the compiler attaches as the expression's
+ * `meaning`.
  */
 import { byOwnKeyRoot, onHostRoot, rewriteBody, rewriteExpression } from "../../../compiler/index.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
@@ -10,13 +12,15 @@ import type { PathStep } from "../../../values/path.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { Access, ResourceValues } from "../resources/resource-values.ts";
 
-/** The body with what is meant in place of how it is written. */
+/**
+ * Returns a copy of the body in which each compiler-generated expression is replaced by its equivalent direct lookup.
+ */
 export const withMeanings = (body: Body): Body => rewriteBody(body, meaningOf);
 
-/** By expression: those of a module's inputs and outputs are evaluated for each instance, or each host. */
+/** Caches rewritten expressions, because module inputs and outputs are evaluated once per instance or host. */
 const meanings = new WeakMap<Expression, Expression>();
 
-/** The same for one expression. */
+/** Returns the expression with each compiler-generated part replaced by its equivalent direct lookup. */
 export function meaningOf(expression: Expression): Expression {
   const found =
     meanings.get(expression) ??
@@ -25,10 +29,17 @@ export function meaningOf(expression: Expression): Expression {
   return found;
 }
 
-/** Whether a root name is one of those that only meanings have. The step after it names a resource. */
+/**
+ * Checks whether a root name is one of the internal names used by direct lookups. Such a name is followed by a resource
+ * address.
+ */
 export const isMeaningRoot = (root: string): boolean => root === onHostRoot || root === byOwnKeyRoot;
 
-/** @param steps the resource, then the host, where that is known */
+/**
+ * Resolves a direct lookup of a step's instances, and records the access in `accesses`.
+ *
+ * @param steps the resource address, followed by the host name if it is known
+ */
 export function resolveMeaning(
   resources: ResourceValues,
   root: string,

@@ -24,22 +24,22 @@ test.each([
   ["web[1-35-7]", "web6", true],
   ["web[]", "web[]", true],
   ["a[^b]c", "a^c", true],
-])("%s and %s: %s", (pattern, name, expected) => {
+])("matching pattern %s against host %s returns %s", (pattern, name, expected) => {
   expect(matches(pattern, name)).toBe(expected);
 });
 
-test("several patterns of one option are separated by commas, with or without spaces", () => {
+test("splits comma-separated patterns, with or without spaces", () => {
   expect(patternsIn(["web1, db*", "mail"])).toEqual(["web1", "db*", "mail"]);
 });
 
 test.each(["", " ", "web1,", ",web1", "web1,,db1", "!", "web1,& "])(
-  "a limit of %j could pass for no limit",
+  "rejects the limit %j because it contains an empty pattern",
   (text) => {
     expect(wrongLimit(text)).toContain("must not contain an empty host pattern");
   },
 );
 
-test("a limit of names and patterns is fine", () => {
+test("accepts a limit that consists of names and patterns", () => {
   expect(wrongLimit("web1, db*")).toBe(undefined);
 });
 
@@ -49,7 +49,7 @@ test.each([
   ["~web.*", true],
   ["!web1", false],
   ["web-1.example.org", false],
-])("patterns of other programs, such as %s, get advice: %s", (pattern, expected) => {
+])("gives a syntax hint only for patterns in another tool's syntax (%s: %s)", (pattern, expected) => {
   expect(patternAdvice(pattern) !== "").toBe(expected);
 });
 
@@ -62,11 +62,11 @@ test.each([
   [["*", "&web*", "&*1"], "web1"],
   [["web1", "db1"], "web1 db1"],
   [["!*"], ""],
-])("%j leaves %j", (patterns, expected) => {
+])("the patterns %j select the hosts %j", (patterns, expected) => {
   expect(["web1", "web2", "db1"].filter((name) => isLeft(patterns, name)).join(" ")).toBe(expected);
 });
 
-test("what a pattern is about is found behind ! and & as well", () => {
+test("ignores a leading ! or & when it matches a pattern against a host", () => {
   for (const pattern of ["web1", "!web1", "& web*"]) expect(isOfHost(pattern, "web1")).toBe(true);
   expect(isOfHost("!web2", "web1")).toBe(false);
 });

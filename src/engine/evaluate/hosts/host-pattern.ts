@@ -1,10 +1,10 @@
 /**
- * @module Which hosts a `-limit` leaves: names of hosts and groups, and patterns such as `web*`, `db?`, `web[1-3]`; `!db1` leaves hosts out, and of
- * the others `&*.example.org` keeps only those that fit as well.
+ * @module Matches hosts against `-limit` patterns. A pattern is a host name, a group name or a glob such as `web*`,
+ * `db?` or `web[1-3]`. `!db1` excludes hosts, and `&*.example.org` keeps only the hosts that also match that pattern.
  */
 import { hostGlobRegExp } from "../../../lang/regexp/glob.ts";
 
-/** @param patterns none: every host is left */
+/** Checks whether a list of patterns selects a host. An empty list selects every host. */
 export function isLeft(patterns: readonly string[], name: string, groups: readonly string[] = []): boolean {
   const fitting = (kind: string): boolean[] =>
     patterns.filter((pattern) => kindOf(pattern) === kind).map((pattern) => isOfHost(pattern, name, groups));
@@ -16,26 +16,33 @@ export function isLeft(patterns: readonly string[], name: string, groups: readon
   );
 }
 
-/** Whether a pattern, with or without `!`, fits the name of a host or of one of its groups. As in Ansible, `all` has every host. */
+/**
+ * Checks whether a pattern matches a host's name or one of its groups, ignoring a leading `!` or `&`. As in Ansible,
+ * `all` matches every host.
+ */
 export function isOfHost(pattern: string, name: string, groups: readonly string[] = []): boolean {
   const glob = namesIn(pattern);
   return glob === "all" || matches(glob, name) || groups.some((group) => matches(glob, group));
 }
 
 /**
- * `[1:3]`, as inventories write it, or `[10-12]`. Read as single characters they would fit `web1` and `web3` without `web2`, or
- * `web1` instead of `web10`: a part of what was meant, or other hosts.
+ * Checks whether a pattern contains a numeric range such as `[1:3]` (Ansible's inventory syntax) or `[10-12]`. Treating
+ * these as character classes would select the wrong hosts: `web1` and `web3` but not `web2`, or `web1` instead of
+ * `web10`.
  */
 const hasNumberRange = (pattern: string): boolean =>
   /\[(?:!?\w*:[\w:]*|!?\d{2,}-\d+|!?\d-\d{2,})\]/.test(pattern);
 
-/** Why a pattern with a range of numbers fits nothing; empty for any other. */
+/**
+ * Returns a hint that explains why a numeric range matches no host, or an empty string if the pattern has no such
+ * range.
+ */
 export const rangeAdvice = (pattern: string): string =>
   hasNumberRange(pattern)
     ? " Brackets match a single character, not a range of numbers. For example, web[1-3] matches web1 to web3, and web1[0-2] matches web10 to web12."
     : "";
 
-/** For who writes what other programs know in patterns; empty where nothing of the kind is there. */
+/** Returns a syntax hint if the pattern appears to use another tool's syntax, and an empty string otherwise. */
 export function patternAdvice(pattern: string): string {
   if (hasNumberRange(pattern)) return rangeAdvice(pattern);
   return /[{}^~:]/.test(pattern)
@@ -45,10 +52,13 @@ export function patternAdvice(pattern: string): string {
 
 const kindOf = (pattern: string): string => (/^[!&]/.test(pattern) ? pattern[0]! : "");
 
-/** A pattern without its `!` or `&`. */
+/** Removes the leading `!` or `&` from a pattern. */
 export const namesIn = (pattern: string): string => pattern.slice(kindOf(pattern).length).trim();
 
-/** Whether all of the name fits: `*` is any text, `?` any one character, `[1-3]` and `[abc]` one of these, `[!abc]` another. */
+/**
+ * Checks whether a glob matches the entire name. `*` matches any characters, `?` matches one character, `[1-3]` and
+ * `[abc]` match one of the listed characters, and `[!abc]` matches any other character.
+ */
 export function matches(pattern: string, name: string): boolean {
   if (!/[*?[]/.test(pattern)) return pattern === name;
   if (hasNumberRange(pattern)) return false;

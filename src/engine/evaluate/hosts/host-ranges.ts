@@ -1,29 +1,35 @@
 /**
- * @module Where the text of a circuit's host is: in `hosts`, or in the local value that `hosts` refers to.
+ * @module Finds the source range of a host definition, either in a circuit's `hosts` argument or in a local value that
+ * it refers to.
  */
 
 import { literalKey, type NamedExpression } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Expression, ObjectExpression } from "../../../lang/hcl/tree.ts";
 
+/** Looks up the source ranges of the hosts of one circuit. */
 export interface HostRanges {
-  /** The host's name; all hosts, where it does not stand in the text. */
+  /** Returns the range of the host's name, or of the whole `hosts` expression if the name is not a literal key. */
   name(host: string): SourceRange;
-  /** The host's value. */
+  /** Returns the range of the host's value. */
   value(host: string): SourceRange;
-  /** The name of one of its settings. */
+  /** Returns the range of the name of a host setting. */
   settingName(host: string, setting: string): SourceRange;
-  /** What one of its settings is set to. */
+  /** Returns the range of the value of a host setting. */
   setting(host: string, setting: string): SourceRange;
 }
 
-/** How many local values that lead to each other are followed: more need more stack than there may be. */
+/** The maximum number of local value references to follow. A longer chain could overflow the stack. */
 const longestChain = 200;
 
 type Item = ObjectExpression["items"][number];
 
+/** Creates the range lookup for a `hosts` expression. It follows local values and calls of `merge` and `tomap`. */
 export function hostRanges(hosts: Expression, locals: ReadonlyMap<string, NamedExpression>): HostRanges {
-  /** @param seen local values that were looked at: those that gave nothing give nothing again */
+  /**
+   * Finds the object item with the given key. `seen` holds the local values that were already searched, which are
+   * skipped.
+   */
   const itemOf = (object: Expression, key: string, seen: Set<string>): Item | undefined => {
     switch (object.kind) {
       case "parentheses":
@@ -59,7 +65,10 @@ export function hostRanges(hosts: Expression, locals: ReadonlyMap<string, NamedE
   };
 }
 
-/** What the last of them gives that gives anything: of a merge it is the one that counts. */
+/**
+ * Returns the last defined result of `find`. The search runs backwards because later arguments of `merge` take
+ * precedence.
+ */
 function lastOf<T, R>(items: readonly T[], find: (item: T) => R | undefined): R | undefined {
   for (const item of items.toReversed()) {
     const found = find(item);

@@ -1,6 +1,6 @@
 /**
- * @module The values of circuits' `hosts`, checked one by one: what is wrong with one is reported of that host and where it
- * is written, and not of the login of each step on it.
+ * @module Validates each host in a circuit's `hosts` argument. An invalid value is reported once at the host's
+ * definition, instead of at the login of every step that runs on the host.
  */
 
 import type { NamedExpression } from "../../../compiler/index.ts";
@@ -35,28 +35,29 @@ import { isElements, isEntries, isWhollyFinite, isWhollyKnown } from "../../../v
 import { type HostRanges, hostRanges } from "./host-ranges.ts";
 
 export interface HostsToCheck {
-  /** The expression of `hosts` as written. */
+  /** The circuit's `hosts` expression, as the user wrote it. */
   readonly hosts: Expression;
   readonly locals: ReadonlyMap<string, NamedExpression>;
   readonly scope: Scope;
-  /** The same with variables as they were given, before their types dropped what they do not have. */
+  /** A scope in which variables have their raw values, before type conversion discards undeclared attributes. */
   readonly given: Scope;
-  /** The schema's `ssh` block. */
+  /** The schema of the `ssh` block. */
   readonly ssh: BlockSchema;
 }
 
 export interface CheckedHosts {
-  /** Why they could not be evaluated. */
+  /** The diagnostics from evaluating the `hosts` expression. */
   readonly unevaluated: readonly Diagnostic[];
-  /** What is wrong with their values. */
+  /** The errors for invalid host names and settings. */
   readonly problems: readonly Diagnostic[];
-  /** What cannot be used, by host: names of settings. */
+  /** The names of the invalid settings of each host. */
   readonly unusable: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
+/** Evaluates a circuit's `hosts` expression and validates the name and settings of every host. */
 export function checkHosts({ hosts, locals, scope, given, ssh }: HostsToCheck): CheckedHosts {
   const { value, diagnostics } = evaluate(hosts, scope);
-  // What a function makes sensitive does not show in the text, where the compiler looks for it.
+  // The compiler only inspects the source text, so it cannot detect a value that a function marks as sensitive.
   if (isMarked(value, "sensitive"))
     return { unevaluated: diagnostics, problems: [sensitiveHosts({ range: hosts })], unusable: new Map() };
   const reader = new HostReader(hostRanges(hosts, locals), ssh);
@@ -70,7 +71,10 @@ export function checkHosts({ hosts, locals, scope, given, ssh }: HostsToCheck): 
   return { unevaluated: diagnostics, problems: reader.problems, unusable: reader.unusable };
 }
 
-/** Undefined for what is not known, or no map: which instances there are shows that. */
+/**
+ * Returns the entries of a map or object, or undefined for an unknown value or another type. Those cases are reported
+ * when the step's instances are expanded.
+ */
 function entriesOf(value: Value): ReadonlyMap<string, Value> | undefined {
   const { data } = unmark(value);
   return isEntries(data) ? data : undefined;
@@ -101,7 +105,7 @@ class HostReader {
     this.problems.push(...found);
   }
 
-  /** The host with the locations of its settings. */
+  /** Combines a host's value with the source ranges of its settings. */
   #given(name: string, host: Value): Given {
     const whole = givenValue(host, this.#ranges.value(name));
     if (!isEntries(host.data)) return whole;
@@ -113,7 +117,9 @@ class HostReader {
     return { ...whole, entries };
   }
 
-  /** What a variable's type dropped is lost without a word: that is reported where it would have counted. */
+  /**
+   * Reports host settings, including misspelled ones, that the conversion to a variable's type would silently discard.
+   */
   compare(name: string, host: Value, before: Value): void {
     const [kept, given] = [entriesOf(host), entriesOf(before)];
     if (kept === undefined || given === undefined) return;
@@ -146,7 +152,7 @@ class HostReader {
     }
   }
 
-  /** A list of objects with the settings of a block that may be repeated. */
+  /** Validates a list of objects against the schema of a repeatable block. */
   #readBlocks(name: string, setting: string, { attributes }: BlockSchema, given: Value): void {
     const { data } = unmark(given);
     if (!isElements(data)) return;
@@ -158,7 +164,7 @@ class HostReader {
     }
   }
 
-  /** @param called for messages */
+  /** Validates one setting against its schema. `displayName` is the name that error messages use for the setting. */
   #readSetting(name: string, setting: string, schema: AttributeSchema, given: Value, called = setting): void {
     const { value } = unmarkDeep(given);
     const fail = (code: string, summary: string, detail: string): void => {
@@ -184,7 +190,10 @@ class HostReader {
     if (problem !== undefined) fail("invalid-value", "Invalid value", `${called} ${problem}.`);
   }
 
-  /** Of a host of this circuit: another circuit's of the same name is another one. */
+  /**
+   * Returns the diagnostic location of a host or of one of its settings. The location is specific to this circuit,
+   * because another circuit may define a host with the same name.
+   */
   #location(name: string, setting?: string) {
     return setting === undefined
       ? { range: this.#ranges.value(name), host: name, attribute: [] }

@@ -1,6 +1,4 @@
-/**
- * @module The names and groups of the circuits' hosts, as far as they are known before anything is read.
- */
+/** @module Collects the host names and groups of all circuits that can be evaluated without reading any resource. */
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { containsHidden } from "../../../values/marks.ts";
@@ -11,14 +9,20 @@ import { createWorld } from "../names/world.ts";
 import { nothingKnown } from "../resources/resource-values.ts";
 import { circuitNames } from "../resources/subject.ts";
 
-/** The groups of a circuit's hosts, by host. Undefined where the hosts, or the groups of one, are not known. */
+/**
+ * Maps each host of a circuit to its groups. The map is undefined if the hosts are unknown, and an entry is undefined
+ * if that host's groups are unknown.
+ */
 export type HostGroups = ReadonlyMap<string, readonly string[] | undefined> | undefined;
 
-/** A name stands for one host in all circuits: it is in every group that one of them puts it in. */
+/**
+ * The hosts and groups of all circuits. A name identifies the same host in every circuit, so a host belongs to every
+ * group that any circuit assigns it to.
+ */
 export class Inventory {
   readonly circuits: ReadonlyMap<string, HostGroups>;
   readonly hosts: readonly string[];
-  /** The circuits of which hosts or groups are not known. */
+  /** The names of the circuits whose hosts or groups are unknown. */
   readonly incomplete: readonly string[];
   readonly #groups = new Map<string, readonly string[]>();
 
@@ -41,7 +45,7 @@ export class Inventory {
     return circuit !== undefined && this.circuits.get(circuit)?.has(host) === true;
   }
 
-  /** The inventory narrowed to the hosts and groups of one circuit. */
+  /** Returns an inventory that contains only the hosts and groups of one circuit. */
   of(circuit: string): Inventory {
     return new Inventory(new Map([[circuit, this.circuits.get(circuit)]]));
   }
@@ -49,7 +53,10 @@ export class Inventory {
 
 const inventories = new WeakMap<Loaded, Inventory>();
 
-/** Reports nothing: what is wrong with hosts is reported where they are checked. */
+/**
+ * Returns the cached inventory of a configuration. Invalid hosts are not reported here, because host validation reports
+ * them.
+ */
 export function inventoryOf(loaded: Loaded): Inventory {
   const inventory = inventories.get(loaded) ?? evaluated(loaded);
   inventories.set(loaded, inventory);
@@ -70,7 +77,10 @@ function evaluated({ surroundings, circuits }: Loaded): Inventory {
   return new Inventory(new Map(all));
 }
 
-/** Sensitive groups count as unknown: messages list the names of groups. */
+/**
+ * Returns the group names of a host, or undefined if they are unknown. Sensitive groups are treated as unknown because
+ * error messages list group names.
+ */
 function groupsIn({ data }: Value): readonly string[] | undefined {
   if (!isEntries(data)) return undefined;
   const groups = data.get("groups");

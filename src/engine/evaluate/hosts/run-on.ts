@@ -1,6 +1,4 @@
-/**
- * @module `run_on` by a name that shows when it is evaluated: whether the circuit has a host of that name.
- */
+/** @module Checks that a computed `run_on` value names one of the circuit's hosts. */
 import { givenHostsLocalName, hostsLocalName } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
@@ -12,7 +10,10 @@ import { isEntries } from "../../../values/walk.ts";
 import type { LoadedResource } from "../load.ts";
 import { circuitNames } from "../resources/subject.ts";
 
-/** @returns errors for what has no value, and for the name of a host that is not there; nothing for what is not known, and no name */
+/**
+ * Returns errors if `run_on` cannot be evaluated or names a host that the circuit does not have. Unknown values and
+ * values other than strings are not checked.
+ */
 export function unknownRunOn(
   { resource, module }: Pick<LoadedResource, "resource" | "module">,
   scope: Scope,

@@ -1,5 +1,6 @@
 /**
- * @module Errors for patterns and names that select nothing, such as a pattern that matches no host and no group.
+ * @module Builds the errors for names and patterns that select nothing, such as a pattern that matches no host or
+ * group.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -8,7 +9,10 @@ import { compareText } from "../../../values/set-order.ts";
 import { isOfHost, namesIn, patternAdvice } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";
 
-/** Why a pattern cannot choose among the hosts; undefined when it can. */
+/**
+ * Returns an error if a pattern matches no host or group, or if it depends on groups that are unknown. Returns
+ * undefined for a valid pattern.
+ */
 export function hostProblem(
   pattern: string,
   hosts: readonly string[],
@@ -28,11 +32,14 @@ export function hostProblem(
   );
 }
 
-/** The names of hosts and of their groups. */
+/** Returns the names of the given hosts and of their groups. */
 export const withGroups = (hosts: readonly string[], inventory: Inventory): readonly string[] =>
   hosts.flatMap((host) => [host, ...inventory.groupsOf(host)]);
 
-/** The error for a name that may be that of a group which is not known; undefined when all are. */
+/**
+ * Returns the error for a name that cannot be resolved because some host groups are unknown. Returns undefined if all
+ * groups are known.
+ */
 export const unknownGroups = (name: string, { incomplete }: Inventory): Diagnostic | undefined =>
   incomplete.length === 0
     ? undefined
@@ -43,9 +50,9 @@ export const unknownGroups = (name: string, { incomplete }: Inventory): Diagnost
       );
 
 /**
- * Returns the error for a name that selects nothing, and suggests the nearest known name.
+ * Returns the error for a name that selects nothing, with the most similar known name as a suggestion.
  *
- * @param advice replaces the suggestion
+ * @param advice a hint to show instead of the suggestion
  */
 export function nothingNamed(what: string, name: string, known: Iterable<string>, advice = ""): Diagnostic {
   const all = [...new Set(known)].sort(compareText);

@@ -1,15 +1,15 @@
 /**
- * @module What the `module` blocks in circuits mean for each resource below them. A module is compiled without its callers, so
- * this is added for each of its instances.
+ * @module Applies the settings of a circuit's `module` blocks to the resources in the called modules. A module is
+ * compiled independently of its callers, so these settings are added for each module instance.
  */
 import type { ModuleCall, Resource } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Body } from "../../../lang/hcl/tree.ts";
 
 /**
- * The resource with the `run_once` and `tags` of its modules.
+ * Returns the resource with the `run_once` and `tags` settings that it inherits from the enclosing module calls.
  *
- * @param callers the innermost first
+ * @param callers the enclosing module calls, innermost first
  */
 export function withCallSettings(
   resource: Resource,
@@ -27,12 +27,15 @@ export function withCallSettings(
   };
 }
 
-/** A wrong login setting is reported once, where the caller has it, and not at each step that is handed it. */
+/**
+ * Points inherited login settings to their source range in the caller, so that an invalid setting is reported once
+ * instead of at every step that inherits it.
+ */
 function withLoginRanges(body: Body, ranges: ReadonlyMap<string, SourceRange>): Body {
   const items = body.items.map((ssh) => {
     if (ssh.kind !== "block" || ssh.type !== "ssh") return ssh;
     const settings = ssh.body.items.map((item) => {
-      // What the module does not set itself has the range of the generated block.
+      // An inherited setting can be recognised because it has the same range as the generated `ssh` block.
       if (item.kind !== "attribute" || item.expression.start !== ssh.start) return item;
       const { file, start, end } = ranges.get(item.name) ?? item.expression;
       return { ...item, expression: { ...item.expression, file, start, end } };

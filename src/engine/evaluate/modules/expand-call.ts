@@ -1,6 +1,4 @@
-/**
- * @module The instances of a module call.
- */
+/** @module Determines the instances of a module call. */
 import type { ModuleCall } from "../../../compiler/index.ts";
 import { errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
@@ -15,9 +13,10 @@ import { nothingKnown } from "../resources/resource-values.ts";
 import type { ModuleInstance } from "./module-instance.ts";
 
 /**
- * Must follow from what is known without any resource.
+ * Evaluates the `count` or `for_each` of a module call. The value must not depend on any resource.
  *
- * @returns undefined when that was wrong, which has been reported
+ * @returns the expansion, "unknown" if the value is unknown and `unset` allows that, or undefined after reporting an
+ *   error
  */
 export function expandCall(
   module: ModuleInstance,

@@ -1,6 +1,5 @@
 /**
- * @module Instances of modules: the root module, and for each call in one of them as many as its `for_each` or `count`
- * says.
+ * @module Builds the tree of module instances from the root module and the `for_each` or `count` of each module call.
  */
 
 import { join } from "node:path";
@@ -11,41 +10,52 @@ import { anySelf, type Self } from "../names/self.ts";
 import type { Problems } from "../problems.ts";
 import { type Expansion, keysOf, selfOf } from "../resources/expansion.ts";
 
-/** The root module, or one instance of a module that is called. */
+/** The root module, or one instance of a child module. */
 export interface ModuleInstance {
-  /** `module.a["x"].module.b`; empty for the root module. */
+  /** The module's address, such as `module.a["x"].module.b`. It is empty for the root module. */
   readonly address: string;
   readonly configuration: Configuration;
-  /** Addresses of its resources, seen from it. */
+  /** The addresses of the module's resources, relative to the module. */
   readonly resources: ReadonlySet<string>;
-  /** What `path.module` is: relative to the root module's directory. */
+  /** The value of `path.module`, which is relative to the root module's directory. */
   readonly directory: string;
-  /** Undefined for the root module. */
+  /** The call that created this instance, or undefined for the root module. */
   readonly caller: Caller | undefined;
-  /** The instances of a module that it calls; undefined where it calls none of that name, or not a local one. */
+  /**
+   * Returns the instances of the named module call, or undefined if the call does not exist or its source is not a
+   * local path.
+   */
   called(name: string): CalledModule | undefined;
 }
 
-/** Where a module is called. */
+/** The module call that created a module instance, and the module that contains the call. */
 export interface Caller {
   readonly module: ModuleInstance;
   readonly call: ModuleCall;
-  /** Of this instance of the call. */
+  /** The instance key that the call's `count` or `for_each` assigned to the module instance. */
   readonly key: InstanceKey;
-  /** What `each` and `count` are in the call. */
+  /** The values of `each` and `count` in the arguments of the call. */
   readonly self: Self;
 }
 
+/** The instances of one module call. */
 export interface CalledModule {
-  /** `unknown`: which instances there are is not known. One without a key stands for them. */
+  /**
+   * The evaluated `count` or `for_each`. If it is `unknown`, a single placeholder without a key represents all
+   * instances.
+   */
   readonly expansion: Expansion | "unknown";
   readonly instances: ReadonlyMap<InstanceKey, ModuleInstance>;
 }
 
-/** Finds out which instances a call has; undefined where it has errors, which were reported. */
+/** Determines the instances of a module call. Returns undefined after reporting an error. */
 export type ExpandCall = (module: ModuleInstance, call: ModuleCall) => Expansion | "unknown" | undefined;
 
-/** @param expandCall is asked once for each call of each instance, when somebody asks for what is called */
+/**
+ * Creates the root module instance. Child instances are created on demand.
+ *
+ * @param expandCall is invoked once for each call in each module instance, when the call's instances are first needed
+ */
 export function rootModule(
   configuration: Configuration,
   expandCall: ExpandCall,
@@ -99,11 +109,11 @@ export function rootModule(
     }
     return { expansion, instances };
   }
-  // As in OpenTofu: relative file names start in the configuration's directory, from wherever it was called.
+  // As in OpenTofu, relative paths start in the configuration directory, regardless of the current working directory.
   return moduleOf({ address: "", directory: ".", caller: undefined }, configuration);
 }
 
-/** All instances, the root module first, callers before what they call. */
+/** Yields a module instance and all of its descendants, with each parent before its children. */
 export function* moduleInstances(root: ModuleInstance): Iterable<ModuleInstance> {
   yield root;
   for (const name of root.configuration.modules.keys()) {
@@ -111,11 +121,14 @@ export function* moduleInstances(root: ModuleInstance): Iterable<ModuleInstance>
   }
 }
 
-/** The calls that lead to a module, the innermost first. Everything in it waits for what their `depends_on` name. */
+/**
+ * Returns the calls that lead to a module, innermost first. Every resource in the module inherits the `depends_on` of
+ * these calls.
+ */
 export const callersOf = ({ caller }: ModuleInstance): readonly Caller[] =>
   caller === undefined ? [] : [caller, ...callersOf(caller.module)];
 
-/** The directory as OpenTofu spells it: `modules/web`, `../shared`. */
+/** Returns a child module's directory in the form that OpenTofu uses, such as `modules/web` or `../shared`. */
 const relativeDirectory = (from: string, source: string): string => join(from, source).replace(/\/$/, "");
 
 const needsItself = ({ name, range, forEach, count }: ModuleCall) =>

@@ -1,6 +1,4 @@
-/**
- * @module What modules give to those that call them: the values of their outputs.
- */
+/** @module Resolves references to the outputs of child modules. */
 import type { Output } from "../../../compiler/index.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import { inModule } from "../../../values/address.ts";
@@ -19,7 +17,7 @@ import { ephemeralOutput } from "../variables/ephemeral.ts";
 import type { ModuleInstance } from "./module-instance.ts";
 import { oneEntry } from "./one-entry.ts";
 
-/** `module.NAME`, with the steps that follow: an instance's key and an output, as far as they are written. */
+/** Resolves a `module.NAME` reference, including the instance key and output name if they follow it. */
 export function resolveModule(
   finding: Finding,
   steps: readonly PathStep[],
@@ -53,7 +51,10 @@ export function resolveModule(
   return { value: outputValue(finding, output, module, accesses), consumed: consumed + 1 };
 }
 
-/** Undefined where the whole output has to be evaluated, or is the same throughout the run. */
+/**
+ * Evaluates a single entry of a map output. Returns undefined if the whole output must be evaluated, or if the output
+ * is constant for the entire run.
+ */
 function outputEntry(
   { surroundings, scope }: Finding,
   { name, expression, sensitive, ephemeral }: Output,

@@ -1,16 +1,14 @@
-/**
- * @module Every configuration that a configuration consists of: the root module and, by the names of the calls that lead
- * there, the modules that it calls.
- */
+/** @module Lists the configurations of the root module and of all modules that it calls, directly or indirectly. */
 import type { Configuration } from "../../../compiler/index.ts";
 
+/** The configuration of a module, with its position in the module tree. */
 export interface CalledConfiguration {
   readonly configuration: Configuration;
-  /** Names of the calls from the root module inwards; empty for the root module. */
+  /** The names of the module calls that lead to this module, outermost first. It is empty for the root module. */
   readonly path: readonly string[];
 }
 
-/** The root module first. A module that is called twice is there twice. */
+/** Yields the configuration of every module, starting with the root. A module that is called twice is yielded twice. */
 export function* configurationsOf(
   configuration: Configuration,
   path: readonly string[] = [],

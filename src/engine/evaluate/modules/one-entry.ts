@@ -1,9 +1,9 @@
 /**
- * @module One entry of a map that passes into or out of a module, evaluated without the others.
+ * @module Evaluates one entry of a map in a module input or output, without evaluating the other entries.
  *
- * A value for each host is a map by host name, `{ for name, one in conn3x_command.app__version : name => one.stdout }`. A step
- * that takes its own host's entry refers to that host alone: it neither waits for later batches nor fails with another host,
- * and a thousand hosts do not each go through the instances of all.
+ * Per-host values are passed as maps keyed by host name, such as `{ for name, one in conn3x_command.app__version : name
+ * => one.stdout }`. A step that reads only its own host's entry then depends only on that host. It does not wait for
+ * later host batches or fail when another host fails, and evaluation does not become quadratic in the number of hosts.
  */
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createInnerScope, type Scope } from "../../../lang/eval/scope.ts";
@@ -14,11 +14,13 @@ import { meaningOf } from "../hosts/host-instances.ts";
 import type { Access } from "../resources/resource-values.ts";
 
 /**
- * @param step what follows the name of the value in a reference
- * @param scopeWith gives the scope of the expression, which notes what is looked at
- * @param accesses gets what the entry refers to
- * @returns undefined where only the whole value can tell: for another form than `{ for k, v in … : k => … }`, for marks on the
- *   collection, and for any problem, which is reported with the whole
+ * Evaluates the entry that `step` selects from an expression of the form `{ for k, v in … : k => … }`.
+ *
+ * @param step the traversal step that follows the value's name in the reference
+ * @param scopeWith creates the expression's scope, which records resource accesses in the given array
+ * @param accesses receives the resource accesses of the entry
+ * @returns the entry, or undefined if the caller must evaluate the whole map. That is the case if the expression has
+ *   another form, the collection is marked, or evaluation produces a diagnostic.
  */
 export function oneEntry(
   written: Expression,
@@ -30,7 +32,7 @@ export function oneEntry(
   if (step === undefined || !("key" in step) || map.kind !== "for" || map.grouped) return undefined;
   const { key, keyName, valueName, collection, condition, file, start, end } = map;
   if (key?.kind !== "variable" || key.name !== keyName) return undefined;
-  // A text that is a number would index a list as well, whose keys are numbers in the `for`.
+  // A numeric string could also index a list, but the `for` expression would then bind its keys as numbers.
   if (!Number.isNaN(Number(step.key))) return undefined;
   const own: Access[] = [];
   const bound = new Map([[wantedKey, stringValue(step.key)]]);
@@ -50,7 +52,10 @@ export function oneEntry(
   return value;
 }
 
-/** No identifier, so that it hides nothing that the collection refers to. */
+/**
+ * The variable name for the requested key. It is not a valid identifier, so it cannot shadow a name that the collection
+ * uses.
+ */
 const wantedKey = "wanted key";
 
 const isUnmarked = (value: Value | undefined): value is Value =>

@@ -1,6 +1,4 @@
-/**
- * @module The language's functions, for a configuration.
- */
+/** @module Builds the table of built-in and provider functions that a configuration can call. */
 import { resolve } from "node:path";
 import {
   callProviderFunction,
@@ -12,13 +10,21 @@ import { createFunctionTable } from "../../../lang/eval/functions/table.ts";
 import { jsonText, toJson } from "../../../values/json/json.ts";
 import { dynamicType } from "../../../values/type.ts";
 
+/** The times that time-dependent functions return. */
 export interface FunctionClock {
   readonly planTime: Date;
-  /** While applying. Without it, so while planning, what is different each time (`timestamp`, `uuid`) is unknown. */
+  /**
+   * The current time, which is set only during apply. During planning, impure functions such as `timestamp` and `uuid`
+   * return unknown values.
+   */
   readonly now?: Date;
 }
 
-/** @param directory that relative file names start from */
+/**
+ * Creates the function table for a configuration.
+ *
+ * @param directory the base directory for relative file names
+ */
 export const functionsFor = (
   directory: string,
   clock: FunctionClock,
@@ -29,7 +35,10 @@ export const functionsFor = (
     ...clock,
   });
 
-/** Results are kept: a call in a step is evaluated for each host, and reads the files of all hosts. */
+/**
+ * Wraps a provider function and caches its results. A call in a step is evaluated once per host, and each call would
+ * otherwise read the inventory files of all hosts.
+ */
 function provided(called: ProviderFunction, directory: string): FunctionDefinition {
   const results = new Map<string, ReturnType<typeof callProviderFunction>>();
   return {

@@ -1,6 +1,4 @@
-/**
- * @module Local values of modules.
- */
+/** @module Resolves references to local values. */
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
@@ -9,6 +7,7 @@ import { evaluated, type Finding } from "./named-values.ts";
 import { referencesOf, valueName } from "./reference-index.ts";
 import { missing } from "./unresolved.ts";
 
+/** Resolves `local.NAME` in a module, and records the resources that the value depends on in `accesses`. */
 export function resolveLocal(
   finding: Finding,
   name: string,
@@ -30,7 +29,10 @@ const localValue = (finding: Finding, name: string, module: ModuleInstance, acce
 const isFound = (finding: Finding, name: string, module: ModuleInstance): boolean =>
   finding.isFound(valueName(module, "local", name));
 
-/** Local values that one needs and that are not found yet, in an order in which a chain of any length needs no stack. */
+/**
+ * Returns the dependencies of a local value that are not cached yet, in dependency order. Evaluating them in this order
+ * keeps a long chain of local values from overflowing the stack.
+ */
 function localsBefore(finding: Finding, name: string, module: ModuleInstance): readonly string[] {
   const { locals } = module.configuration;
   const seen = new Set([name]);
@@ -49,7 +51,7 @@ function localsBefore(finding: Finding, name: string, module: ModuleInstance): r
   return order;
 }
 
-/** Names of the local values that one refers to itself. */
+/** Returns the names of the local values that a local value refers to directly. */
 const neededBy = (name: string, locals: ModuleInstance["configuration"]["locals"]): string[] =>
   referencesOf(locals.get(name)!.expression).flatMap(({ root, steps: [step] }) =>
     root === "local" && step !== undefined && "attribute" in step && locals.has(step.attribute)

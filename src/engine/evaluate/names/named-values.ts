@@ -1,6 +1,7 @@
 /**
- * @module Values that have names: each is found once in a phase, or, where no resource is behind it, once for all phases.
- * One with unknown parts is found again when more is known: a rollout makes the instances of a resource batch by batch.
+ * @module Evaluates and caches named values: local values, module variables and module outputs. Each is evaluated once
+ * per phase, or once per run if it depends on no resource. A partly unknown value is evaluated again when more
+ * instances are known, because a rollout creates the instances of a resource batch by batch.
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -14,24 +15,28 @@ import type { Access, ResourceValues } from "../resources/resource-values.ts";
 import type { Self } from "./self.ts";
 import type { NamedValue, Surroundings } from "./surroundings.ts";
 
-/** What finding a value takes. */
+/** Evaluates named values and caches them for one phase. */
 export interface Finding {
   readonly surroundings: Surroundings;
   scope(self: Self, accesses?: Access[], module?: ModuleInstance): Scope;
   report(diagnostic: Diagnostic): void;
   /**
-   * @param accesses gets what was looked at to find the value, now or before
-   * @param find is given where to put what the value's own expressions look at, and where it will be kept
+   * Returns a named value from the cache, or computes and caches it.
+   *
+   * @param accesses receives the resource accesses of the value, even if the value comes from the cache
+   * @param find computes the value. Its arguments are the array that records its accesses and the cache that will store
+   *   it.
    */
   named(
     name: string,
     accesses: Access[] | undefined,
     find: (accesses: Access[], memory: Map<string, NamedValue>) => Value,
   ): Value;
-  /** Whether the value was found already. */
+  /** Checks whether a named value is already cached. */
   isFound(name: string): boolean;
 }
 
+/** Creates a value resolver with an empty cache for the current phase. */
 export function createFinding(
   { surroundings, ...rest }: Pick<Finding, "surroundings" | "scope" | "report">,
   resources: ResourceValues,
@@ -62,7 +67,7 @@ export function createFinding(
   };
 }
 
-/** The value of an expression of a module; what is wrong with it is reported. */
+/** Evaluates an expression in the scope of a module and reports its diagnostics. */
 export function evaluated(
   { scope, report }: Finding,
   expression: Expression,
@@ -75,7 +80,7 @@ export function evaluated(
   return value;
 }
 
-/** What is looked at through many other values counts once: else it would be doubled with each that refers to it twice. */
+/** Removes duplicate accesses. Otherwise the list would double with every value that refers to another value twice. */
 function eachOnce(accesses: readonly Access[]): readonly Access[] {
   if (accesses.length < 2) return accesses;
   const byText = new Map(accesses.map((access) => [JSON.stringify(access), access]));

@@ -1,13 +1,11 @@
-/**
- * @module Names that an expression has by itself: the instance's `each` and `count`, paths, the workspace.
- */
+/** @module Resolves the built-in names that need no declaration: `each`, `count`, `path` and the workspace. */
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import { stringValue } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { Self } from "./self.ts";
 import { noAttribute, outside } from "./unresolved.ts";
 
-/** What only the steps and handlers of circuits refer to: the compiler has replaced it there. */
+/** The root names that are valid only in steps and handlers, where the compiler replaces them before evaluation. */
 export const ofCircuits = new Set(["host", "step", "handler", "circuit"]);
 
 export const onlyInCircuits = (root: string): Resolution => ({
@@ -16,6 +14,7 @@ export const onlyInCircuits = (root: string): Resolution => ({
   detail: `The "${root}" object is available only in the steps and handlers of a circuit.`,
 });
 
+/** The root names that the language reserves. */
 export const knownRoots = new Set([
   "var",
   "local",
@@ -29,6 +28,7 @@ export const knownRoots = new Set([
   "self",
 ]);
 
+/** Yields the built-in root names that are available to an instance. */
 export function* rootNames(self: Self): Iterable<string> {
   yield* ["var", "local", "module", "path", "terraform", "tofu"];
   if (self.each !== undefined) yield "each";
@@ -36,6 +36,9 @@ export function* rootNames(self: Self): Iterable<string> {
   if (self.object !== undefined) yield "self";
 }
 
+/**
+ * Resolves `ROOT.NAME` for a built-in root such as `each` or `path`, or returns an error if the reference is invalid.
+ */
 export function resolveOwn(
   root: string,
   name: string,

@@ -1,5 +1,6 @@
 /**
- * @module What is known of resources in one phase: while planning their planned objects, while applying what is there.
+ * @module Stores the resource values that expressions see in one phase: the planned objects during planning, and the
+ * actual objects during apply.
  */
 import type { InstanceKey } from "../../../values/address.ts";
 import { type Packed, unpack } from "../../../values/packed.ts";
@@ -12,19 +13,20 @@ import type { ResourceValues } from "../resources/resource-values.ts";
 interface Known {
   readonly expansion: Expansion;
   readonly keys: ReadonlySet<InstanceKey>;
-  /** Stands in for an instance that has no value yet. */
+  /** The unknown placeholder for instances that have no value yet. */
   readonly pending: Value;
   readonly instances: Map<InstanceKey, Packed>;
-  /** Made when somebody asks for all instances at once. */
+  /** The combined value of all instances, which is built on first use. */
   whole: Value | undefined;
-  /** By host, the instances there by their own keys. Made when somebody asks for those of a host. */
+  /** For each host, an object of its instances keyed by the step's own `for_each` key. It is built on first use. */
   onHosts: ReadonlyMap<string, Value> | undefined;
 }
 
+/** The values of all resource instances in the plan or apply phase. */
 export class PhaseValues implements ResourceValues {
   readonly #resources = new Map<string, Known>();
 
-  /** Says which instances a resource has. Until one is {@link set} it is unknown. */
+  /** Registers the instances of a resource. Each instance is unknown until {@link set} assigns its value. */
   declare(address: string, expansion: Expansion, objectType: Type): void {
     this.#resources.set(address, {
       expansion,
@@ -102,7 +104,7 @@ function byHost(known: Known): ReadonlyMap<string, Value> {
   return new Map([...hosts].map(([host, onHost]) => [host, objectValue(onHost)]));
 }
 
-/** The instances of a step with own keys: host, own key and value. */
+/** Returns the host, own key and value of each instance of a step that has its own `for_each`. */
 const ownKeysOf = (known: Known) =>
   [...known.keys].flatMap((key) => {
     const { host, own } = hostKeyOf(known.expansion, key) ?? {};

@@ -1,5 +1,6 @@
 /**
- * @module Which resources expressions refer to, directly or through local values, variables and outputs of modules (X4).
+ * @module Determines which resources an expression refers to, either directly or through local values, module variables
+ * and module outputs (X4).
  */
 
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -20,28 +21,34 @@ import type { Problems } from "../problems.ts";
 import { hasKey } from "../resources/expansion.ts";
 import { instanceKey } from "./traversal.ts";
 
+/** Looks up the resources that expressions and named values depend on. */
 export interface ReferenceIndex {
-  /** Whether a named value refers to no resource, directly or not. */
+  /** Checks whether a named value is independent of all resources, both directly and indirectly. */
   isFixed(name: string): boolean;
-  /** Addresses of the resources that expressions of a module refer to. */
+  /** Returns the addresses of the resources that the given expressions in a module depend on. */
   resourcesOf(module: ModuleInstance, expressions: readonly Expression[]): readonly string[];
-  /** As {@link resourcesOf}, without those that are reached only through a `depends_on` of an output or module. */
+  /**
+   * Returns the resources whose values the expressions use. This excludes resources that are reached only through the
+   * `depends_on` of an output or module.
+   */
   valuesOf(module: ModuleInstance, expressions: readonly Expression[]): readonly string[];
-  /** Addresses of the resources that a `depends_on` of a module means. */
+  /** Resolves the entries of a `depends_on` list in a module to resource addresses. */
   waitedFor(module: ModuleInstance, dependsOn: readonly string[]): readonly string[];
 }
 
-/** What a named value is called in all modules: `local.a`, `module.b["x"].var.c`, `module.b["x"].output.d`. */
+/**
+ * Returns the qualified name of a named value, such as `local.a`, `module.b["x"].var.c` or `module.b["x"].output.d`.
+ */
 export const valueName = (module: ModuleInstance, kind: "local" | "var" | "output", name: string): string =>
   inModule(module.address, `${kind}.${name}`);
 
-/** Reports named values that depend on each other in a cycle. */
+/** Builds the reference index for all module instances, and reports a dependency cycle between named values. */
 export function referenceIndex(root: ModuleInstance, problems: Problems): ReferenceIndex {
   const direct = new Map<string, readonly string[]>();
   const own = new Map<string, readonly string[]>();
   const read = new Map<string, readonly string[]>();
   const ranges = new Map<string, SourceRange>();
-  /** @param passed names of the empty modules that led here */
+  /** Resolves a `depends_on` list. `passed` holds the names of the empty modules that were already skipped. */
   const waitedFor = (
     module: ModuleInstance,
     dependsOn: readonly string[],
@@ -53,7 +60,8 @@ export function referenceIndex(root: ModuleInstance, problems: Problems): Refere
       const instances = [...(module.called(name)?.instances.values() ?? [])];
       const call = module.configuration.modules.get(name);
       if (call?.member === undefined) return instances.flatMap(allResources);
-      // The last member of a circuit waits for all others. A module without any must not break its caller's order.
+      // The last member of a circuit depends on all earlier members, so it represents the whole module. An empty module
+      // passes on its own dependencies to preserve the caller's order.
       const last = instances.flatMap((instance) =>
         waitedFor(
           instance,
@@ -64,7 +72,8 @@ export function referenceIndex(root: ModuleInstance, problems: Problems): Refere
       return waitedFor(module, call.dependsOn, [...passed, name]);
     });
   for (const module of moduleInstances(root)) {
-    // The position of a module in its circuit orders its steps; its values do not refer to what is before it.
+    // The position of a module call in a circuit orders only its steps. The module's values do not depend on earlier
+    // members.
     const callWaits = callersOf(module).flatMap(({ module: from, call }) =>
       call.member === undefined ? waitedFor(from, call.dependsOn) : [],
     );
@@ -92,13 +101,13 @@ export function referenceIndex(root: ModuleInstance, problems: Problems): Refere
   };
 }
 
-/** Addresses of resources, by the name of a value. */
+/** Maps the qualified name of each value to the addresses of the resources that it depends on. */
 type ResourcesOfValues = ReadonlyMap<string, ReadonlySet<string>>;
 
 /**
- * The resources of each named value together with those of the values that it refers to.
+ * Computes the resources that each named value depends on, including the dependencies of the values that it refers to.
  *
- * @param names dependencies first
+ * @param names the value names in dependency order
  */
 function throughValues(
   own: ReadonlyMap<string, readonly string[]>,
@@ -126,13 +135,16 @@ const resourceFinder =
     return [...found];
   };
 
-/** What the conditions of a variable are called: they may refer to the variable itself. */
+/**
+ * Returns the graph node name for a variable's validation rules. They need a separate node because they may refer to
+ * the variable itself.
+ */
 const conditionsName = (variable: string): string => `conditions of ${variable}`;
 
 interface NamedValue {
   readonly name: string;
   readonly expressions: readonly Expression[];
-  /** The module whose names the expressions use. */
+  /** The module in whose scope the expressions are evaluated. */
   readonly seenFrom: ModuleInstance;
   readonly dependsOn: readonly string[];
   readonly range: SourceRange;
@@ -175,16 +187,16 @@ function* namedValues(module: ModuleInstance): Iterable<NamedValue> {
     };
 }
 
-/** Addresses of a module's resources and of those of the modules that it calls. */
+/** Returns the addresses of all resources in a module and its descendants. */
 const allResources = (module: ModuleInstance): readonly string[] =>
   [...moduleInstances(module)].flatMap(({ address, resources }) =>
     [...resources].map((resource) => inModule(address, resource)),
   );
 
-/** By expression: a module that is called many times has the same ones in all of its instances. */
+/** Caches references per expression, because all instances of a module share the same expressions. */
 const known = new WeakMap<Expression, readonly Reference[]>();
 
-/** What an expression refers to, found out once. */
+/** Returns the references in an expression, using a cache. */
 export function referencesOf(expression: Expression): readonly Reference[] {
   const found = known.get(expression) ?? findReferences(expression);
   known.set(expression, found);
@@ -211,7 +223,10 @@ function split(expression: Expression, module: ModuleInstance) {
   return { values, resources };
 }
 
-/** Names of the outputs that `module.NAME` and the steps after it mean: all of all instances where they do not say. */
+/**
+ * Returns the qualified names of the outputs that a `module.NAME` reference selects. Without an instance key or output
+ * name, the reference covers all instances or outputs.
+ */
 function outputsMeant(
   called: CalledModule | undefined,
   steps: readonly (PathStep | undefined)[],

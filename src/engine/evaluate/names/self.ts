@@ -1,18 +1,17 @@
-/**
- * @module What `each` and `count` are for the instance that is evaluated.
- */
+/** @module Defines the values of `each`, `count` and `self` for the instance that is being evaluated. */
 import { dynamicType, numberType, stringType } from "../../../values/type.ts";
 import { unknownValue, type Value } from "../../../values/value.ts";
 
+/** The values of `each`, `count` and `self` in the expressions of one instance. */
 export interface Self {
   readonly each?: { readonly key: Value; readonly value: Value };
-  /** What `count.index` is: a number. */
+  /** The numeric value of `count.index`. */
   readonly count?: Value;
-  /** What `self` is, in postconditions: the object. */
+  /** The instance's object, which postconditions refer to as `self`. */
   readonly object?: Value;
 }
 
-/** Stands for instances that are not known. */
+/** Placeholder bindings for a block whose instances are not known yet. */
 export const anySelf: Self = {
   each: { key: unknownValue(stringType), value: unknownValue(dynamicType) },
   count: unknownValue(numberType),

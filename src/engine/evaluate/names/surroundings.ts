@@ -1,6 +1,4 @@
-/**
- * @module What expressions are evaluated in that stays the same in all phases of a run.
- */
+/** @module Defines the evaluation context that all phases of a run share. */
 import type { Variable } from "../../../compiler/index.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
@@ -10,35 +8,43 @@ import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { Access } from "../resources/resource-values.ts";
 import type { Constraint } from "../variables/constraint.ts";
 
-/** What stays the same in all phases. */
+/** The modules, variables and functions that expressions can use. They are the same in every phase of a run. */
 export interface Surroundings {
   readonly root: ModuleInstance;
-  /** Values of the root module's variables. */
+  /** The values of the root module's variables. */
   readonly variables: ReadonlyMap<string, Value>;
-  /** The same as they were given, before their types were applied. */
+  /** The raw values of the root module's variables, before type conversion. */
   readonly given: ReadonlyMap<string, Value>;
-  /** Constraints of every variable of every module. */
+  /** The type constraints of the variables in all modules. */
   readonly constraints: ReadonlyMap<Variable, Constraint>;
-  /** Whether a local value, a variable or an output refers to no resource, directly or not. By its name in all modules. */
+  /**
+   * Checks whether a local value, variable or output is independent of all resources. `name` includes the module path.
+   */
   readonly isFixed: (name: string) => boolean;
-  /** First parts of addresses of resources, and of all that the provider has. */
+  /** The resource types that the configuration uses or the provider offers. */
   readonly resourceTypes: ReadonlySet<string>;
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
   readonly workspace: string;
-  /** Asked first, for values that are not to be found out here. */
+  /**
+   * An optional resolver that takes precedence over normal name resolution. It returns undefined for names that it does
+   * not handle.
+   */
   readonly elsewhere?: (
     root: string,
     steps: readonly PathStep[],
     module: ModuleInstance,
   ) => Resolution | undefined;
-  /** Values that are fixed, found once. */
+  /** The cache for named values that do not depend on any resource. */
   readonly fixed: Map<string, NamedValue>;
 }
 
-/** A value, and what finding it looked at. */
+/** A cached named value, with the resource accesses that were recorded while evaluating it. */
 export interface NamedValue {
   readonly value: Value;
   readonly accesses: readonly Access[];
-  /** For a value with unknown parts: the sum of the versions that those resources had. */
+  /**
+   * The sum of the versions of the accessed resources at evaluation time. It is set only for partly unknown values, to
+   * detect when they are stale.
+   */
   readonly version?: number;
 }

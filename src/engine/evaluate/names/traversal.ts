@@ -1,12 +1,13 @@
 /**
- * @module Expressions that only name a value by its path: `network[0].name`, `conn3x_file.web__a[each.key].revision`.
+ * @module Parses traversals, which are expressions that only select a value by path, such as `network[0].name` or
+ * `conn3x_file.web__a[each.key].revision`.
  */
 
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import type { Path, PathStep } from "../../../values/path.ts";
 
-/** A step to a name, or to what a key expression gives. */
+/** One step of a traversal: either an attribute name or an index expression. */
 export type TraversalStep = { readonly name: string } | { readonly key: Expression };
 
 export interface Traversal {
@@ -14,7 +15,7 @@ export interface Traversal {
   readonly steps: readonly TraversalStep[];
 }
 
-/** Undefined for any other expression. */
+/** Converts an expression to a traversal, or returns undefined if it is any other kind of expression. */
 export function traversalOf(expression: Expression): Traversal | undefined {
   const steps: TraversalStep[] = [];
   let at = expression;
@@ -36,7 +37,10 @@ export function traversalOf(expression: Expression): Traversal | undefined {
   }
 }
 
-/** The path that an expression names whose root is an attribute; undefined where a key is not written out. */
+/**
+ * Converts a traversal expression to a path whose first attribute is the root name. Returns undefined if the expression
+ * is not a traversal or an index is not a literal.
+ */
 export function literalPath(expression: Expression): Path | undefined {
   const traversal = traversalOf(expression);
   if (traversal === undefined) return undefined;
@@ -44,7 +48,7 @@ export function literalPath(expression: Expression): Path | undefined {
   return steps && [{ attribute: traversal.root }, ...steps];
 }
 
-/** Undefined where a key is not written out. */
+/** Converts traversal steps to a path, or returns undefined if an index is not a literal. */
 export function literalSteps(steps: readonly TraversalStep[]): Path | undefined {
   const path = steps.map(literalStep);
   return path.every((step) => step !== undefined) ? path : undefined;
@@ -60,7 +64,10 @@ function literalStep(step: TraversalStep): PathStep | undefined {
   return part.kind === "literal" && more.length === 0 ? { key: part.value } : undefined;
 }
 
-/** The key that a step after a name means, where it is one that the instances can have. */
+/**
+ * Converts the path step after a resource or module name to an instance key. Returns undefined if the step cannot be a
+ * key for that kind of repetition.
+ */
 export function instanceKey(shape: "count" | "each", step: PathStep | undefined): InstanceKey {
   if (step === undefined) return undefined;
   if (shape === "count") return "index" in step ? step.index : undefined;

@@ -1,6 +1,6 @@
 /**
- * @module Names that evaluate to unknown: objects that this engine does not support, and declarations that the compiler has
- * already reported as invalid.
+ * @module Resolves a name to an unknown value if it refers to an object that the embedded engine does not support, or
+ * to a declaration that the compiler has already reported as invalid.
  */
 
 import { type Configuration, isLost, type Lost } from "../../../compiler/index.ts";
@@ -11,7 +11,10 @@ import type { PathStep } from "../../../values/path.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { unknownValue } from "../../../values/value.ts";
 
-/** @returns undefined for names that have a meaning in a module with that configuration */
+/**
+ * Creates a resolver that returns an unknown value for unsupported and invalid names in a module. The resolver returns
+ * undefined for all other names.
+ */
 export function unknownNames(
   configuration: Configuration,
 ): (root: string, steps: readonly PathStep[]) => Resolution | undefined {
@@ -20,7 +23,7 @@ export function unknownNames(
   const addresses = new Set(foreign.flatMap(({ block }) => addressOf(block) ?? []));
   const types = new Set(foreign.flatMap(({ block }) => otherType(block) ?? []));
   const declared = new Set(configuration.resources.map(({ type }) => type));
-  // The compiler has reported that there is none.
+  // The compiler has already reported references to undeclared resource types.
   const isUndeclared = (root: string): boolean => root.includes("_") && !declared.has(root);
   return (root, steps) => {
     const [first] = steps;
@@ -37,10 +40,12 @@ export function unknownNames(
   };
 }
 
-/** Roots of which the language says what they mean. */
+/** The root names that the language defines without any declaration. */
 const ownRoots: ReadonlySet<string> = new Set(["each", "count", "self", "path", "terraform", "tofu"]);
 
-/** Whether a name may be that of something that was not understood, or not all of it. */
+/**
+ * Creates a predicate that checks whether a name may belong to a declaration that the compiler could not fully parse.
+ */
 function missingNames(
   { variables, locals, modules, resources }: Configuration,
   lost: Lost,
@@ -60,7 +65,10 @@ function missingNames(
 
 const anyOf: ReadonlySet<string> = new Set(["data", "ephemeral"]);
 
-/** Of what may be declared by a block that this engine does not accept beside others of its type that it does. */
+/**
+ * Returns the address of an unsupported `resource` or `module` block. These need individual addresses because other
+ * blocks of the same type may be supported.
+ */
 function addressOf({ type, labels }: Block): string | undefined {
   const names = labels.map(({ value }) => value).join(".");
   return type === "resource" ? names : type === "module" ? `module.${names}` : undefined;

@@ -1,11 +1,10 @@
-/**
- * @module Errors about references to something that does not exist.
- */
+/** @module Builds the errors for references that cannot be resolved. */
 
 import { nearest, suggestName } from "../../../diagnostics/nearest.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 
+/** Returns the error for using `each` or `count` in a resource that does not set the corresponding meta-argument. */
 export const outside = (root: string, argument: string): Resolution => ({
   code: "reference-not-allowed",
   summary: `Invalid reference to "${root}"`,
@@ -18,6 +17,7 @@ export const incomplete = (root: string): Resolution => ({
   detail: `"${root}" cannot be used on its own. Follow it with a name, as in ${root}.NAME.`,
 });
 
+/** Returns the error for a reference to an undeclared object, and suggests the most similar of `names`. */
 export function missing(what: string, name: string, names: Iterable<string>): Resolution {
   const near = nearest(name, names);
   return {
@@ -27,7 +27,7 @@ export function missing(what: string, name: string, names: Iterable<string>): Re
   };
 }
 
-/** The error for an attribute that a name does not have: it has only `names`. */
+/** Returns the error for an unsupported attribute of a built-in object. `names` lists the supported attributes. */
 export function noAttribute(root: string, name: string, names: readonly string[]): Resolution {
   const near = nearest(name, names);
   const all = names.map((one) => `${root}.${one}`).join(", ");

@@ -1,6 +1,6 @@
 /**
- * @module What expressions can refer to: variables, locals, outputs of modules, paths, the instance's own `each` and
- * `count`, and resources as far as they are known in the present phase.
+ * @module Creates the scopes in which expressions are evaluated. A scope resolves variables, local values, module
+ * outputs, paths, `each`, `count`, and the resources that are known in the current phase.
  */
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
@@ -17,16 +17,21 @@ import type { Self } from "./self.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { incomplete } from "./unresolved.ts";
 
+/** Creates evaluation scopes that share the resource values and the named value cache of one phase. */
 export interface World {
   /**
-   * @param accesses gets what is looked at
-   * @param module whose names they are; default the root module
+   * Returns the scope for evaluating the expressions of one instance.
+   *
+   * @param accesses receives the resource accesses that occur during evaluation
+   * @param module the module in which names are resolved, which defaults to the root module
    */
   scope(self: Self, accesses?: Access[], module?: ModuleInstance): Scope;
 }
 
 /**
- * @param report gets what is wrong in locals, in variables and outputs of modules, once for each
+ * Creates the scope factory for one phase.
+ *
+ * @param report receives the diagnostics of local values, module variables and module outputs, once per value
  */
 export function createWorld(surroundings: Surroundings, resources: ResourceValues, report: Report): World {
   function scope(self: Self, accesses?: Access[], module: ModuleInstance = surroundings.root): Scope {

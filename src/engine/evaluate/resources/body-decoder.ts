@@ -1,6 +1,6 @@
 /**
- * @module Configuration bodies → objects of a schema's type. What can be reported of a body without evaluating it is reported
- * once, not for each instance.
+ * @module Decodes a configuration body into an object that conforms to a schema. Errors that can be detected without
+ * evaluation are reported once instead of once per instance.
  */
 
 import type { Report } from "../../../diagnostics/diagnostic.ts";
@@ -31,28 +31,32 @@ import {
   repeatedReader,
 } from "./repeated-blocks.ts";
 
-/** What becomes of an object that is read. */
+/** Whether a decoded object is stored in the state or only used during the run. */
 export type Fate = "stored" | "used";
 
+/** Evaluates one configuration body to an object, in any number of scopes. */
 export interface BodyDecoder {
-  /** What is wrong with the body whatever its expressions give. */
+  /** The structural errors in the body, which do not depend on the values of its expressions. */
   readonly problems: readonly Diagnostic[];
-  /** Every expression in it that is evaluated. */
+  /** All expressions that are evaluated when the body is decoded. */
   readonly expressions: readonly Expression[];
-  /** The decoder of a nested block, where the body has that block. */
+  /** The decoders of the non-repeatable nested blocks in the body, by block type. */
   readonly blocks: ReadonlyMap<string, BodyDecoder>;
   /**
-   * The object: unset attributes and absent blocks null, and an unknown in place of what could not be evaluated.
+   * Evaluates the body to an object. Unset attributes and absent blocks are null, and values that fail to evaluate are
+   * unknown.
    *
-   * @param report gets what is wrong
+   * @param report receives the evaluation diagnostics
    */
   decode(scope: Scope, report: Report): Value;
 }
 
 /**
- * @param body of a resource, a provider or a block in one
- * @param owner what messages point to where something is missing
- * @param fate whether the object is stored, so that ephemeral values may not be in it
+ * Checks a body against a schema and creates a decoder for it.
+ *
+ * @param body the body of a resource, a provider or a nested block
+ * @param owner the source range to report when a required argument is missing
+ * @param usage whether the object is stored in the state, in which case it must not contain ephemeral values
  */
 export function bodyDecoder(
   body: Body,
@@ -92,7 +96,7 @@ export function bodyDecoder(
     else readers.push([name, decoder === undefined ? () => absent : decoder.decode]);
   }
   const inner = [...blocks.values(), ...[...repeated.values()].flat()];
-  // Thousands of objects share their type, unless it follows from their values.
+  // Thousands of objects can share one type, unless a dynamic attribute makes the type depend on the values.
   const type = hasDynamic(schema) ? undefined : schemaType(schema);
   return {
     problems: [...problems, ...inner.flatMap((decoder) => decoder.problems)],
@@ -116,7 +120,7 @@ const hasDynamic = ({ attributes, blocks }: BlockSchema): boolean =>
 interface Reading {
   readonly owner: SourceRange;
   readonly fate: Fate;
-  /** Takes what is wrong whatever the value is. */
+  /** Receives the structural errors, which do not depend on the attribute's value. */
   readonly problems: Diagnostic[];
 }
 
@@ -154,7 +158,10 @@ const ephemeralSetting = (name: string, range: Expression): Diagnostic =>
     range,
   );
 
-/** The value in the attribute's type. */
+/**
+ * Converts a value to the attribute's type. Reports an error and returns an unknown value if the conversion fails or a
+ * required value is null.
+ */
 function fitting(
   name: string,
   value: Value,
@@ -191,7 +198,7 @@ function fitting(
   return converted.value;
 }
 
-/** An expression without names and calls gives the same for every instance. */
+/** Checks whether an expression consists only of literals, so that it has the same value for every instance. */
 function isConstant(expression: Expression): boolean {
   switch (expression.kind) {
     case "number":

@@ -5,7 +5,7 @@ import { dynamicType, mapOf, stringType } from "../../../values/type.ts";
 import { nullValue, objectValue, unknownValue } from "../../../values/value.ts";
 import { expand } from "./expansion.ts";
 
-test("what is wrong with the hosts of a circuit is not said of a for_each that nobody has written", () => {
+test('names "hosts" instead of the generated "for_each" in errors about a circuit\'s hosts', () => {
   const said = (name: string, value = unknownValue(mapOf(stringType))) =>
     expand(
       parseTestExpression(`local.${name}`),

@@ -1,6 +1,4 @@
-/**
- * @module Which instances a resource has: its `for_each` or `count`, evaluated.
- */
+/** @module Evaluates `for_each` and `count` to determine the instances of a resource or module call. */
 
 import { isHostsLocalName, type Resource } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -26,27 +24,31 @@ import { getPath } from "../../../values/walk.ts";
 import type { Self } from "../names/self.ts";
 import { ephemeralRefused } from "../variables/ephemeral.ts";
 
+/** The set of instances that results from a block's `count` or `for_each`. */
 export type Expansion =
   | { readonly kind: "single" }
   | { readonly kind: "count"; readonly count: number }
   | {
       readonly kind: "each";
-      /** In the order of the keys. */
+      /** The value of `each.value` for each instance key, sorted by key. */
       readonly entries: ReadonlyMap<string, Value>;
-      /** What a circuit's member is made for: hosts by their names, or pairs `{ host, key, value }` of hosts and own keys. */
+      /**
+       * Set for steps and handlers. The entries are either hosts keyed by name, or `{ host, key, value }` objects if
+       * the step has its own `for_each`.
+       */
       readonly of?: "hosts" | "pairs";
     };
 
 export interface Expanded {
-  /** Undefined when it could not be found out. */
+  /** The instances, or undefined if they could not be determined. */
   readonly expansion: Expansion | undefined;
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** More instances than anybody means. */
+/** The upper limit for `count`. A higher value is almost certainly a mistake. */
 const mostInstances = 1_000_000;
 
-/** Which instances a resource has. */
+/** Determines the instances of a resource by evaluating its `for_each` or `count`. */
 export function expandResource(
   { forEach, count, origin }: Pick<Resource, "forEach" | "count" | "origin">,
   scope: Scope,
@@ -57,7 +59,10 @@ export function expandResource(
     : { expansion: { ...expansion, of: origin.ownKeys ? "pairs" : "hosts" }, diagnostics };
 }
 
-/** The host that an instance of a circuit's member is for, and its own key; undefined for any other instance. */
+/**
+ * Returns the host of a step or handler instance, and its key in the step's own `for_each`. Returns undefined for
+ * instances of other resources.
+ */
 export function hostKeyOf(expansion: Expansion, key: InstanceKey): HostKey | undefined {
   if (expansion.kind !== "each" || expansion.of === undefined || typeof key !== "string") return undefined;
   if (expansion.of === "hosts") return { host: key, own: undefined };
@@ -66,7 +71,7 @@ export function hostKeyOf(expansion: Expansion, key: InstanceKey): HostKey | und
   return name === undefined || own === undefined ? undefined : { host: name, own };
 }
 
-/** A name may be a number: it is one where it is made from a list. */
+/** Converts a value to a string. A host name or key can be a number if it was derived from a list index. */
 function textOf(value: Value | undefined): string | undefined {
   if (value === undefined) return undefined;
   const converted = convert(value, stringType);
@@ -74,7 +79,7 @@ function textOf(value: Value | undefined): string | undefined {
   return typeof data === "string" ? data : undefined;
 }
 
-/** Evaluates the meta-argument that something has, if any. */
+/** Evaluates `for_each` or `count`. A block with neither argument has a single instance. */
 export function expand(
   forEach: Expression | undefined,
   count: Expression | undefined,
@@ -93,7 +98,7 @@ export function expand(
   return { expansion: { kind: "single" }, diagnostics: [] };
 }
 
-/** The keys of the instances, in order. */
+/** Returns the instance keys in order. */
 export function keysOf(expansion: Expansion): readonly InstanceKey[] {
   if (expansion.kind === "single") return [undefined];
   if (expansion.kind === "each") return [...expansion.entries.keys()];
@@ -106,7 +111,7 @@ export function hasKey(expansion: Expansion, key: InstanceKey): boolean {
   return typeof key === "string" && expansion.entries.has(key);
 }
 
-/** What `each` and `count` are for an instance. */
+/** Returns the values of `each` and `count` for one instance. */
 export function selfOf(expansion: Expansion, key: InstanceKey): Self {
   if (expansion.kind === "single") return {};
   if (expansion.kind === "count") return { count: numberValue(key as number) };
@@ -124,7 +129,7 @@ function evaluated(
   return { ...expanded, diagnostics: [...diagnostics, ...expanded.diagnostics] };
 }
 
-/** Keys are stored, in addresses. */
+/** Rejects an ephemeral `count` or `for_each`, because instance keys are stored in the state as part of addresses. */
 const ephemeral = (name: "count" | "for_each", range: Expression): Expanded => ({
   expansion: undefined,
   diagnostics: [
@@ -243,7 +248,10 @@ function expandSet(elements: readonly Value[], range: Expression): Expanded {
   return { expansion: { kind: "each", entries }, diagnostics: [] };
 }
 
-/** The `for_each` of a compiled step comes from the `hosts` of its circuit, which is the name that the user wrote. */
+/**
+ * Returns the argument name to use in errors. The `for_each` of a compiled step is generated from the circuit's
+ * `hosts`, which is the name that the user wrote.
+ */
 const eachName = (range: Expression): string => (isOfHosts(range) ? "hosts" : "for_each");
 
 const refused = (range: Expression, code: string, summary: string, detail: string): Expanded => ({
@@ -255,7 +263,7 @@ const refused = (range: Expression, code: string, summary: string, detail: strin
   ],
 });
 
-/** Whether a circuit's hosts are what it is for: nobody has written a `for_each` then. */
+/** Checks whether a `for_each` expression was generated from a circuit's `hosts` instead of written by the user. */
 const isOfHosts = (forEach: Expression): boolean =>
   forEach.kind === "attributeAccess" && isHostsLocalName(forEach.name);
 

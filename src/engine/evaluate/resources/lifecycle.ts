@@ -1,5 +1,5 @@
 /**
- * @module The literal settings of a resource's `lifecycle` block.
+ * @module Parses the static settings of a resource's `lifecycle` block.
  * Source: https://opentofu.org/docs/language/meta-arguments/lifecycle/
  */
 
@@ -15,15 +15,17 @@ import { type ReplaceTrigger, readTriggers } from "./replace-triggers.ts";
 
 export interface Lifecycle {
   readonly preventDestroy: boolean;
-  /** As written here: a resource that one with it depends on is replaced so, too. */
+  /**
+   * The value of `create_before_destroy` in this block. A resource can also inherit the behaviour from its dependents.
+   */
   readonly createBeforeDestroy: boolean;
-  /** Paths whose stored value stands for the configured one. */
+  /** The attribute paths for which the stored value is used instead of the configured value. */
   readonly ignoreChanges: readonly Path[] | "all";
-  /** What a change of replaces each instance. */
+  /** The references that force a replacement of each instance when they change. */
   readonly replaceTriggeredBy: readonly ReplaceTrigger[];
-  /** What must hold before anything is done about an instance. */
+  /** The conditions that must be true before an instance is planned or applied. */
   readonly preconditions: readonly Condition[];
-  /** What must hold of an instance when it is done: it is `self` in them. */
+  /** The conditions that must be true for the resulting object, which they refer to as `self`. */
   readonly postconditions: readonly Condition[];
 }
 
@@ -37,8 +39,10 @@ const plainLifecycle: Lifecycle = {
 };
 
 /**
- * @param schema of the resource's type
- * @param addresses of the configuration's resources
+ * Parses a `lifecycle` block, or returns the defaults if the resource has no such block.
+ *
+ * @param schema the schema of the resource type
+ * @param addresses the addresses of all resources in the module
  */
 export function readLifecycle(
   body: Body | undefined,
@@ -55,7 +59,10 @@ export function readLifecycle(
   return lifecycle;
 }
 
-/** The compiler has reported what it lacks. */
+/**
+ * Adds a `precondition` or `postcondition` block to the lifecycle. An incomplete block is skipped because the compiler
+ * has already reported it.
+ */
 function withCondition(lifecycle: Lifecycle, block: Block, report: Report): Lifecycle {
   const [condition, message] = ["condition", "error_message"].map(
     (name) =>
@@ -135,7 +142,7 @@ function readIgnored(
 const howToName =
   'Write argument names without quotes. To refer to one element of an argument, use an index, as in environment["LOG_LEVEL"].';
 
-/** Why a path leads nowhere in the schema; undefined where it leads somewhere. */
+/** Returns an error message if a path does not exist in the schema, and undefined otherwise. */
 function notThere(schema: BlockSchema, path: Path): string | undefined {
   const [first, ...rest] = path;
   if (first === undefined || !("attribute" in first)) return howToName;

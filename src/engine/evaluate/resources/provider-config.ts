@@ -1,6 +1,4 @@
-/**
- * @module The `provider "conn3x"` block: evaluated before anything is read.
- */
+/** @module Evaluates the `provider "conn3x"` block before any resource is read. */
 
 import type { Configuration } from "../../../compiler/index.ts";
 import type { Provider } from "../../../core/index.ts";
@@ -18,10 +16,13 @@ import { bodyDecoder } from "./body-decoder.ts";
 import { nothingKnown } from "./resource-values.ts";
 import { settingRange } from "./setting-range.ts";
 
-/** Meta-arguments that core takes out of the block. */
+/** The meta-arguments of a provider block, which the engine does not pass to the provider. */
 const metaArguments = new Set(["alias", "version"]);
 
-/** Configures the provider. What the block takes from resources is unknown to it. */
+/**
+ * Evaluates and validates the provider block, then configures the provider. Values that depend on resources are passed
+ * as unknown.
+ */
 export function configureProvider(
   { providers }: Configuration,
   surroundings: Surroundings,
@@ -43,7 +44,7 @@ export function configureProvider(
   if (report(provider.validateProviderConfig(config))) report(provider.configure(config));
 }
 
-/** Adds to each diagnostic the location in the block of the setting that it is about. */
+/** Adds the source range of the relevant provider setting to each diagnostic that has no range. */
 const located = (diagnostics: readonly Diagnostic[], block: Block | undefined): readonly Diagnostic[] =>
   diagnostics.map((diagnostic) =>
     block === undefined || diagnostic.range !== undefined
@@ -60,7 +61,7 @@ function evaluated(
   const items = block.body.items.filter((item) => item.kind === "block" || !metaArguments.has(item.name));
   const decoder = bodyDecoder({ ...block.body, items }, provider.schema.provider, block.header, "used");
   problems.reportAll(decoder.problems);
-  // Locals found here may be of resources and hold nothing yet: they are not to be remembered.
+  // Local values that depend on resources are still unknown here, so they are cached in a temporary scope factory.
   const world = createWorld(surroundings, nothingKnown, (problem) => problems.report(problem));
   const config = decoder.decode(world.scope({}), (problem) => problems.report(problem));
   registerSensitiveSettings(markedStrings(config));

@@ -37,7 +37,7 @@ function decode(text: string, values: Readonly<Record<string, Value>> = {}) {
   return { value, hops, plain: toPlain(hops), said: said.map(({ summary }) => summary), decoder };
 }
 
-test("blocks are a list in their order; none is an empty list", () => {
+test("decodes repeated blocks to a list in source order, and no blocks to an empty list", () => {
   expect(decode('hop {\n  to = "a"\n}\nhop {\n  to = "b"\n}\n').plain).toEqual([
     { to: "a", key: null },
     { to: "b", key: null },
@@ -49,7 +49,7 @@ test("blocks are a list in their order; none is an empty list", () => {
 const dynamic = (forEach: string, more = "") =>
   `hop {\n  to = "first"\n}\ndynamic "hop" {\n  for_each = ${forEach}\n${more}  content {\n    to  = hop.value.to\n    key = hop.key\n  }\n}\n`;
 
-test("a dynamic block stands for as many as its collection has", () => {
+test("generates one block for each element of a dynamic block's collection", () => {
   const list = dynamicOf([{ to: "a" }, { to: "b" }]);
   expect(decode(dynamic("x"), { x: list }).plain).toEqual([
     { to: "first", key: null },
@@ -63,27 +63,27 @@ test("a dynamic block stands for as many as its collection has", () => {
   expect(named).toMatchObject({ said: [], plain: [{ to: "kv", key: null }] });
 });
 
-test("what is not known is not counted, and null is no collection", () => {
+test("returns an unknown list for an unknown collection and rejects a null collection", () => {
   const x = unknownValue({ kind: "dynamic" });
   expect(decode(dynamic("x"), { x })).toMatchObject({ said: [], plain: expect.any(Unknown) });
   expect(decode(dynamic("null")).said).toEqual(['Invalid "for_each" argument in dynamic block']);
   expect(decode('dynamic "hop" {\n}\n').said).toHaveLength(2);
 });
 
-test("what the collection refers to is referred to, the iterator is not", () => {
+test("treats names in the collection as references, but not the iterator", () => {
   const [first, made] = decode(dynamic("conn3x_x.y")).decoder.expressions;
   expect(first).toMatchObject({ kind: "template" });
   expect(made).toMatchObject({ kind: "for", valueName: "hop" });
 });
 
-test("sensitive places of elements are those that the object has", () => {
+test("reports sensitive paths only for the blocks that the object contains", () => {
   const { value } = decode('hop {\n  to = "a"\n}\nhop {\n  to = "b"\n}\n');
   const paths = sensitiveIn({ schema, sensitive: [] }, value).map(({ path }) => path);
   expect(paths).toEqual([0, 1].map((index) => [{ attribute: "hop" }, { index }, { attribute: "key" }]));
   expect(sensitiveIn({ schema, sensitive: [] }, decode("").value)).toEqual([]);
 });
 
-test("marks of the collection are those of the list", () => {
+test("copies the marks of the collection to the resulting list", () => {
   const x = withMark(dynamicOf([{ to: "a" }]), "sensitive");
   expect([...(decode(dynamic("x"), { x }).hops.marks ?? [])]).toEqual(["sensitive"]);
   const inner = objectValue(new Map([["to", withMark(stringValue("a"), "sensitive")]]));

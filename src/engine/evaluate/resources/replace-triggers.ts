@@ -1,5 +1,6 @@
 /**
- * @module `replace_triggered_by`: resources, instances and attributes a change of which replaces an instance.
+ * @module Parses `replace_triggered_by`, which lists the resources, instances and attributes whose changes force a
+ * replacement.
  */
 
 import type { Report } from "../../../diagnostics/diagnostic.ts";
@@ -8,17 +9,22 @@ import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
 import { literalSteps, type TraversalStep, traversalOf } from "../names/traversal.ts";
 
+/** One element of a `replace_triggered_by` list. */
 export interface ReplaceTrigger {
-  /** Address of the resource. */
+  /** The address of the referenced resource. */
   readonly resource: string;
-  /** The key of the instance; undefined for all of them, or the only one. */
+  /** The instance key expression, or undefined if the reference covers the whole resource. */
   readonly key: Expression | undefined;
-  /** What of it counts; empty: any update or replacement. */
+  /** The path of the watched attribute. If it is empty, any update or replacement of the instance is a trigger. */
   readonly path: Path;
   readonly expression: Expression;
 }
 
-/** @param addresses of the configuration's resources */
+/**
+ * Parses a `replace_triggered_by` list and reports its invalid elements.
+ *
+ * @param addresses the addresses of all resources in the module
+ */
 export function readTriggers(
   expression: Expression,
   addresses: ReadonlySet<string>,
@@ -41,7 +47,7 @@ export function readTriggers(
   });
 }
 
-/** What is wrong with it, where something is. */
+/** Parses one element of `replace_triggered_by`, or returns an error message if the element is invalid. */
 function readTrigger(expression: Expression, addresses: ReadonlySet<string>): ReplaceTrigger | string {
   const traversal = traversalOf(expression);
   const [first, ...rest] = traversal?.steps ?? [];
@@ -56,7 +62,7 @@ function readTrigger(expression: Expression, addresses: ReadonlySet<string>): Re
     : { resource, key, path, expression };
 }
 
-/** What the names mean that are in front of other things than resources. */
+/** The root names that never refer to a managed resource. */
 const namesNoResource = new Set([
   "each",
   "count",

@@ -1,6 +1,4 @@
-/**
- * @module References to resources: to one instance, or to all of them.
- */
+/** @module Resolves references to resources and data sources. */
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
@@ -9,6 +7,7 @@ import { instanceKey } from "../names/traversal.ts";
 import { missing, noSuchInstance } from "../names/unresolved.ts";
 import type { Access, ResourceValues } from "./resource-values.ts";
 
+/** Resolves a reference to a whole resource or to one of its instances, and records the access in `accesses`. */
 export function resolveResource(
   resources: ResourceValues,
   local: string,
@@ -30,7 +29,7 @@ export function resolveResource(
   return { value, consumed: 2 };
 }
 
-/** `data.TYPE.NAME` is resolved as a resource is, one step later. */
+/** Resolves `data.TYPE.NAME`, which works like a resource reference with one extra leading step. */
 export function resolveData(
   resources: ResourceValues,
   type: string,

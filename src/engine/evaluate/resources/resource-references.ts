@@ -1,6 +1,4 @@
-/**
- * @module The other resources that a resource refers to, and what for.
- */
+/** @module Finds the resources that a resource refers to, and classifies the references by purpose. */
 import { expressionsIn, type Resource } from "../../../compiler/index.ts";
 import type { Body } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
@@ -9,13 +7,13 @@ import type { ReferenceIndex } from "../names/reference-index.ts";
 import type { BodyDecoder } from "./body-decoder.ts";
 import type { Lifecycle } from "./lifecycle.ts";
 
-/** Addresses of resources. */
+/** The addresses of the resources that one resource refers to, grouped by purpose. */
 export interface ResourceReferences {
-  /** All that its expressions refer to, directly or through named values. */
+  /** All resources that the expressions refer to, directly or through named values. */
   readonly references: readonly string[];
-  /** The references whose values it needs, unlike those that it only waits for. */
+  /** The referenced resources whose values are needed, as opposed to those that only affect ordering. */
   readonly uses: readonly string[];
-  /** Of a handler: the steps whose revisions it watches. */
+  /** The steps whose revisions trigger this handler. The list is empty for other resources. */
   readonly notifiers: readonly string[];
 }
 
@@ -37,13 +35,17 @@ export function resourceReferences(
   const part = (which: HandlerPart) =>
     expressionsIn({ ...body, items: body.items.filter((item) => partOf(item) === which) });
   const notifiers = index.valuesOf(module, part("triggers"));
-  // In a module, `when` also has the condition of the call: what that refers to is needed, and notifies nobody.
+  // Inside a module, `when` also includes the condition of the module call. The resources in that condition are
+  // ordinary dependencies and do not notify the handler.
   const ofCall = index.valuesOf(module, part("when")).filter((address) => !notifiers.includes(address));
   const uses = [...new Set([...index.valuesOf(module, [...meta, ...part("written")]), ...ofCall])];
   return { references, uses, notifiers };
 }
 
-/** The compiler writes a handler's `triggers` and `when` from `notify` (C7); the user writes the rest. */
+/**
+ * The parts of a handler's body. The compiler generates `triggers` and `when` from `notify` (C7), and the user writes
+ * the rest.
+ */
 type HandlerPart = "triggers" | "when" | "written";
 
 const partOf = (item: Body["items"][number]): HandlerPart =>

@@ -1,38 +1,39 @@
-/**
- * @module The values of resources for expressions, and which of them an evaluation used.
- */
+/** @module Defines how expressions read resource values, and how those reads are recorded. */
 import type { InstanceKey } from "../../../values/address.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { unknownValue, type Value } from "../../../values/value.ts";
 
-/** Something that an evaluation looked at. */
+/** A record that an expression read a resource or one of its instances. */
 export interface Access {
-  /** Address of the resource. */
+  /** The address of the resource. */
   readonly resource: string;
-  /** All of its instances, or the one with a key. */
+  /** Whether the expression read all instances or only the instance identified by `key`. */
   readonly of: "all" | "one";
   readonly key: InstanceKey;
-  /** Of `all`: only those on this host. */
+  /** Restricts an access to `all` instances to the instances on this host. */
   readonly host?: string;
 }
 
-/** Values of resources in one phase. */
+/** Provides the resource values of one phase to expressions. */
 export interface ResourceValues {
-  /** By what its instances are distinguished; `unknown` when nothing is known of it yet. */
+  /** Returns how the resource's instances are keyed, or `unknown` if the resource has not been expanded yet. */
   shape(address: string): "single" | "count" | "each" | "unknown";
-  /** Undefined when there is no such instance. */
+  /** Returns the value of one instance, or undefined if the instance does not exist. */
   instance(address: string, key: InstanceKey): Value | undefined;
-  /** The object, tuple or single object of all instances. */
+  /** Returns the whole resource: an object for `for_each`, a tuple for `count`, or otherwise the single instance. */
   whole(address: string): Value;
-  /** The object of a step's instances on a host, by their own keys. @param host undefined for one that is not known yet */
+  /**
+   * Returns a step's instances on one host, keyed by the step's own `for_each` key. `host` is undefined if it is not
+   * known yet.
+   */
   onHost(address: string, host: string | undefined): Value;
-  /** The object of all instances of a step by their own keys: for one that is on one host only. */
+  /** Returns all instances of a step that runs on a single host, keyed by the step's own `for_each` key. */
   byOwnKey(address: string): Value;
-  /** A number that grows whenever one of its instances gets a value. */
+  /** Returns a counter that increases whenever another instance of the resource receives a value. */
   version(address: string): number;
 }
 
-/** While nothing is known of any resource. */
+/** Resource values for use before planning, when every resource is unknown. */
 export const nothingKnown: ResourceValues = {
   shape: () => "unknown",
   instance: () => undefined,

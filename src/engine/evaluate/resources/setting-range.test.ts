@@ -38,24 +38,24 @@ const found = (...steps: Steps): string | undefined => {
   return range && file.text.slice(range.start, range.end);
 };
 
-describe("where a setting is written", () => {
-  it.each<[what: string, steps: Steps, text: string | undefined]>([
-    ["a setting", ["path"], '"/a"'],
-    ["an element of a map", ["environment", { key: "A" }], '"x"'],
-    ["an element whose key is a word of the language", ["environment", { key: "null" }], '"y"'],
+describe("settingRange", () => {
+  it.each<[title: string, steps: Steps, text: string | undefined]>([
+    ["finds a top-level setting", ["path"], '"/a"'],
+    ["finds a map element", ["environment", { key: "A" }], '"x"'],
+    ["finds a map element whose key is a keyword", ["environment", { key: "null" }], '"y"'],
     [
-      "an element that is not in the text: the whole",
+      "falls back to the whole map for an element that is not in the source",
       ["environment", { key: "B" }],
       '{ A = "x", null = "y" }',
     ],
-    ["an attribute of an element", ["steps", 1, "port"], "2"],
-    ["a setting of a block", ["ssh", "address"], '"10.0.0.1"'],
-    ["a setting of the first block of several", ["ssh", "bastion", 0, "address"], '"first"'],
-    ["a setting of another one", ["ssh", "bastion", 1, "port"], "99"],
-    ["one that such a block does not have: the block", ["ssh", "bastion", 0, "port"], "bastion"],
-    ["a block that is not there: the one around it", ["ssh", "bastion", 2, "port"], "ssh"],
-    ["a setting of what a dynamic block is made of", ["login", "bastion", 0, "address"], '"third"'],
-    ["what is not there", ["mode"], undefined],
+    ["finds an attribute of a list element", ["steps", 1, "port"], "2"],
+    ["finds a setting in a nested block", ["ssh", "address"], '"10.0.0.1"'],
+    ["finds a setting in the first repeated block", ["ssh", "bastion", 0, "address"], '"first"'],
+    ["finds a setting in a later repeated block", ["ssh", "bastion", 1, "port"], "99"],
+    ["falls back to the block for a missing setting", ["ssh", "bastion", 0, "port"], "bastion"],
+    ["falls back to the parent block for a missing block", ["ssh", "bastion", 2, "port"], "ssh"],
+    ["finds a setting in a dynamic block's collection", ["login", "bastion", 0, "address"], '"third"'],
+    ["returns undefined for a missing top-level setting", ["mode"], undefined],
   ])("%s", (_, steps, text) => {
     expect(found(...steps)).toBe(text);
   });

@@ -1,12 +1,13 @@
-/**
- * @module The range in the configuration of the value at a path.
- */
+/** @module Maps an attribute path to a source range in the configuration. */
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Block, Body, Expression } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
 import { partAt } from "../variables/input-value.ts";
 
-/** Where the configuration sets what a path names: the value itself, or as near as the text leads. */
+/**
+ * Returns the source range of the value at a path, or of the closest enclosing expression or block. Returns undefined
+ * if the top-level setting is not in the body.
+ */
 export function settingRange(body: Body, path: Path | undefined): SourceRange | undefined {
   const [step, ...rest] = path ?? [];
   if (step === undefined || !("attribute" in step)) return undefined;
@@ -21,7 +22,10 @@ export function settingRange(body: Body, path: Path | undefined): SourceRange | 
   return list && partOfFirst(list, rest);
 }
 
-/** The block of a type that a path leads into, where there may be several: these are a list. */
+/**
+ * Returns the nested block that a path selects, and the rest of the path. A leading index selects one of several
+ * repeated blocks.
+ */
 function blockAt(
   body: Body,
   type: string,
@@ -34,7 +38,7 @@ function blockAt(
     : { block: blocks[0], inside: path };
 }
 
-/** What `dynamic "TYPE"` makes its blocks of. */
+/** Returns the `for_each` expression of the `dynamic` block that generates the given block type. */
 function dynamicList(body: Body, type: string): Expression | undefined {
   const block = body.items.find(
     (item): item is Block =>
@@ -44,7 +48,10 @@ function dynamicList(body: Body, type: string): Expression | undefined {
   return forEach?.kind === "attribute" ? forEach.expression : undefined;
 }
 
-/** What counts is the first of them that has a value: where only one has this part in the text, that is looked at. */
+/**
+ * Finds the subexpression at a path, including inside a `try()` call. The successful argument of `try()` is not known
+ * here, so an argument is used only if no other argument contains the path.
+ */
 function partOfFirst(list: Expression, path: Path): Expression {
   if (list.kind !== "call" || list.name !== "try") return partAt(list, path);
   const found = list.args.map((arg) => partAt(arg, path)).filter((part, index) => part !== list.args[index]);

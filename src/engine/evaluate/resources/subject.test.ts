@@ -21,7 +21,7 @@ const resource = (ownKeys: boolean) => ({
   range,
 });
 
-/** The value that the compiler makes for an instance of a step with keys of its own. */
+/** Builds the `each.value` that the compiler generates for a step with its own `for_each`. */
 const pair = (host: Value, key: Value): Value =>
   objectValue({ host: objectValue({ name: host }), key, value: nullValue(dynamicType) });
 
@@ -30,24 +30,61 @@ function expansionOf(ownKeys: boolean, entries: Readonly<Record<string, Value>>)
   return expandResource(resource(ownKeys), scope).expansion!;
 }
 
-describe("the host and own key of an instance", () => {
-  // Keys that would be read otherwise: what is meant counts, not the text.
+describe("determining the host and own key of an instance", () => {
+  // The host and own key must come from the entry's value, because parsing the instance key could give a different
+  // result.
   test.each<[string, boolean, string, Value, object | undefined]>([
-    ["a host", false, "h1", objectValue({}), { host: "h1", own: undefined }],
-    ["a pair", true, "h1/a/b", pair(stringValue("h1"), stringValue("a/b")), { host: "h1", own: "a/b" }],
-    ["an empty own key", true, "h1/", pair(stringValue("h1"), stringValue("")), { host: "h1", own: "" }],
-    ["numbers", true, "1/0", pair(numberValue(1), numberValue(0)), { host: "1", own: "0" }],
-    ["another key", true, "x", pair(stringValue("h2"), stringValue("y")), { host: "h2", own: "y" }],
-    ["what is no pair", true, "h1/x", nullValue(dynamicType), undefined],
+    [
+      "uses the instance key as the host if the step has no for_each",
+      false,
+      "h1",
+      objectValue({}),
+      { host: "h1", own: undefined },
+    ],
+    [
+      "supports an own key that contains a slash",
+      true,
+      "h1/a/b",
+      pair(stringValue("h1"), stringValue("a/b")),
+      { host: "h1", own: "a/b" },
+    ],
+    [
+      "supports an empty own key",
+      true,
+      "h1/",
+      pair(stringValue("h1"), stringValue("")),
+      { host: "h1", own: "" },
+    ],
+    [
+      "converts a numeric host name and key to strings",
+      true,
+      "1/0",
+      pair(numberValue(1), numberValue(0)),
+      { host: "1", own: "0" },
+    ],
+    [
+      "prefers the entry's value to the instance key",
+      true,
+      "x",
+      pair(stringValue("h2"), stringValue("y")),
+      { host: "h2", own: "y" },
+    ],
+    [
+      "returns undefined if the entry is not a host and key pair",
+      true,
+      "h1/x",
+      nullValue(dynamicType),
+      undefined,
+    ],
   ])("%s", (_, ownKeys, key, value, expected) => {
     expect(hostKeyOf(expansionOf(ownKeys, { [key]: value }), key)).toEqual(expected);
   });
 
   test.each([
-    ["a step that has no keys of its own any more", resource(false), "h1/x", "h1", "x"],
-    ["a step that has got keys of its own", resource(true), "h1", "h1", undefined],
-    ["a step that is gone", undefined, "h1/x/y", "h1", "x/y"],
-  ])("is read from the key of a stored instance: %s", (_, configured, key, host, ownKey) => {
+    ["a step whose for_each was removed", resource(false), "h1/x", "h1", "x"],
+    ["a step whose for_each was added", resource(true), "h1", "h1", undefined],
+    ["a step that was removed", undefined, "h1/x/y", "h1", "x/y"],
+  ])("parses the stored instance key for %s", (_, configured, key, host, ownKey) => {
     const subject = subjectOf(configured, "conn3x_file.web__a", key, expansionOf(true, {}));
     expect([subject.circuit, subject.member, subject.host, subject.ownKey]).toEqual([
       "web",
@@ -57,7 +94,7 @@ describe("the host and own key of an instance", () => {
     ]);
   });
 
-  test("a resource block has none", () => {
+  test("returns no host or circuit for a plain resource block", () => {
     const { host, circuit } = subjectOf(
       { ...resource(false), origin: undefined },
       "conn3x_file.web__a",

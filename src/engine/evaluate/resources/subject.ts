@@ -1,6 +1,4 @@
-/**
- * @module The circuit, member and host of an instance.
- */
+/** @module Determines the circuit, member and host that a resource instance belongs to. */
 
 import { type Resource, splitResourceName } from "../../../compiler/index.ts";
 import {
@@ -21,16 +19,20 @@ import type { EventSubject } from "../../event.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { type Expansion, hostKeyOf } from "./expansion.ts";
 
+/** Identifies a resource instance by its address, circuit, member and host. */
 export interface Subject extends EventSubject {
   readonly role: "step" | "handler" | undefined;
-  /** The own key; absent for a step without a `for_each` of its own. */
+  /** The instance's key in the step's own `for_each`. It is absent if the step has no `for_each`. */
   readonly ownKey?: string;
 }
 
 /**
- * @param resource as configured; undefined for what is only in the state
- * @param address of the resource
- * @param expansion the instances that are configured, where they are known: of others only the key is left
+ * Returns the circuit, member and host of a resource instance.
+ *
+ * @param resource the configured resource, or undefined if it exists only in the state
+ * @param address the address of the resource, without an instance key
+ * @param expansion the configured instances, if they are known. For any other instance, the host is parsed from the
+ *   key.
  */
 export function subjectOf(
   resource: Resource | undefined,
@@ -50,19 +52,19 @@ export function subjectOf(
   };
 }
 
-/** Derives the subject from the address of an instance, for callers that have nothing else. */
+/** Derives the circuit, member and host from an instance address alone. */
 export function subjectFromAddress(address: string): StepIdentity {
   const parsed = parseAddress(address);
   if (parsed === undefined) return { address };
   return { ...subjectOf(undefined, formatAddress({ ...parsed, key: undefined }), parsed.key), address };
 }
 
-/** An instance of a module; only its address where it comes from a state or from another engine's plan. */
+/** A module instance, or only its address if it comes from a state or from another engine's plan. */
 type Module = ModuleInstance | string;
 
 const addressOf = (module: Module): string => (typeof module === "string" ? module : module.address);
 
-/** The resource with the address, and with the names of its circuit and member, that it has in all modules. */
+/** Returns a copy of the resource whose address, circuit name and member name are qualified with the module path. */
 export function inAllModules(resource: Resource, module: Module): Resource {
   if (addressOf(module) === "") return resource;
   const { address, origin } = resource;
@@ -78,7 +80,10 @@ interface MemberName {
   readonly member: string;
 }
 
-/** What is in a module in a circuit belongs to the outermost circuit, as the member `nginx/site` or `site["blog"]/root`. */
+/**
+ * Qualifies a member name. A member of a circuit module belongs to the outermost calling circuit, under a name such as
+ * `nginx/site` or `site["blog"]/root`.
+ */
 function inOutermost({ circuit, member }: MemberName, module: Module): MemberName {
   const call = typeof module === "string" ? callInAddress(module) : configuredCall(module);
   if (call === undefined) return { circuit: inModule(addressOf(module), circuit), member };
@@ -88,7 +93,7 @@ function inOutermost({ circuit, member }: MemberName, module: Module): MemberNam
   );
 }
 
-/** The `module` block in a circuit that a module is an instance of. */
+/** The `module` block in a circuit that created a module instance. */
 interface CircuitCall extends MemberName {
   readonly key: InstanceKey;
   readonly parent: Module;
@@ -99,7 +104,10 @@ function configuredCall({ caller }: ModuleInstance): CircuitCall | undefined {
   return origin && { circuit: origin.circuit, member: origin.name, key: caller.key, parent: caller.module };
 }
 
-/** The compiler alone names a module `CIRCUIT__NAME`. */
+/**
+ * Derives the circuit's module call from a module address. Only the compiler generates module names of the form
+ * `CIRCUIT__NAME`.
+ */
 function callInAddress(address: string): CircuitCall | undefined {
   const modules = address.includes("__") ? (parseModule(address) ?? []) : [];
   const last = modules.at(-1);
@@ -107,7 +115,7 @@ function callInAddress(address: string): CircuitCall | undefined {
   return names && { ...names, key: last.key, parent: moduleText({ modules: modules.slice(0, -1) }) };
 }
 
-/** What a circuit may be called: with the module that it is in, and without. */
+/** Returns both names of a circuit: with its module path and without it. */
 export const circuitNames = (circuit: string): readonly [string, string] => [
   circuit,
   circuit.slice(circuit.lastIndexOf(".") + 1),
@@ -118,13 +126,16 @@ type Origin = Pick<Subject, "circuit" | "member" | "role">;
 const configuredOrigin = ({ origin }: Resource): Origin | undefined =>
   origin && { circuit: origin.circuit, member: origin.member, role: origin.role };
 
-/** Circuits name their resources `CIRCUIT__MEMBER`, and only a handler's type ends with `_action`. */
+/**
+ * Derives the circuit, member and role from a resource address. Compiled resources are named `CIRCUIT__MEMBER`, and
+ * only handler types end with `_action`.
+ */
 function formerOrigin(address: string): Origin | undefined {
   const { module, type, name } = resourceNameOf(address);
   const names = splitResourceName(name);
   return names && { ...inOutermost(names, module), role: type.endsWith("_action") ? "handler" : "step" };
 }
 
-/** Of an instance that is only stored, or only named: whatever its member is like now. */
+/** Parses the host and own key from an instance key alone, regardless of how the member is currently configured. */
 const formerHostKey = (key: InstanceKey): HostKey | undefined =>
   typeof key === "string" ? storedHostKey(key) : undefined;

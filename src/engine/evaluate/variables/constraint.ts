@@ -1,6 +1,4 @@
-/**
- * @module Type constraints of variables.
- */
+/** @module Parses the type constraints of input variables. */
 import { applyDefaults } from "../../../lang/eval/defaults.ts";
 import { parseTypeConstraint } from "../../../lang/eval/type-constraint.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
@@ -10,14 +8,14 @@ import type { Problems } from "../problems.ts";
 
 export interface Constraint {
   readonly type: Type;
-  /** The value with the defaults of `optional()` attributes filled in. */
+  /** Fills in the default values of `optional()` attributes. */
   readonly withDefaults: (value: Value) => Value;
 }
 
-/** No type given. */
+/** The constraint of a variable that declares no type. */
 export const anyType: Constraint = { type: dynamicType, withDefaults: (value) => value };
 
-/** Reports what is no type. */
+/** Parses a type expression, and reports an error if it is not a valid type constraint. */
 export function readConstraint(expression: Expression, problems: Problems): Constraint {
   const { type, defaults, diagnostics } = parseTypeConstraint(expression);
   problems.reportAll(diagnostics);

@@ -1,6 +1,6 @@
 /**
- * @module Errors for an ephemeral value where it would be stored or would decide which instances there are: the same
- * locations as in OpenTofu and Terraform.
+ * @module Rejects ephemeral values that would be stored or would determine instance keys. OpenTofu and Terraform reject
+ * them in the same places.
  */
 import type { Configuration, Output } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -10,7 +10,7 @@ import type { Value } from "../../../values/value.ts";
 export const ephemeralRefused = (detail: string, range: SourceRange): Diagnostic =>
   errorDiagnostic("ephemeral-value-not-allowed", "Ephemeral value not allowed", detail, { range });
 
-/** Values of the root module's variables that a plan may hold. */
+/** Returns the values of the root module's non-ephemeral variables, which are safe to store in a plan. */
 export const storedVariables = ({
   surroundings,
   configuration,
@@ -19,12 +19,15 @@ export const storedVariables = ({
     [...surroundings.variables].filter(([name]) => configuration.variables.get(name)?.ephemeral !== true),
   );
 
-/** What knows values of variables, and which of these are never stored. */
+/** The variable declarations and values that are needed to filter out ephemeral variables. */
 interface EphemeralSource {
   readonly configuration: Pick<Configuration, "variables">;
   readonly surroundings: { readonly variables: ReadonlyMap<string, Value> };
 }
 
-/** @param remedy what to do about it */
+/**
+ * Returns the error for an output that is derived from an ephemeral value. `remedy` is a sentence that explains how to
+ * fix it.
+ */
 export const ephemeralOutput = ({ name, expression }: Output, remedy: string): Diagnostic =>
   ephemeralRefused(`Output "${name}" is derived from an ephemeral value. ${remedy}`, expression);

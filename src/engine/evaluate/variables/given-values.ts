@@ -1,6 +1,4 @@
-/**
- * @module Checks the given values of variables before anything is asked for.
- */
+/** @module Validates the values of input variables before any host is contacted. */
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { valueName } from "../names/reference-index.ts";
 import type { Surroundings } from "../names/surroundings.ts";
@@ -11,9 +9,9 @@ import { locationOfInput, type VariableInput } from "./input-value.ts";
 import { checkVariable } from "./variables.ts";
 
 /**
- * Reports which conditions of the root module's variables do not hold, as far as that is known without any resource.
+ * Reports failed validation rules of the root module's variables. Rules that depend on resources are skipped.
  *
- * @param inputs lowest precedence first
+ * @param inputs the variable inputs, in order of increasing precedence
  */
 export function checkRootVariables(
   surroundings: Surroundings,
@@ -27,7 +25,10 @@ export function checkRootVariables(
     checkVariable(variable, world.scope({}), problems, locations.get(variable.name));
 }
 
-/** What modules are given and what refers to no resource: what is wrong with it is reported before anything is asked. */
+/**
+ * Evaluates the child module variables that do not depend on any resource, so that their errors are reported before any
+ * host is contacted.
+ */
 export function checkFixedInputs(
   modules: readonly ModuleInstance[],
   surroundings: Surroundings,

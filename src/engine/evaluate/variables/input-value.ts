@@ -1,6 +1,6 @@
 /**
- * @module A value of an input variable from outside, read and evaluated; what is wrong with it is reported where it is
- * written.
+ * @module Parses and evaluates variable values from the command line, the environment and variable files. Errors point
+ * to the place where the value was set.
  */
 
 import { literalKey, type Variable, visitExpression } from "../../../compiler/index.ts";
@@ -16,21 +16,22 @@ import type { Type } from "../../../values/type.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
 import type { Problems } from "../problems.ts";
 
-/** A value that a variable is given. */
+/** An evaluated value for an input variable, with its origin. */
 export interface GivenInput {
   readonly value: Value;
-  /** For messages: `-var`, `module "web"`, `prod.tfvars line 3`. */
+  /** The origin of the value as shown in messages, such as `-var`, `module "web"` or `prod.tfvars line 3`. */
   readonly source: string;
-  /** Where a part of it is written, as closely as that shows. Absent: nowhere that may be shown. */
+  /** Returns the closest source range for a part of the value. It is absent if no source text may be shown. */
   readonly rangeOf?: (path: Path) => SourceRange | undefined;
 }
 
 /**
- * Text from outside: as it is for a variable whose type is primitive or not given, else an expression, in which neither
- * variables nor functions mean anything.
+ * Parses a variable value that was set outside the configuration. Raw text is used as a string if the variable has a
+ * primitive type or no type. Any other text is parsed as an expression, which must not contain references or function
+ * calls.
  *
- * @param type that is declared
- * @returns undefined after an error, which was reported
+ * @param type the declared type of the variable
+ * @returns the value, or undefined after reporting an error
  */
 export function readInput(
   input: VariableInput,
@@ -62,7 +63,10 @@ export function readInput(
   };
 }
 
-/** What means nothing outside of the configuration. A word without quotes is what it is mostly. */
+/**
+ * Returns an error for each reference and function call in a variable value. A reference is usually a string whose
+ * quotes were forgotten.
+ */
 function misplacedIn(expression: Expression): readonly Diagnostic[] {
   const found = findReferences(expression).map(({ range }) =>
     errorDiagnostic(
@@ -85,10 +89,10 @@ function misplacedIn(expression: Expression): readonly Diagnostic[] {
   return found;
 }
 
-/** Whether neither its value nor where that is written may be shown. */
+/** Checks whether a variable's value and its source text must be hidden from messages. */
 const isHidden = ({ sensitive, ephemeral }: Variable): boolean => sensitive || ephemeral;
 
-/** Neither the text nor what it says about it may be shown. */
+/** Returns a generic parse error for a secret variable, because the original diagnostic could reveal the value. */
 const unreadableSecret = ({ name, range, sensitive }: Variable, location: string): Diagnostic =>
   errorDiagnostic(
     "invalid-variable-value",
@@ -97,20 +101,26 @@ const unreadableSecret = ({ name, range, sensitive }: Variable, location: string
     { range },
   );
 
-/** Where it stands in the variables file. */
+/** Translates the range of a diagnostic from the parsed value to its position in the variable file. */
 function inInput(diagnostic: Diagnostic, file: SourceFile, range: SourceRange | undefined): Diagnostic {
   if (range === undefined || diagnostic.range?.file !== file) return diagnostic;
   return { ...diagnostic, range: located(diagnostic.range, file, range) };
 }
 
-/** Of a variable whose value may be shown. JSON writes it otherwise than the text that was read, so it is shown whole. */
+/**
+ * Translates a range within a non-secret value to a range in the variable file. In a JSON file the source differs from
+ * the parsed text, so the range covers the whole value.
+ */
 function located(part: SourceRange, { text }: SourceFile, { file, start, end }: SourceRange): SourceRange {
   return file.text.slice(start, end) === text
     ? { file, start: start + part.start, end: start + part.end, shown: true }
     : { file, start, end, shown: true };
 }
 
-/** The part of an expression that gives a part of its value, as far as it is written out. */
+/**
+ * Returns the subexpression that produces the value at a path, descending through literal tuples and objects as far as
+ * possible.
+ */
 export function partAt(expression: Expression, [step, ...rest]: Path): Expression {
   if (step === undefined) return expression;
   if (expression.kind === "parentheses") return partAt(expression.inner, [step, ...rest]);
@@ -124,22 +134,24 @@ export function partAt(expression: Expression, [step, ...rest]: Path): Expressio
   return item === undefined ? expression : partAt(item.value, rest);
 }
 
-/** A value of an input variable from the command line, the environment or a file. */
+/** An unparsed variable value from the command line, the environment or a file. */
 export interface VariableInput {
   readonly name: string;
   readonly text: string;
   /**
-   * How `text` is to be read. Absent or `raw`: from `-var` or `TF_VAR_`; a string for a variable of a primitive type
-   * or none, else an expression. `expression`: HCL source from a variables file, whatever the variable's type. `broken`:
-   * not at all; what is wrong with it was reported.
+   * How to parse `text`:
+   * - `raw` (the default) comes from `-var` or `TF_VAR_`. It is a string if the variable has a primitive type or no
+   *   type, and an expression otherwise.
+   * - `expression` is HCL source from a variable file, regardless of the variable's type.
+   * - `broken` is not parsed, because an error has already been reported for it.
    */
   readonly form?: "raw" | "expression" | "broken";
-  /** For messages: `-var`, `TF_VAR_workers`, a file's name. */
+  /** The origin of the value as shown in messages, such as `-var`, `TF_VAR_workers` or a file name. */
   readonly source: string;
-  /** Where the value is written in a variables file: in HCL it is `text` there. */
+  /** The range of the value in a variable file. In an HCL file, this range contains exactly `text`. */
   readonly range?: SourceRange;
 }
 
-/** Where a value is from, in a message: `TF_VAR_workers`, `prod.tfvars line 3`. */
+/** Formats the origin of a variable value for a message, such as `TF_VAR_workers` or `prod.tfvars line 3`. */
 export const locationOfInput = ({ source, range }: Pick<VariableInput, "source" | "range">): string =>
   range === undefined ? source : `${source} line ${range.file.lineOf(range.start)}`;

@@ -1,5 +1,6 @@
 /**
- * @module Values of variables: the root module's are given, those of other modules come from their callers.
+ * @module Resolves references to input variables. The root module's values are supplied by the user, and a child
+ * module's values come from its module call.
  */
 import { type Variable, whenVariable } from "../../../compiler/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -18,7 +19,11 @@ import type { Access } from "../resources/resource-values.ts";
 import { partAt } from "./input-value.ts";
 import { checkVariable, inputFor } from "./variables.ts";
 
-/** @param step what follows the name in the reference */
+/**
+ * Resolves `var.NAME` in a module.
+ *
+ * @param step the traversal step that follows the variable name, which may select a single map entry
+ */
 export function resolveVariable(
   finding: Finding,
   name: string,
@@ -37,14 +42,17 @@ export function resolveVariable(
   if (entry !== undefined) return { value: entry, consumed: 2 };
   const value = finding.named(location, accesses, (own, memory) =>
     moduleVariable(finding, variable, module, own, (value) =>
-      // A copy: what its own conditions look at is added to the list of what it looks at.
+      // The accesses are copied because the variable's validation rules append to the same array.
       memory.set(location, { value, accesses: [...own] }),
     ),
   );
   return { value, consumed: 1 };
 }
 
-/** Undefined where the whole value has to be evaluated: its type, conditions and marks are about all of it. */
+/**
+ * Evaluates a single entry of a map variable. Returns undefined if the whole value must be evaluated, because types,
+ * validation rules and marks apply to the entire value.
+ */
 function variableEntry(
   { scope }: Finding,
   { name, type, validations, sensitive, ephemeral }: Variable,
@@ -58,7 +66,10 @@ function variableEntry(
   return oneEntry(expression, step, (own) => scope(self, own, module), accesses);
 }
 
-/** The `when` of a module is one expression over all hosts: its errors name those on which it fails. */
+/**
+ * Evaluates the `when` condition of a module call, which is a single expression over all hosts, and adds the failing
+ * hosts to its errors.
+ */
 const evaluatedByHost: typeof evaluated = (finding, expression, module, self, accesses) => {
   const found: Diagnostic[] = [];
   const value = evaluated(
@@ -72,7 +83,11 @@ const evaluatedByHost: typeof evaluated = (finding, expression, module, self, ac
   return value;
 };
 
-/** @param keep is given the value before it is checked: conditions refer to it */
+/**
+ * Evaluates, converts and validates a variable of a child module.
+ *
+ * @param keep caches the value before validation, because the validation rules refer to it
+ */
 function moduleVariable(
   finding: Finding,
   variable: Variable,

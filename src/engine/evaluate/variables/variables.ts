@@ -1,5 +1,6 @@
 /**
- * @module Values of input variables: given from outside or by default, in their declared types, checked.
+ * @module Determines the values of input variables: applies defaults, converts values to their declared types and runs
+ * validation rules.
  */
 
 import type { Variable } from "../../../compiler/index.ts";
@@ -23,22 +24,25 @@ import { type GivenInput, locationOfInput, partAt, readInput, type VariableInput
 
 export interface VariableOptions {
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
-  /** Constraints of every variable, at least. */
+  /** The type constraints, which must include one for every declared variable. */
   readonly constraints: ReadonlyMap<Variable, Constraint>;
-  /** What a variable without a value and without a default is. */
+  /** Whether a variable without a value or default is an error or evaluates to an unknown value. */
   readonly unset: "error" | "unknown";
-  /** Gets the values before they are converted to their types. */
+  /** Receives the raw value of each variable, before type conversion. */
   readonly given?: Map<string, Value>;
 }
 
-/** The type of a variable with its defaults. Reports what is no type. */
+/** Returns the type constraint of a variable, including its attribute defaults. Reports an invalid type expression. */
 export const constraintOf = ({ type }: Variable, problems: Problems): Constraint =>
   type === undefined ? anyType : readConstraint(type, problems);
 
 /**
- * @param inputs lowest precedence first
- * @returns a value for every declared variable, unknown for one with errors; sensitive and ephemeral ones are marked. Conditions are not
- *   looked at yet: they may refer to anything
+ * Determines the values of the root module's variables. Validation rules run later, because they may refer to other
+ * objects.
+ *
+ * @param inputs the variable inputs, in order of increasing precedence
+ * @returns a value for every declared variable. Invalid values are unknown, and sensitive and ephemeral values are
+ *   marked.
  */
 export function loadVariables(
   declared: ReadonlyMap<string, Variable>,
@@ -62,8 +66,8 @@ export function loadVariables(
 }
 
 /**
- * The value of a module's variable: what it is given or its default, in its type; unknown for one with errors. A
- * sensitive one is marked, and an ephemeral one.
+ * Returns the value of a child module's variable: the caller's argument or the default, converted to the declared type.
+ * Invalid values are unknown, and sensitive and ephemeral values are marked.
  */
 export function inputFor(
   variable: Variable,
@@ -71,7 +75,7 @@ export function inputFor(
   { constraint, functions }: { readonly constraint: Constraint } & Pick<VariableOptions, "functions">,
   problems: Problems,
 ): Value {
-  // The compiler has reported where the call lacks it.
+  // The compiler has already reported an error if the module call omits a required variable.
   const value = settled(variable, input, constraint, { functions, unset: "unknown" }, problems);
   if (variable.ephemeral || !containsMark(value, "ephemeral")) return marked(value, variable);
   problems.report(
@@ -83,21 +87,24 @@ export function inputFor(
   return unknownValue(constraint.type);
 }
 
-/** What a variable's declaration says of its value, whatever the value is. */
+/** Marks a value as sensitive or ephemeral according to the variable's declaration. */
 const marked = (value: Value, { sensitive, ephemeral }: Variable): Value =>
   withMarks(value, [
     ...(sensitive ? (["sensitive"] as const) : []),
     ...(ephemeral ? (["ephemeral"] as const) : []),
   ]);
 
-/** The environment may hold variables for other configurations; what is typed here must be right. */
+/**
+ * Reports a value for an undeclared variable. `TF_VAR_` values are ignored because they may be intended for other
+ * configurations.
+ */
 function reportUndeclared(input: VariableInput, names: Iterable<string>, problems: Problems): void {
   const { name, source, range } = input;
   if (source.startsWith("TF_VAR_")) return;
   const near = nearest(name, names);
   const hint = near === undefined ? "Declare the variable, or remove the value." : suggestName(near);
   const summary = `Value for undeclared variable ${quoted(name)}`;
-  // What is given may be a secret that another configuration has for it: only its location is reported.
+  // The value may be a secret for another configuration, so the message includes only its location.
   const detail = `${locationOfInput(input)} sets a variable that is not declared. ${hint}`;
   problems.report(
     range === undefined
@@ -118,7 +125,10 @@ function variableValue(
   return settled(variable, given, constraint, options, problems);
 }
 
-/** What is given, or the default. */
+/**
+ * Returns the supplied value or the variable's default, converted to the declared type. The result is unknown after an
+ * error.
+ */
 function settled(
   variable: Variable,
   input: GivenInput | undefined,
@@ -130,7 +140,7 @@ function settled(
   if (input !== undefined) asGiven?.set(variable.name, input.value);
   const given = input === undefined ? undefined : fitting(input, variable, constraint, problems);
   if (input !== undefined && given === undefined) return pending;
-  // A null for a variable that may not be null stands for its default.
+  // Passing null to a non-nullable variable selects its default.
   if (given !== undefined && !(isNull(given) && !variable.nullable && variable.default !== undefined)) {
     return notNull(given, variable, problems) ? given : pending;
   }
@@ -196,9 +206,9 @@ function fitting(
 }
 
 /**
- * Reports which of its conditions a variable does not meet; what is not known yet is not met or missed yet.
+ * Runs a variable's validation rules and reports the failures. Rules whose result is unknown are skipped.
  *
- * @param location where its value is from, when that is outside of the configuration: `-var`
+ * @param location the origin of a value that was set outside the configuration, such as `-var`
  */
 export function checkVariable(
   { name, validations }: Variable,

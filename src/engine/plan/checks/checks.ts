@@ -1,6 +1,4 @@
-/**
- * @module `check` blocks: a failed condition is a warning and stops nothing.
- */
+/** @module Evaluates `check` blocks. A failed assertion produces a warning and does not stop the run. */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { inModule } from "../../../values/address.ts";
@@ -10,7 +8,7 @@ import type { World } from "../../evaluate/names/world.ts";
 import type { CheckResult } from "../../state/check-results.ts";
 import { type ConditionWords, resultOf, unmet } from "./conditions.ts";
 
-/** What came of a check, with a warning for each of its assertions that does not hold, or of which that is not known. */
+/** The result of a `check` block, with a warning for each assertion that failed or is still unknown. */
 export interface MadeCheck extends CheckResult {
   readonly diagnostics: readonly Diagnostic[];
 }
@@ -21,7 +19,7 @@ const assertionWords: ConditionWords = {
   later: { code: "condition-deferred", summary: "Check assertion deferred until apply" },
 };
 
-/** Makes all checks of all modules. */
+/** Evaluates the `check` blocks of all modules. */
 export const makeChecks = (world: World, { modules }: Pick<Loaded, "modules">): readonly MadeCheck[] =>
   modules.flatMap((module) => {
     const scope = world.scope({}, undefined, module);
@@ -30,9 +28,9 @@ export const makeChecks = (world: World, { modules }: Pick<Loaded, "modules">): 
       const found = unmet(assertions, scope, assertionWords);
       return {
         ...resultOf("check", address, found),
-        // An error in a check stops nothing either.
+        // Evaluation errors in a check are also downgraded to warnings.
         diagnostics: found.map(({ diagnostic }) => ({
-          // The location says which check of the root it is; a module may be there several times.
+          // The source range identifies a check in the root module, but a child module can have several instances.
           ...(module.address === "" ? {} : { address }),
           ...diagnostic,
           severity: "warning",
@@ -41,7 +39,10 @@ export const makeChecks = (world: World, { modules }: Pick<Loaded, "modules">): 
     });
   });
 
-/** That the conditions of all variables hold, as far as that is known: where one does not, there is no plan. */
+/**
+ * Returns the check results for all variables with validation rules. Each result is "pass" or "unknown", because a
+ * failed rule would already have stopped the plan.
+ */
 export const metConditions = (world: World, { modules }: Pick<Loaded, "modules">): readonly CheckResult[] =>
   modules.flatMap((module) => {
     const scope = world.scope({}, undefined, module);

@@ -1,5 +1,5 @@
 /**
- * @module Conditions with a message: what does not hold of them, or is not known yet.
+ * @module Evaluates custom conditions and reports those that fail or are still unknown.
  * Source: https://opentofu.org/docs/language/expressions/custom-conditions/
  */
 import type { Condition } from "../../../compiler/index.ts";
@@ -17,20 +17,21 @@ import { boolType, stringType } from "../../../values/type.ts";
 import { isUnknown } from "../../../values/value.ts";
 import { type CheckResult, worst } from "../../state/check-results.ts";
 
+/** A condition that failed, could not be evaluated or is still unknown. */
 export interface Unmet {
   readonly status: Exclude<CheckResult["status"], "pass">;
-  /** An error, whatever the status. */
+  /** The diagnostic for the condition. Its severity is "error" regardless of the status. */
   readonly diagnostic: Diagnostic;
 }
 
-/** Codes and summaries of what is reported. */
+/** The diagnostic codes and summaries for failed, invalid and deferred conditions. */
 export interface ConditionWords {
   readonly failed: DiagnosticTitle;
   readonly unclear: DiagnosticTitle;
   readonly later: DiagnosticTitle;
 }
 
-/** The conditions that do not hold, or whose result is unknown. */
+/** Evaluates conditions and returns those that did not pass, including those whose result is unknown. */
 export const unmet = (
   conditions: readonly Condition[],
   scope: Scope,
@@ -65,7 +66,9 @@ function unmetOne({ condition, message }: Condition, scope: Scope, words: Condit
   };
 }
 
-/** What the condition says itself. */
+/**
+ * Evaluates a condition's `error_message`. Returns a generic message if the result is sensitive, unknown or invalid.
+ */
 function textOf(message: Condition["message"], scope: Scope): string {
   const { value, diagnostics } = evaluate(message, scope);
   const text = convert(value, stringType);
@@ -75,7 +78,7 @@ function textOf(message: Condition["message"], scope: Scope): string {
     : "The condition is false. Its error message cannot be shown because it is sensitive, unknown or not a string.";
 }
 
-/** The result of conditions in the form that the state keeps. */
+/** Combines the unmet conditions of one object into the check result that is stored in the state. */
 export function resultOf(kind: CheckResult["kind"], address: string, found: readonly Unmet[]): CheckResult {
   const messages = found.flatMap((each) => (each.status === "fail" ? [each.diagnostic.detail] : []));
   return { kind, address, status: worst(found), messages };

@@ -1,12 +1,12 @@
 /**
- * @module Which checks and conditions are configured, in all modules: a plan about a part of these reports that the others
- * were not evaluated.
+ * @module Lists the checks and conditions in all modules, so that a partial plan can report the ones that it did not
+ * evaluate.
  */
 import { inModule } from "../../../values/address.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { Checkable, CheckResult } from "../../state/check-results.ts";
 
-/** Several for one location in the configuration, where its module has several instances. */
+/** Returns every check block, variable, output and resource that has conditions, once per module instance. */
 export function configuredConditions({ modules, resources }: Loaded): readonly Checkable[] {
   const named = modules.flatMap(({ address, configuration: { checks, variables, outputs } }) => {
     const at = (kind: CheckResult["kind"], text: string): Checkable => ({
@@ -31,7 +31,10 @@ export function configuredConditions({ modules, resources }: Loaded): readonly C
   return [...named, ...ofResources];
 }
 
-/** As OpenTofu has it of a plan that destroys everything: nothing is looked at, and the root module's outputs end. */
+/**
+ * Returns the check results of a destroy plan. As in OpenTofu, no condition is evaluated, and the preconditions of root
+ * module outputs are recorded as unknown.
+ */
 export const endingConditions = ({ modules }: Loaded): readonly CheckResult[] =>
   modules
     .filter(({ caller }) => caller === undefined)

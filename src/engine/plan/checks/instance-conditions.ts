@@ -1,6 +1,6 @@
 /**
- * @module `precondition` and `postcondition` of resources. A condition that is unknown in the plan is evaluated again during
- * the apply, and stops dependent work if it fails.
+ * @module Evaluates the preconditions and postconditions of resource instances. A condition that is unknown during
+ * planning is evaluated again during apply, where a failure stops all dependent work.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Value } from "../../../values/value.ts";
@@ -19,7 +19,7 @@ const wordsFor = (what: string): ConditionWords => ({
 const preconditionWords = wordsFor("precondition");
 const postconditionWords = wordsFor("postcondition");
 
-/** Errors of failed preconditions. */
+/** Returns an error for each precondition of an instance that fails. */
 export const failedPreconditions = (
   loaded: LoadedResource,
   self: Self,
@@ -27,9 +27,9 @@ export const failedPreconditions = (
 ): readonly Diagnostic[] => problemsIn(unmetPreconditions(loaded, self, world));
 
 /**
- * What is wrong with the instance as it is, or will be.
+ * Returns an error for each postcondition that fails for the current or planned object of an instance.
  *
- * @param object with marks; unknown inside where it is not known yet
+ * @param object the marked object, which may contain unknown values
  */
 export const failedPostconditions = (
   loaded: LoadedResource,
@@ -38,7 +38,10 @@ export const failedPostconditions = (
   world: World,
 ): readonly Diagnostic[] => problemsIn(unmetPostconditions(loaded, self, object, world));
 
-/** For the state; undefined for a resource without conditions. */
+/**
+ * Evaluates all conditions of an instance and returns the check result to store in the state, or undefined if the
+ * resource has no conditions.
+ */
 export function conditionResult(
   loaded: LoadedResource,
   self: Self,
@@ -53,7 +56,9 @@ export function conditionResult(
   return result && { ...result, diagnostics: problemsIn(found) };
 }
 
-/** For the plan; undefined for a resource without conditions. */
+/**
+ * Builds the check result that a plan records for an instance, or returns undefined if the resource has no conditions.
+ */
 export const plannedResult = (
   { lifecycle: { preconditions, postconditions } }: LoadedResource,
   address: string,
@@ -80,6 +85,6 @@ export const unmetPostconditions = (
     ? []
     : unmet(lifecycle.postconditions, world.scope({ ...self, object }, [], module), postconditionWords);
 
-/** Errors about conditions that certainly fail. */
+/** Returns the errors of the conditions that have definitely failed, omitting those whose result is still unknown. */
 export const problemsIn = (found: readonly Unmet[]): readonly Diagnostic[] =>
   found.flatMap(({ status, diagnostic }) => (status === "unknown" ? [] : [diagnostic]));

@@ -1,6 +1,6 @@
 /**
- * @module Checks and conditions in a refresh-only run. They are evaluated against the observed objects, and failures are
- * warnings, since there is no change to stop.
+ * @module Evaluates checks and conditions against the refreshed objects in a refresh-only run. Failures are reported as
+ * warnings, because the run has no changes to prevent.
  */
 import { isNull } from "../../../values/value.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
@@ -19,7 +19,7 @@ import { outputConditions } from "./output-conditions.ts";
 
 type Observing = Pick<DecideOptions, "loaded" | "selection"> & { readonly refreshed: RefreshedInstances };
 
-/** What they come to, those that the run is about. */
+/** Evaluates the selected checks and conditions against the refreshed objects and returns their results. */
 export function observedChecks(observing: Observing, problems: Problems): readonly CheckResult[] {
   const { loaded, selection } = observing;
   const values = new PhaseValues();
@@ -39,7 +39,10 @@ export function observedChecks(observing: Observing, problems: Problems): readon
 
 type Observed = ReturnType<typeof observedInstances>[number];
 
-/** Lets expressions refer to what was read; those of the run, as far as it is known which there are. */
+/**
+ * Makes the refreshed objects of a resource available to expressions, and returns its selected instances. Returns an
+ * empty list if the resource cannot be expanded.
+ */
 function observedInstances(
   loaded: LoadedResource,
   { refreshed, selection }: Observing,
@@ -71,7 +74,7 @@ function instanceResult({ loaded, self, subject, object }: Observed, world: Worl
   ];
   const result = plannedResult(loaded, address, unmet);
   if (result === undefined) return [];
-  // What is not there cannot be as it should, nor not.
+  // Postconditions cannot be evaluated for a missing object, so their result is unknown.
   const isOpen =
     object === undefined && loaded.lifecycle.postconditions.length > 0 && result.status === "pass";
   const diagnostics = problemsIn(unmet).map((problem) => ({ address, ...problem }));

@@ -1,6 +1,4 @@
-/**
- * @module `precondition` of outputs, in all modules: nothing is stored of an output whose condition does not hold.
- */
+/** @module Evaluates the preconditions of outputs in all modules. An output whose precondition fails is not stored. */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { inModule } from "../../../values/address.ts";
 import type { Loaded } from "../../evaluate/load.ts";
@@ -14,8 +12,9 @@ const words: ConditionWords = {
   later: { code: "condition-deferred", summary: "Output precondition deferred until apply" },
 };
 
+/** The result of evaluating the preconditions of one output. */
 export interface OutputConditions extends CheckResult {
-  /** Name of the output, where it is the root module's. */
+  /** The name of the output if it belongs to the root module, and undefined otherwise. */
   readonly output: string | undefined;
   readonly diagnostics: readonly Diagnostic[];
 }

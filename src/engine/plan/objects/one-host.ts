@@ -1,6 +1,6 @@
 /**
- * @module Reports two hosts of a circuit that are the same host: each step is then done twice there, and a handler
- * runs once for each name.
+ * @module Detects host names in a circuit that refer to the same machine. Every step and handler would run on that
+ * machine once per name.
  */
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { endpointOf, endpointText, jumpPathOf } from "../../../host/login/index.ts";
@@ -8,7 +8,10 @@ import { at } from "../../../values/path.ts";
 import { getPath } from "../../../values/walk.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
-/** One warning for each address that a circuit has under several names. What is done for one host on another is none. */
+/**
+ * Returns a warning for each address that a circuit lists under several host names. Steps that use `run_on` are
+ * ignored.
+ */
 export function namesOfOneHost(instances: readonly PlannedInstance[]): readonly Diagnostic[] {
   const endpoints = new Map<
     string,

@@ -23,14 +23,14 @@ const line = (address: string, text: string) =>
 const file = (address: string, content: string, more: PlainObject = {}) =>
   planned("file", address, { id: "/a", path: "/a", content, ...more });
 
-test("a line that ends is its own, whatever other lines of its file stay", () => {
+test("keeps a removed line only if another step manages the same line of the file", () => {
   expect(sharedObjects([line("old", "10.0.0.2 db")], [line("other", "10.0.0.3 cache")])).toEqual(new Map());
   expect(sharedObjects([line("old", "10.0.0.2 db")], [line("new", "10.0.0.2 db")])).toEqual(
     new Map([["old", { holder: "new", keeps: "shared" }]]),
   );
 });
 
-test("what ends behind one bastion is not what stays behind another, unless the host has one name", () => {
+test("treats hosts behind different bastions as different machines unless their names match", () => {
   const behind = (address: string, gate: string, host: string): PlannedInstance => {
     const one = file(address, "x", { ssh: { address: "10.0.0.1", bastion: [{ address: gate }] } });
     return { ...one, subject: { ...one.subject, host } };

@@ -1,15 +1,17 @@
 /**
- * @module Keeps an object on a host from being deleted under one address while another address holds it: a step that
- * was renamed, two addresses for one file.
+ * @module Prevents the deletion of an object that another instance still manages, for example after a step was renamed
+ * or when two steps manage the same file.
  */
 import { findRetentions, type ManagedObject, type Retention } from "../../../core/index.ts";
 import { objectName, type PlannedInstance } from "../planned-instance.ts";
 
 /**
- * @param ending instances that are deleted or replaced, and those whose `when` turns false
- * @param staying all that is there after the apply
+ * Finds the objects that must stay on their hosts although the plan removes their instances.
+ *
+ * @param ending the instances that are deleted or replaced, or whose `when` becomes false
+ * @param staying the instances that exist after the apply
  * @param unselected the configured objects of instances that a partial run does not plan
- * @returns for each ending object that something else holds, by {@link objectName}: that instance and the reason
+ * @returns the instance that still manages each object and the reason to keep the object, indexed by {@link objectName}
  */
 export function sharedObjects(
   ending: readonly PlannedInstance[],
@@ -36,6 +38,6 @@ const managedObject = (
   realNames: PlannedInstance["realNames"],
 ) => ({ type, planned, address, host, ...(realNames && { realNames }) });
 
-/** Whether its replacement is there before it ends. */
+/** Checks whether an object is deleted only after its replacement has been created. */
 const endsAfterwards = ({ deposed, decision }: PlannedInstance): boolean =>
   deposed !== undefined || decision.createFirst === true;

@@ -9,7 +9,7 @@ const object = (path: string, user: string): Value =>
   objectValue({ path: stringValue(path), ssh: login(user) });
 const ssh = ({ data }: Value): Value | undefined => (isEntries(data) ? data.get("ssh") : undefined);
 
-test("equal logins of a host are one value, others stay as they are", () => {
+test("reuses one value for equal logins of a host and leaves different logins unchanged", () => {
   const share = sharedValues();
   const first = withSharedLogin(object("/a", "root"), "web1", share);
   const second = withSharedLogin(object("/b", "root"), "web1", share);
@@ -19,7 +19,7 @@ test("equal logins of a host are one value, others stay as they are", () => {
   expect(ssh(withSharedLogin(object("/d", "deploy"), "web2", share))).not.toBe(ssh(first));
 });
 
-test("nulls of a type and bools are kept once", () => {
+test("reuses the same object for typed nulls and booleans", () => {
   expect(nullValue(stringType)).toBe(nullValue(stringType));
   expect(boolValue(true)).toBe(boolValue(true));
 });

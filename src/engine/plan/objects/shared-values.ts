@@ -1,14 +1,16 @@
 /**
- * @module Keeps equal values once: all instances on a host have its login, and there are thousands.
+ * @module Interns equal values to save memory. Every instance contains the login of its host, and a run can have
+ * thousands of instances.
  */
 import { valuesEqual } from "../../../values/equal.ts";
 import type { Value } from "../../../values/value.ts";
 import { isEntries } from "../../../values/walk.ts";
 
 /**
- * Gives the value that was last met at an endpoint when the two are equal. Values have no marks here.
+ * Returns the value that was last seen under a key if it equals `value`, and `value` itself otherwise. The values must
+ * be unmarked.
  *
- * @param endpoint where equal ones are likely
+ * @param key groups values that are likely to be equal
  */
 export type Share = (endpoint: string, value: Value) => Value;
 
@@ -22,10 +24,10 @@ export function sharedValues(): Share {
   };
 }
 
-/** Where logins of a host are met. */
+/** Returns the key under which the logins of a host are interned. */
 export const loginKey = (host: string | undefined): string => `ssh ${host ?? ""}`;
 
-/** The object with the shared login in place of its own. */
+/** Returns the object with its `ssh` block replaced by the interned copy. */
 export function withSharedLogin(object: Value, host: string | undefined, share: Share): Value {
   const own = isEntries(object.data) ? object.data.get("ssh") : undefined;
   if (own === undefined || !isEntries(object.data)) return object;

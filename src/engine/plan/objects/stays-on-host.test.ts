@@ -5,7 +5,7 @@ const pair = (address: string, holder: string) => ({ address, holder });
 const texts = (...staying: Parameters<typeof staysOnHost>[0]) =>
   staysOnHost(staying).map(({ summary, detail, address }) => `${address}: ${summary}: ${detail}`);
 
-test("all objects of a host that has got another name are one warning, with what keeps their state", () => {
+test("reports all objects of a renamed host in one warning that suggests a moved block", () => {
   const found = texts(
     pair('conn3x_file.web__a["web1"]', 'conn3x_file.web__a["www1"]'),
     pair('conn3x_package.web__b["web1/x"]', 'conn3x_package.web__b["www1/x"]'),
@@ -17,18 +17,30 @@ test("all objects of a host that has got another name are one warning, with what
   expect(found[1]).toContain('module.m["k"].web / a on web1 is being removed');
 });
 
-test("a name that is no identifier is written in brackets", () => {
+test("uses bracket syntax for a name that is not an identifier", () => {
   const [found] = texts(pair('conn3x_file.web__a["a.b"]', 'conn3x_file.web__a["c"]'));
   expect(found).toContain('from = host["a.b"] and to = host.c');
 });
 
 test.each([
-  ["a renamed step", 'conn3x_file.web__new["web1"]', " If you renamed step old to new,"],
-  ["another circuit's step", 'conn3x_file.app__old["web1"]', undefined],
-  ["another kind", 'conn3x_line.web__new["web1"]', undefined],
-  ["another key of the step's own", 'conn3x_file.web__old["web1/k"]', undefined],
-  ["another module", 'module.m.conn3x_file.web__old["web1"]', undefined],
-  ["a resource outside of circuits", "conn3x_file.plain", undefined],
+  [
+    "suggests a moved block for a renamed step",
+    'conn3x_file.web__new["web1"]',
+    " If you renamed step old to new,",
+  ],
+  ["does not suggest a moved block for a step in another circuit", 'conn3x_file.app__old["web1"]', undefined],
+  ["does not suggest a moved block for a step of another kind", 'conn3x_line.web__new["web1"]', undefined],
+  [
+    "does not suggest a moved block for a different for_each key",
+    'conn3x_file.web__old["web1/k"]',
+    undefined,
+  ],
+  [
+    "does not suggest a moved block for a step in another module",
+    'module.m.conn3x_file.web__old["web1"]',
+    undefined,
+  ],
+  ["does not suggest a moved block for a resource outside any circuit", "conn3x_file.plain", undefined],
 ])("%s", (_, holder, advice) => {
   const [found] = texts(pair('conn3x_file.web__old["web1"]', holder));
   if (advice === undefined) expect(found).not.toContain("moved block");
@@ -39,7 +51,7 @@ test.each([
   ["step", "web", "conn3x_file.web__NAME"],
   ["module", "web", 'module.web__NAME["k"].conn3x_file.role__a'],
   ["module", "module.web__outer.role", "module.web__outer.module.role__NAME.conn3x_file.inner__a"],
-])("a renamed %s of %s is one warning for all hosts", (what, circuit, resource) => {
+])("reports a renamed %s in circuit %s with one warning for all hosts", (what, circuit, resource) => {
   const on = (host: string, name: string) => `${resource.replace("NAME", name)}["${host}"]`;
   const found = texts(...["a", "b"].map((host) => pair(on(host, "old"), on(host, "new"))));
   expect(found).toEqual([

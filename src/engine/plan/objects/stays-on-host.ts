@@ -1,5 +1,6 @@
 /**
- * @module Warnings of objects that end at one address and stay on their host for another: those of one rename in one.
+ * @module Warns about objects that stay on their host because another instance still manages them. All objects
+ * affected by the same rename share one warning.
  */
 
 import { splitResourceName } from "../../../compiler/index.ts";
@@ -12,16 +13,22 @@ import { isIdentifier } from "../../../values/strings.ts";
 import { subjectFromAddress } from "../../evaluate/resources/subject.ts";
 import { concerned } from "../instance-reporter.ts";
 
-/** An object that ends, and who holds it afterwards: addresses of instances. */
+/**
+ * An object that stays on its host, with the addresses of the instance that releases it and the instance that still
+ * manages it.
+ */
 export interface StayingObject {
   readonly address: string;
   readonly holder: string;
   readonly keeps?: KeptBecause;
-  /** `update` if its `when` turns false. */
+  /** The planned action of the instance that releases the object. It is `update` if its `when` becomes false. */
   readonly action?: Action;
 }
 
-/** @returns a warning for each object, but one for all of a host, step or module that seems to have been renamed */
+/**
+ * Returns a warning for each retained object. Objects of a host, step or module that appears to have been renamed share
+ * one warning.
+ */
 export function staysOnHost(staying: readonly StayingObject[]): readonly Diagnostic[] {
   const directories = staying.filter(({ keeps }) => keeps === "managed_contents");
   // Alternative steps with opposite conditions are intended, so `when` causes no warning.
@@ -53,7 +60,7 @@ function sameObjectWarnings(staying: readonly StayingObject[]): readonly Diagnos
   );
 }
 
-/** A circuit with its module, and two names of one thing in it. */
+/** The old and new name of a host, step or module in a circuit. The circuit name includes its module path. */
 interface Rename {
   readonly what: "host" | "step" | "module";
   readonly circuit: string;
@@ -85,7 +92,7 @@ function staysForRenamed(rename: Rename, objects: readonly StayingObject[]): Dia
   );
 }
 
-/** What keeps the state of what only has another name. */
+/** Returns the hint to add a `moved` block, which preserves the state across a rename. */
 const advice = ({ what, from, to }: Rename): string =>
   ` If you renamed ${what} ${from} to ${to}, keep its state by adding a moved block to the circuit with from = ${named(what, from)} and to = ${named(what, to)}. Otherwise the objects are treated as adopted, and by default they stay on the host when you remove them from the configuration later.`;
 
@@ -93,8 +100,8 @@ const named = (what: string, name: string): string =>
   isIdentifier(name) ? `${what}.${name}` : `${what}[${JSON.stringify(name)}]`;
 
 /**
- * Set where the two addresses differ in the name of one host, step or module of a circuit, and in nothing else. Addresses are
- * compared because the state has nothing else of the old instance.
+ * Detects a rename, which is a pair of addresses that differ only in the name of one host, step or module in a circuit.
+ * Addresses are compared because the state has no other record of the old instance's identity.
  */
 function renameOf({ address, holder }: StayingObject): Rename | undefined {
   const [old, now] = [parseAddress(address), parseAddress(holder)];
@@ -111,13 +118,13 @@ function renameOf({ address, holder }: StayingObject): Rename | undefined {
 
 /** A part of an address that a `moved` block in a circuit can rename. */
 interface NamedPart extends Pick<Rename, "what" | "circuit"> {
-  /** Undefined outside of circuits. */
+  /** The name of the host, step or module, or undefined if it is not part of a circuit. */
   readonly name: string | undefined;
-  /** What a rename leaves as it is. */
+  /** The remaining details of this address part, which a rename must not change. */
   readonly rest: string;
 }
 
-/** The modules from the outermost, the step, and the host. */
+/** Splits an address into its renameable parts: the modules (outermost first), the step and the host. */
 function namesIn({ modules, type, name, key }: InstanceAddress): readonly NamedPart[] {
   const member = (what: Rename["what"], compiled: string, rest: unknown): NamedPart => {
     const { circuit = compiled, member: own } = splitResourceName(compiled) ?? {};

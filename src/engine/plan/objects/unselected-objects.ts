@@ -1,6 +1,6 @@
 /**
- * @module Finds the objects of steps that a partial run does not select. Such a step still declares its object, so selecting
- * only the old one of two steps must not delete their data.
+ * @module Finds the objects of steps that a partial run does not select. An unselected step still declares its object,
+ * so deleting another step that manages the same object must not destroy its data.
  */
 import { configuredWithId, type ManagedObject, removalDeletesData } from "../../../core/index.ts";
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
@@ -9,7 +9,7 @@ import { configuredObject } from "../plan-instance.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { Planning } from "../planning.ts";
 
-/** Reports the stored instances outside the selection to the provider, so that no selected step deletes their keys. */
+/** Registers the unselected stored instances with the provider, so that no selected step deletes their keys. */
 export function recordUnselected({ selection, refreshed, provider }: Planning): void {
   if (!selection.isPartial) return;
   for (const [resource, instances] of refreshed) {
@@ -21,8 +21,8 @@ export function recordUnselected({ selection, refreshed, provider }: Planning): 
 }
 
 /**
- * Returns the configured objects of unselected instances, or their stored objects in a destroy. Their hosts are not read, and
- * only the types of removals that delete data are included.
+ * Returns the configured objects of unselected instances, or their stored objects in a destroy run. Only resource types
+ * for which the plan would delete data are included. No host is read.
  *
  * @param ending the instances whose stored objects the plan removes
  */

@@ -1,6 +1,6 @@
 /**
- * @module Which changes on a host are drift: those that a plan would put back, or would but for `drift { mode = "warn" }`.
- * The plan's own decision is asked, so that the two cannot disagree.
+ * @module Determines which changes on a host count as drift: those that a plan would revert, including those that
+ * `drift { mode = "warn" }` only reports. It uses the planner's own logic, so drift reports and plans cannot disagree.
  */
 import { settingsPutBack } from "../../../core/index.ts";
 import { topName } from "../../../revision/comparison.ts";
@@ -11,15 +11,17 @@ import { withStored } from "../ignored-changes.ts";
 import { type ConfiguredInstance, configuredInstances } from "./configured-instances.ts";
 
 /**
- * No host is asked. Where an instance's configuration is missing or cannot be evaluated, every difference counts.
+ * Removes the differences that a normal plan would not revert from a refresh-only plan, without contacting any host. If
+ * an instance's configuration is missing or cannot be evaluated, all of its differences are kept.
  *
- * @param plan of mode `refresh-only`: `before` is what was expected, `after` what was found. Any other is returned as it is
+ * @param plan a refresh-only plan, in which `before` is the expected object and `after` is the actual object. Plans of
+ *   other modes are returned unchanged.
  */
 export async function withConfiguredDrift(plan: Plan, loaded: Loaded): Promise<Plan> {
   if (plan.mode !== "refresh-only" || !plan.changes.some(hasDrift)) return plan;
   const instances = configuredInstances(plan, loaded);
   const changes: PlannedChange[] = [];
-  // One after another: each may open local files.
+  // The changes are processed sequentially because each of them may open local files.
   for (const change of plan.changes) {
     const configured = hasDrift(change) ? instances.get(change.address) : undefined;
     changes.push(configured === undefined ? change : await narrowed(change, configured));

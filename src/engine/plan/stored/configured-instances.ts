@@ -1,5 +1,6 @@
 /**
- * @module The instances of a configuration in a run that only reads: expressions refer to what was found on the hosts.
+ * @module Evaluates the configured instances in a refresh-only run, where references resolve to the objects that were
+ * read from the hosts.
  */
 import type { InstanceKey } from "../../../values/address.ts";
 import { isNull, type Value } from "../../../values/value.ts";
@@ -16,13 +17,14 @@ export interface ConfiguredInstance {
   readonly resource: LoadedResource;
   readonly key: InstanceKey;
   readonly subject: Subject;
-  /** The configured object with its marks; undefined when it has errors. */
+  /** Returns the marked configured object, or undefined if evaluation fails. */
   readonly evaluate: () => Value | undefined;
 }
 
 /**
- * @param plan of mode `refresh-only`
- * @returns by address, dependencies first; nothing of resources whose instances are not known
+ * Lists the configured instances by address, in dependency order. Resources that cannot be expanded are omitted.
+ *
+ * @param plan a refresh-only plan, which supplies the values of resources
  */
 export function configuredInstances(
   { changes }: Plan,
@@ -33,7 +35,7 @@ export function configuredInstances(
   const world = createWorld({ ...loaded.surroundings, fixed: new Map() }, values, () => undefined);
   const instances = new Map<string, ConfiguredInstance>();
   for (const [name, resource] of loaded.resources) {
-    // A stand-in for the unknown instances of a module has no address that a state could have.
+    // The placeholder for a module with unknown instances has an address that cannot occur in a state.
     if (callersOf(resource.module).some(({ self }) => self === anySelf)) continue;
     const { expansion } = expandResource(resource.resource, world.scope({}, undefined, resource.module));
     if (expansion === undefined) continue;

@@ -1,21 +1,22 @@
-/**
- * @module `removed` blocks and the instances that they name.
- */
+/** @module Collects `removed` blocks and matches them against instances. */
 import type { Configuration, Removed } from "../../../compiler/index.ts";
 import { parseAddress } from "../../../values/address.ts";
 import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
-/** A block, and the names of the calls that lead to where it stands. */
+/** A `removed` block, with the names of the module calls that lead to its module. */
 export type DeclaredRemoval = Removed & { readonly path: readonly string[] };
 
-/** The blocks of a configuration and of the modules that it calls. */
+/** Returns the `removed` blocks of a configuration and of all its child modules. */
 export const removalsOf = (configuration: Configuration): readonly DeclaredRemoval[] =>
   [...configurationsOf(configuration)].flatMap(({ configuration: { removed }, path }) =>
     removed.map((block) => ({ ...block, path })),
   );
 
-/** Whether a block is about an instance. A module or resource without a key means all of its instances. */
+/**
+ * Checks whether a `removed` block applies to an instance. A module or resource address without a key covers all of its
+ * instances.
+ */
 export function isRemoved(
   { path, from: { modules, resource } }: DeclaredRemoval,
   { resource: address, key }: Pick<PlannedInstance, "resource" | "key">,

@@ -1,6 +1,4 @@
-/**
- * @module Decides about stored instances that are no longer configured, or that are to be destroyed.
- */
+/** @module Plans the deletion of stored instances that were removed from the configuration or are being destroyed. */
 
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -18,13 +16,17 @@ import { planDelete } from "./plan-delete.ts";
 import type { Refreshed } from "./refresh.ts";
 import { instanceRemovalReason } from "./removal-reason.ts";
 
+/**
+ * Plans the deletion of all selected objects that are no longer needed, including deposed objects. The result is in
+ * destroy order.
+ */
 export async function planDeletes(
   planning: Planning,
   problems: Problems,
 ): Promise<readonly PlannedInstance[]> {
   const { loaded, mode, refreshed, provider } = planning;
   const ending: Refreshed[] = [];
-  // What was only begun is ours to delete like what was made.
+  // Objects from an interrupted create are also managed by Conn3x, so they are deleted like any other object.
   for (const [address, instances] of [...refreshed, ...planning.begun]) {
     const kept = new Set(planning.planned.get(address)?.map(({ key }) => key));
     for (const [key, instance] of instances) {
@@ -62,14 +64,20 @@ function reasonOf(planning: Planning, instance: Refreshed, mode: Planning["mode"
   return mode === "destroy" ? { kind: "destroy" } : removalReason(planning, instance);
 }
 
-/** A step's instance goes because its host left the circuit, or because the step or its key did. */
+/**
+ * Determines whether an instance is deleted because its host left the circuit, or because the step or its key was
+ * removed.
+ */
 function removalReason({ loaded, planned }: Planning, { resource, subject }: Refreshed): Reason {
   if (!loaded.resources.has(resource)) return { kind: "removed" };
   const hostStays = planned.get(resource)?.some((other) => other.subject.host === subject.host) ?? false;
   return instanceRemovalReason(loaded, subject, hostStays);
 }
 
-/** What is only forgotten: because a `removed` block says so, or because its host is gone and that may be. */
+/**
+ * Turns a deletion into a removal from the state only, if a `removed` block requests that, or if the removed host is
+ * unreachable and the circuit sets `on_host_gone = "forget"`.
+ */
 function withLeftBehind(
   planning: Planning,
   removed: readonly DeclaredRemoval[],
@@ -90,11 +98,13 @@ const kept = (instance: PlannedInstance, keeps: KeptBecause): PlannedInstance =>
   decision: { ...instance.decision, keeps },
 });
 
-/** Whether an instance's host was taken out of the configuration and did not answer. */
+/**
+ * Checks whether an instance is being deleted from a host that was removed from the configuration and is unreachable.
+ */
 export const isOnGoneHost = ({ subject, existing, decision }: PlannedInstance): boolean =>
   goesWithItsHost({ host: subject.host, unread: existing?.unread, decision });
 
-/** {@link isOnGoneHost}, of what a plan says of an instance. */
+/** Performs the check of {@link isOnGoneHost} on a planned change. */
 export const goesWithItsHost = ({
   host,
   unread,
@@ -105,15 +115,19 @@ export const goesWithItsHost = ({
   action === "delete" &&
   reasons.some(({ kind }) => kind === "host_removed" || kind === "removed");
 
-/** What the circuit of an instance says in `on_host_gone`. */
+/** Checks whether the instance's circuit sets `on_host_gone = "forget"`. */
 export const forgetsGoneHosts = ({ circuits }: Pick<Loaded, "circuits">, { circuit }: Subject): boolean =>
   circuit !== undefined && circuits.get(circuit)?.circuit.onHostGone === "forget";
 
-/** @param forgets as {@link forgetsGoneHosts} returns */
+/**
+ * Returns the warning for a removed host that is unreachable.
+ *
+ * @param forgets the result of {@link forgetsGoneHosts}
+ */
 export const aboutGoneHost = (subject: Subject, forgets: boolean): Diagnostic =>
   forgets ? hostForgotten(subject) : hostGone(subject);
 
-/** What can be done about a host that is not there any more. */
+/** Returns the sentences that explain how to deal with a removed host that is unreachable. */
 export const goneHostAdvice = ({ host, circuit }: Subject): string =>
   `Make ${host} reachable for one more apply. If the host no longer exists, remove its objects from the state with conn3x state rm, with a removed block that sets destroy = false, or with on_host_gone = "forget" in circuit ${circuit}.`;
 
@@ -134,8 +148,9 @@ const hostForgotten = (subject: Subject): Diagnostic =>
   );
 
 /**
- * Returns an error for each circuit of the root module that has no `hosts` but has instances to delete. Such a circuit is
- * valid as a module, so deleting that line by mistake would otherwise remove everything from the hosts.
+ * Returns an error for each circuit in the root module that has no `hosts` but has instances to delete. A circuit
+ * without `hosts` is a valid circuit module, so deleting that line by mistake would otherwise destroy all of its
+ * objects.
  */
 export const lostHosts = (
   { circuits }: Pick<Configuration, "circuits">,

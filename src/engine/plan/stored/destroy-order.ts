@@ -1,6 +1,4 @@
-/**
- * @module The order of deletions: the reverse of the order of creation.
- */
+/** @module Orders deletions in the reverse of the creation order. */
 
 import { groupBy } from "../../../values/group-by.ts";
 import type { Loaded } from "../../evaluate/load.ts";
@@ -8,7 +6,7 @@ import { type Dependencies, dependencyOrder } from "../../graph/order.ts";
 import { storedDependencies } from "../../state/stored-dependencies.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
-/** The instances with dependents first. */
+/** Sorts instances for deletion, so that dependents come before their dependencies. */
 export function destroyOrder(
   instances: readonly PlannedInstance[],
   loaded: Loaded,
@@ -17,7 +15,7 @@ export function destroyOrder(
   return destroyedResources(byResource, loaded).flatMap((resource) => byResource.get(resource)!);
 }
 
-/** For each resource that is to lose instances the resources that must lose theirs before. */
+/** Maps each resource with planned deletions to the resources whose instances must be deleted first. */
 export function destroyDependencies(
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
   loaded: Loaded,
@@ -27,7 +25,7 @@ export function destroyDependencies(
   const before = new Map<string, string[]>(order.map((resource) => [resource, []]));
   for (const [resource, dependencies] of whatCameBefore(byResource, loaded)) {
     for (const dependency of dependencies) {
-      // Where state and configuration contradict each other, the order has decided.
+      // If the state and the configuration conflict, only the dependencies that agree with the computed order are kept.
       if ((position.get(dependency) ?? -1) > position.get(resource)!) before.get(dependency)!.push(resource);
     }
   }
@@ -43,7 +41,9 @@ const destroyedResources = (
   loaded: Loaded,
 ): readonly string[] => [...dependencyOrder(whatCameBefore(byResource, loaded)).names].reverse();
 
-/** As the state remembers it, and as the configuration says now. */
+/**
+ * Returns the creation dependencies between the given resources, merged from the state and the current configuration.
+ */
 function whatCameBefore(
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
   loaded: Loaded,
@@ -54,7 +54,8 @@ function whatCameBefore(
     const all = new Set(loaded.resources.get(resource)?.allAfter);
     const stored = new Set(instances.flatMap(({ existing }) => existing?.stored.dependencies ?? []));
     for (const name of [...stored].flatMap((dependency) => meant(resource, dependency))) {
-      // Where the order was reversed since, as for a handler that a step waits for, both together would be a cycle.
+      // A stored dependency is dropped if the configuration has since reversed it (as when a step now waits for a
+      // handler), because keeping both would form a cycle.
       if (!all.has(name) && !loaded.resources.get(name)?.allAfter.includes(resource)) all.add(name);
     }
     dependencies.set(

@@ -1,6 +1,6 @@
 /**
- * @module `import` blocks: what is on a host already becomes an instance. It is taken into the state that is planned
- * with, as if it had always been there, and read like everything else.
+ * @module Implements `import` blocks. An imported object is added to a working copy of the state before planning, and
+ * is then refreshed like any other stored instance.
  */
 
 import { type Address, type Import, readAddress } from "../../../compiler/index.ts";
@@ -39,26 +39,29 @@ import { State, type StateInstance } from "../../state/state.ts";
 import { storedInstance } from "../../state/stored-object.ts";
 import { configuredLogins, type Logins } from "../logins.ts";
 
-/** An object to import. */
+/** An existing object to import, and the instance that will manage it. */
 export interface ImportTarget {
-  /** Address of the resource. */
+  /** The address of the target resource. */
   readonly resource: string;
   readonly key: InstanceKey;
   readonly id: string;
-  /** Range of the block. Absent: from the command line. */
+  /** The source range of the `import` block. It is absent for an import from the command line. */
   readonly range?: SourceRange;
 }
 
-/** Import targets by address of the instance. */
+/** The import targets, indexed by instance address. */
 export type Imports = ReadonlyMap<string, ImportTarget>;
 
 export interface StateWithImports {
-  /** A copy when something was imported, else the state itself. */
+  /** A copy of the state that includes the imported instances, or the original state if no import was needed. */
   readonly state: State;
   readonly imports: Imports;
 }
 
-/** The imports of the root module's blocks. Reports errors in them. */
+/**
+ * Evaluates the root module's `import` blocks and reports invalid ones. If `unknown` is "passed", imports with unknown
+ * keys or IDs are skipped instead of reported.
+ */
 export function importTargets(
   loaded: Loaded,
   problems: Problems,
@@ -88,16 +91,16 @@ export function importTargets(
   return [...found.values()];
 }
 
-/** Reports what is wrong with imports as far as it is known without a state and without a host. */
+/** Validates `import` blocks without reading the state or contacting any host. */
 export function checkImports(loaded: Loaded, problems: Problems): void {
   const targets = importTargets(loaded, problems, "passed");
-  // What the text has errors in may be what is to be imported.
+  // A target may appear to be missing only because its declaration failed to compile.
   if (hasErrors(loaded.configuration.diagnostics)) return;
   for (const target of targets)
     if (!loaded.resources.has(target.resource)) problems.report(notConfigured(target));
 }
 
-/** Whether it is not known for which keys something is imported. */
+/** Checks whether the `for_each` of an `import` block is not fully known. */
 function isOpen({ forEach }: Import, scope: Scope): boolean {
   const value = forEach && evaluate(forEach, scope).value;
   return value !== undefined && !isWhollyKnown(value);
@@ -136,7 +139,10 @@ const instanceAt = ({ modules }: Address, { key, ...name }: NonNullable<Address[
   key,
 });
 
-/** Imports what is not in the state yet: what is there was imported by an earlier run. */
+/**
+ * Imports the targets into a copy of the state. Targets that are already in the state were imported by an earlier run
+ * and are skipped.
+ */
 export async function takeInImports(
   state: State,
   targets: readonly ImportTarget[],
@@ -164,7 +170,7 @@ export async function takeInImports(
   return { state: taking, imports };
 }
 
-/** The instance as it is to be stored; undefined where there were errors. */
+/** Imports one object through the provider. Returns the instance to store, or undefined if errors were reported. */
 export async function imported(
   target: ImportTarget,
   loaded: Loaded,
@@ -189,17 +195,20 @@ export async function imported(
   return asStored(first, key, configured);
 }
 
-/** The login of the host that the id of an import names, as far as the configuration has it. */
+/**
+ * Returns the configured login for the host that an import ID names, or the target instance's login if the ID names no
+ * host.
+ */
 export function importLogin({ resource, key, id }: ImportTarget, logins: Logins): Value | undefined {
   const own = logins.of(resource, key);
   const named = namedTarget(id);
   if (named === undefined) return own;
   const host = logins.ofHost(named.circuit, named.host);
-  // A step may log in as another user than the first one.
+  // The target's own login is preferred, because its step may log in as a different user than the circuit's first step.
   return own !== undefined && host !== undefined && endpointOf(own) === endpointOf(host) ? own : host;
 }
 
-/** The error for an object on another host than the one that it is configured for. */
+/** Returns a warning if the imported object is on a different host than the target instance is configured for. */
 export function fromElsewhere(
   { resource, key }: ImportTarget,
   logins: Logins,
@@ -237,7 +246,10 @@ function asStored(
   });
 }
 
-/** What was to be imported and is nothing that the configuration has: it would be deleted at once. */
+/**
+ * Returns the error for an import target that is not in the configuration. Such an object would be deleted immediately
+ * after the import.
+ */
 export function notConfigured({ resource, key, range }: ImportTarget): Diagnostic {
   const address = instanceAddress(resource, key);
   return errorDiagnostic(

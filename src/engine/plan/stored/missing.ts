@@ -1,7 +1,7 @@
 /**
- * @module Objects that are configured and not in the state. A refresh takes what is gone from its host out of the state, as
- * OpenTofu does, and afterwards it looks like an object that was never applied. `drift` names both, as the plan does: otherwise
- * one refresh would hide a deleted file from it for good.
+ * @module Finds the objects that are configured but not in the state. As in OpenTofu, a refresh removes a vanished
+ * object from the state, after which it is indistinguishable from an object that was never applied. The `drift` command
+ * reports both cases, as a plan does. Otherwise a single refresh would permanently hide a deleted file from it.
  */
 import { fieldsOf } from "../../../revision/proposal.ts";
 import { skips } from "../../../revision/skip.ts";
@@ -14,13 +14,13 @@ import type { Plan, PlannedChange } from "../../plan.ts";
 import { markedObject } from "../planned-instance.ts";
 import { type ConfiguredInstance, configuredInstances } from "./configured-instances.ts";
 
-/** Whether a configured instance is chosen and not stored, also once `moved` blocks are followed. */
+/** Checks whether a configured instance is selected but is not in the state, even after `moved` blocks are applied. */
 export type IsMissing = (resource: string, subject: Subject) => boolean;
 
 /**
- * Adds a change with the reason `create` and no action for each of them, at its position among the steps. No host is asked.
+ * Adds an entry with the reason `create` and no action for each missing instance, in step order. No host is contacted.
  *
- * @param plan of mode `refresh-only`
+ * @param plan a refresh-only plan
  */
 export function withMissing(plan: Plan, loaded: Loaded, isMissing: IsMissing): Plan {
   const instances = configuredInstances(plan, loaded);
@@ -36,7 +36,10 @@ export function withMissing(plan: Plan, loaded: Loaded, isMissing: IsMissing): P
 const hasObjects = ({ resource: { mode, origin }, type }: LoadedResource): boolean =>
   mode !== "data" && origin?.kind !== "facts" && isObservable(type.schema);
 
-/** Undefined where its `when` is false, or only another engine can evaluate it. */
+/**
+ * Returns the plan entry for a missing instance, or undefined if its `when` is false or the embedded engine cannot
+ * evaluate its configuration.
+ */
 function missingChange({
   resource: { resource, type },
   key,

@@ -1,6 +1,4 @@
-/**
- * @module Hosts whose address changed since their instances were made.
- */
+/** @module Detects hosts whose address has changed since their instances were created. */
 
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type Endpoint, endpointOf, endpointText } from "../../../host/login/index.ts";
@@ -10,13 +8,13 @@ import type { Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
 import type { Subject } from "../../evaluate/resources/subject.ts";
 
-/** Where a stored object is, when that is not where it is configured. */
+/** Returns the endpoint of a stored object if it differs from the configured endpoint, and undefined otherwise. */
 export function movedFrom(stored: Value, configured: Value | undefined): Endpoint | undefined {
   const [old, now] = [endpointOf(getPath(stored, at("ssh"))), endpointOf(configured)];
   return old !== undefined && now !== undefined && old !== now ? old : undefined;
 }
 
-/** An instance that may have been made elsewhere than its host is configured to be now. */
+/** An instance whose host may have a different address now than when the instance was created. */
 interface MovedInstance {
   readonly subject: Subject;
   /** The configured `ssh` block. */
@@ -24,7 +22,10 @@ interface MovedInstance {
   readonly movedFrom: Endpoint | undefined;
 }
 
-/** A warning that the object at the old location is no longer managed; undefined for what did not move. */
+/**
+ * Returns a warning that the object at the host's old address is no longer managed. Returns undefined for a handler, or
+ * if the address has not changed.
+ */
 export function leftBehind({ subject, login, movedFrom }: MovedInstance): Diagnostic | undefined {
   if (movedFrom === undefined || subject.role === "handler") return undefined;
   const { host } = subject;

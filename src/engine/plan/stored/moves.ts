@@ -1,6 +1,4 @@
-/**
- * @module `moved` blocks: gives stored instances their new addresses.
- */
+/** @module Applies `moved` blocks, which give stored instances new addresses. */
 
 import type { Address, Configuration, Moved, Resource } from "../../../compiler/index.ts";
 import type { Report } from "../../../diagnostics/diagnostic.ts";
@@ -23,34 +21,37 @@ import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
 import type { Problems } from "../../evaluate/problems.ts";
 import { State, type StateResource } from "../../state/state.ts";
 
-/** The old address of a moved instance, and the new one. */
+/** The old and new address of a moved instance. */
 export interface MovedInstance {
   readonly from: { readonly resource: string; readonly key: InstanceKey };
   readonly to: ResourceName & { readonly key: InstanceKey };
 }
 
-/** By the address that the instance has now. */
+/** The moved instances, indexed by their new address. */
 export type Moves = ReadonlyMap<string, MovedInstance>;
 
 export interface MovedState {
-  /** A copy when something moved, else the state itself. */
+  /** A copy of the state with the moves applied, or the original state if nothing moved. */
   readonly state: State;
   readonly moves: Moves;
 }
 
-/** A block, and where it stands: its addresses are seen from every instance of that module. */
+/** A `moved` block and the module that contains it. Its addresses are relative to each instance of that module. */
 export interface DeclaredMove extends Moved {
-  /** Names of the calls that lead there; empty for the root module. */
+  /** The names of the module calls that lead to the block's module. It is empty for the root module. */
   readonly path: readonly string[];
 }
 
-/** The blocks of a configuration and of the modules that it calls. */
+/** Returns the `moved` blocks of a configuration and of all its child modules. */
 export const movesOf = (configuration: Configuration): readonly DeclaredMove[] =>
   [...configurationsOf(configuration)].flatMap(({ configuration: { moved }, path }) =>
     moved.map((block) => ({ ...block, path })),
   );
 
-/** Blocks are followed again and again, so that a chain of them ends where it leads. */
+/**
+ * Applies `moved` blocks to a copy of the state. The blocks are applied repeatedly, so that a chain of moves reaches
+ * its final address.
+ */
 export function followMoves(state: State, moved: readonly DeclaredMove[], problems: Problems): MovedState {
   let moving: State | undefined;
   const moves = new Map<string, MovedInstance>();
@@ -69,7 +70,10 @@ export function followMoves(state: State, moved: readonly DeclaredMove[], proble
   return { state: moving ?? state, moves };
 }
 
-/** Some of what moves, with what blocks it: the rest stays where it is stored. */
+/**
+ * Applies only the selected moves, plus any moves that are needed to free their target addresses. All other instances
+ * keep their stored address.
+ */
 export function onlyMoves(state: State, moves: Moves, isMeant: (move: MovedInstance) => boolean): MovedState {
   const byOrigin = new Map(
     [...moves].map(([to, move]) => [instanceAddress(move.from.resource, move.from.key), { to, move }]),
@@ -88,8 +92,8 @@ export function onlyMoves(state: State, moves: Moves, isMeant: (move: MovedInsta
 }
 
 /**
- * As in OpenTofu: where `count` was added or taken away, the only instance and the one with the number 0 are the same; of
- * a resource and of a module.
+ * Applies the implicit moves that result from adding or removing `count` on a resource or module. As in OpenTofu, the
+ * single instance and the instance with index 0 are treated as the same object.
  */
 export function followCounts(
   { state, moves }: MovedState,
@@ -113,14 +117,19 @@ export function followCounts(
   return { state: moving ?? state, moves: now };
 }
 
-/** The key that an instance has where its resource has a `count`, or has none. */
+/**
+ * Converts a stored key to match the resource's current `count`: no key becomes 0 if `count` is set, and 0 becomes no
+ * key if it is not.
+ */
 function keyByCount({ forEach, count }: Pick<Resource, "forEach" | "count">, key: InstanceKey): InstanceKey {
   if (forEach !== undefined) return key;
   if (count !== undefined) return key ?? 0;
   return key === 0 ? undefined : key;
 }
 
-/** The address with one module's key in the other form: `module.a` and `module.a[0]`. */
+/**
+ * Returns the variants of an address in which one module is switched between the forms `module.a` and `module.a[0]`.
+ */
 function withOtherCounts(address: string): readonly string[] {
   if (!address.startsWith("module.")) return [];
   const parsed = parseAddress(address);
@@ -131,14 +140,17 @@ function withOtherCounts(address: string): readonly string[] {
   });
 }
 
-/** Keys of a resource's instances, also of those of which only old objects are left: as in OpenTofu, these move, too. */
+/**
+ * Returns the instance keys of a stored resource, including keys that have only deposed objects. As in OpenTofu,
+ * deposed objects are moved too.
+ */
 const keysOf = (resource: StateResource | undefined): ReadonlySet<InstanceKey> =>
   new Set([
     ...(resource?.instances.keys() ?? []),
     ...[...(resource?.deposed?.values() ?? [])].map(({ key }) => key),
   ]);
 
-/** The stored instances that a block moves. */
+/** Returns the moves that one block causes in the state, and reports moves whose target address is occupied. */
 function stepsOf(block: DeclaredMove, state: State, report: Report): readonly MovedInstance[] {
   const { from, to, range } = block;
   if (from.resource?.type !== to.resource?.type) {
@@ -162,15 +174,17 @@ function stepsOf(block: DeclaredMove, state: State, report: Report): readonly Mo
   return steps;
 }
 
-/** Whether a block is about instances of a resource: a look before each of them is looked at. */
+/**
+ * Checks whether a block could apply to a resource. This cheap test avoids examining each of the resource's instances.
+ */
 const mayBeMeant = ({ from: { resource } }: DeclaredMove, { type, name }: InstanceAddress): boolean =>
   resource === undefined || (resource.type === type && resource.name === name);
 
-/** Whether an address is one that a block moves from. */
+/** Checks whether an address matches the `from` of a `moved` block. */
 export const isMovedFrom = (block: DeclaredMove, address: InstanceAddress): boolean =>
   mayBeMeant(block, address) && newAddress(block, address) !== undefined;
 
-/** Whether an address is one that a block moves to. */
+/** Checks whether an address matches the `to` of a `moved` block. */
 export const isMovedTo = ({ from, to, hosts, ...block }: DeclaredMove, address: InstanceAddress): boolean =>
   isMovedFrom(
     {
@@ -182,7 +196,7 @@ export const isMovedTo = ({ from, to, hosts, ...block }: DeclaredMove, address: 
     address,
   );
 
-/** The address that a block gives an instance; undefined for one that it does not mean. */
+/** Returns the new address that a block assigns to an instance, or undefined if the block does not apply to it. */
 function newAddress(
   { from, to, path, hosts }: DeclaredMove,
   address: InstanceAddress,
@@ -194,7 +208,7 @@ function newAddress(
     const { resource } = from;
     if (inside.length !== from.modules.length || !samePath(from.modules, inside)) return undefined;
     if (hosts !== undefined) return onRenamedHost(address, hosts);
-    // Neither has a key: the resource moves with all of its instances.
+    // If neither address has a key, the resource moves with all of its instances.
     const whole = resource.key === undefined && to.resource.key === undefined;
     if (!whole && resource.key !== address.key) return undefined;
     return {
@@ -218,7 +232,10 @@ function newAddress(
   };
 }
 
-/** Of a step or module with keys of its own: instances in a state, which are found nowhere else. */
+/**
+ * Renames the host in an instance key, or returns undefined if the instance is on another host. This is needed for
+ * steps and modules with their own `for_each`, whose old keys are recorded only in the state.
+ */
 function onRenamedHost(
   address: InstanceAddress,
   { from, to }: NonNullable<Moved["hosts"]>,
@@ -228,7 +245,7 @@ function onRenamedHost(
   return host === from ? { ...address, key: hostKeyText({ host: to, own }) } : undefined;
 }
 
-/** Whether a path begins with these steps. */
+/** Checks whether a module path starts with the given steps. */
 const samePath = (steps: readonly ModuleStep[], path: readonly ModuleStep[]): boolean =>
   steps.every(({ name, key }, at) => path[at]?.name === name && path[at]?.key === key);
 

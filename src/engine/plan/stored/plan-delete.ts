@@ -1,6 +1,4 @@
-/**
- * @module Decides about the deletion of one instance.
- */
+/** @module Plans the deletion of one instance. */
 
 import type { Provider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -16,9 +14,9 @@ import type { PlannedInstance } from "../planned-instance.ts";
 import type { Refreshed } from "./refresh.ts";
 
 /**
- * Plans the end of an instance, or of an old object of one.
+ * Plans the deletion of an instance or of one of its deposed objects. Returns undefined if errors were reported.
  *
- * @param forgets whether what is on the host stays, whatever the instance says itself
+ * @param forgets whether to leave the object on the host, regardless of the instance's own settings
  */
 export async function planDelete(
   refreshed: Refreshed,
@@ -32,7 +30,7 @@ export async function planDelete(
   const nothing = nullValue(object.type);
   const body = loaded?.resource.body;
   const report = reporter(problems, subject, body, loaded?.resource.range);
-  // An old object's end was decided when it was replaced.
+  // `prevent_destroy` does not apply to a deposed object, because its deletion was approved when it was replaced.
   if (loaded?.lifecycle.preventDestroy && refreshed.stored.deposed === undefined) {
     report([destroyPrevented(subject, "destroyed")]);
     return undefined;
@@ -66,7 +64,11 @@ export async function planDelete(
   };
 }
 
-/** @param what would become of it */
+/**
+ * Returns the error for a change that `prevent_destroy` forbids.
+ *
+ * @param outcome the word for the change in the message: "destroyed" or "replaced"
+ */
 export const destroyPrevented = (subject: Subject, what: string): Diagnostic =>
   errorDiagnostic(
     "destroy-prevented",

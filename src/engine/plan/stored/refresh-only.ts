@@ -1,6 +1,4 @@
-/**
- * @module A plan that only updates the state from the hosts.
- */
+/** @module Builds a refresh-only plan, which updates the state from the hosts without changing them. */
 import { differences } from "../../../revision/compare.ts";
 import { isNull } from "../../../values/value.ts";
 import type { Loaded } from "../../evaluate/load.ts";
@@ -10,13 +8,13 @@ import { type PlannedInstance, plannedChange } from "../planned-instance.ts";
 import { goneFrom } from "../verdict.ts";
 import { type Refreshed, type RefreshedInstances, stateChanged } from "./refresh.ts";
 
-/** What differs from the state is shown as drift; nothing is planned. */
+/** Builds a plan without actions that shows every difference between the hosts and the state as drift. */
 export function refreshOnlyPlan(
   refreshed: RefreshedInstances,
   loaded: Loaded,
   diagnostics: Plan["diagnostics"],
 ): Plan {
-  // In the order of the steps, not in that of the state.
+  // The changes are listed in step order instead of state order.
   const resources = new Set([...loaded.resources.keys(), ...refreshed.keys()]);
   const all = [...resources].flatMap((address) => [...(refreshed.get(address)?.values() ?? [])]);
   return {

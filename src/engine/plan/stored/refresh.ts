@@ -1,6 +1,6 @@
 /**
- * @module Reads stored instances from their hosts: all in the same tick, so that each host
- * is asked once.
+ * @module Refreshes stored instances from their hosts. All reads start in the same tick, so that each host receives a
+ * single request.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -31,38 +31,41 @@ import { loginKey, type Share, sharedValues, withSharedLogin } from "../objects/
 import type { Imports } from "./imports.ts";
 import { movedFrom } from "./moved-host.ts";
 
-/** One stored instance after a read. */
+/** A stored instance together with the result of reading it from its host. */
 export interface Refreshed {
   readonly subject: Subject;
-  /** Address of its resource. */
+  /** The address of the instance's resource. */
   readonly resource: string;
   readonly key: InstanceKey;
   readonly type: LoadedType;
   readonly stored: StateInstance;
-  /** The object in the state, in today's schema. Without marks, as all objects here. */
+  /** The object from the state, upgraded to the current schema. Like all objects in this type, it is unmarked. */
   readonly before: Value;
-  /** The object as the read left it; null when it is gone from its host. */
+  /** The object after the refresh, or null if it no longer exists on the host. */
   readonly object: Value;
   readonly private: Uint8Array;
-  /** The `ssh` block that its host is configured with, where it can be known before anything is planned. */
+  /** The currently configured `ssh` block for the host, or undefined if it cannot be evaluated before planning. */
   readonly login: Value | undefined;
-  /** Where the stored object is sensitive. */
+  /** The sensitive paths of the stored object. */
   readonly marks: readonly MarkedPath[];
-  /** Where it was made, when its host is configured to be somewhere else now. */
+  /** The endpoint at which the object was created, if the host's configured address has changed since then. */
   readonly movedFrom: Endpoint | undefined;
-  /** Whether the host was asked and did not say: what is stored stands for it. Not where there is nothing to ask. */
+  /**
+   * Whether the stored object is used in place of a fresh read, because the read was skipped or the host did not
+   * respond. A handler has nothing to read and does not count as unread.
+   */
   readonly unread: boolean;
-  /** Whether it was to be read and could not be. */
+  /** True if a read was attempted but the host was unreachable. */
   readonly unreached?: true;
-  /** The id that it is imported by, where this run does so. */
+  /** The import ID, if this run imports the instance. */
   readonly importing?: string | undefined;
-  /** What its host calls the object, where that is another name than the stored one. */
+  /** The names that the host uses for the object, if they differ from the stored name. */
   readonly realNames?: RealNames;
-  /** The drift that the read described in the host's terms. */
+  /** The kind-specific description of the drift that the read found. */
   readonly differences?: Differences;
-  /** For an object that is gone: whether another machine is at its host's address now. */
+  /** True if the object is gone because a different machine now has the host's address. */
   readonly rebuilt?: true;
-  /** Whether the state is to be written again even when nothing else happens to the instance. */
+  /** Whether the instance must be written to the state even if the plan has no action for it. */
   readonly changed: boolean;
 }
 
@@ -71,23 +74,26 @@ export type RefreshedInstances = ReadonlyMap<string, ReadonlyMap<InstanceKey, Re
 export interface RefreshOptions {
   readonly loaded: Loaded;
   readonly provider: Provider;
-  /** By address: what is stored. */
+  /** The stored resources to refresh, indexed by address. */
   readonly resources: ReadonlyMap<string, StateResource>;
-  /** What is read: of the rest the stored objects stand for the hosts' (C12). */
+  /** Checks whether an instance should be read from its host. All other instances keep their stored objects (C12). */
   readonly reads: (resource: string, subject: Subject) => boolean;
   readonly logins: Logins;
-  /** What this run imports: it is in no state yet. */
+  /** The instances that this run imports, which are not in any saved state yet. */
   readonly imports?: Imports;
-  /** Whether all of it is to end: it is looked for where it was made then, wherever its host is configured to be. */
+  /**
+   * Whether all instances are being destroyed. If so, each object is read at the address where it was created, even if
+   * the host's configured address has changed.
+   */
   readonly ends?: boolean;
   readonly events: EventSink;
-  /** Shared by reads whose questions are to travel together. */
+  /** The host concurrency limiter. Refreshes that share it send their queries for a host together. */
   readonly window?: HostWindow;
-  /** Shared with the plan, whose logins are then the very same. */
+  /** The login interner. Sharing it with the planner lets refreshed and planned objects use the same login values. */
   readonly share?: Share;
 }
 
-/** Reads everything that is stored. By address of the resource, then by key. */
+/** Refreshes all stored instances and returns them indexed by resource address and instance key. */
 export async function refresh(options: RefreshOptions, problems: Problems): Promise<RefreshedInstances> {
   const refreshed = new Map<string, Map<InstanceKey, Refreshed>>();
   for (const instance of await refreshEach(options, ({ instances }) => instances.values(), problems)) {
@@ -97,7 +103,7 @@ export async function refresh(options: RefreshOptions, problems: Problems): Prom
   return refreshed;
 }
 
-/** Reads the old objects that are still to be deleted. */
+/** Refreshes the deposed objects that are still waiting to be deleted. */
 export const refreshDeposed = (options: RefreshOptions, problems: Problems): Promise<readonly Refreshed[]> =>
   refreshEach(options, ({ deposed }) => deposed?.values() ?? [], problems);
 
@@ -165,7 +171,10 @@ function unreadInstance(
   };
 }
 
-/** Whether the order that the configuration gives the resource is another than the stored one, which destroys go by. */
+/**
+ * Checks whether the stored dependencies or `create_before_destroy` differ from the configuration. The stored values
+ * must be kept current because they determine the destroy order.
+ */
 const isStoredOtherwise = (stored: StateInstance, configured: LoadedResource | undefined): boolean =>
   configured !== undefined &&
   (stored.createBeforeDestroy !== configured.createBeforeDestroy ||
@@ -173,7 +182,7 @@ const isStoredOtherwise = (stored: StateInstance, configured: LoadedResource | u
 
 const pathsOf = memoize((marks: readonly MarkedPath[]) => marks.map(({ path }) => formatPath(path)));
 
-/** What is stored as sensitive, and what the schema says is so. */
+/** Merges the sensitive paths recorded in the state with those that the schema defines. */
 function storedMarks(sensitive: readonly MarkedPath[], text: string): readonly MarkedPath[] {
   const stored = readSensitivePaths(text);
   if (stored.length === 0) return sensitive;
@@ -199,7 +208,7 @@ async function readInstance(
   });
   const reported = withoutSecrets(response.diagnostics, before, unread.marks);
   events({ kind: "refresh_complete", subject, id: isNull(response.state) ? undefined : id, at: now() });
-  // That its host is configured to be elsewhere is reported by itself.
+  // If the host's address has changed, a different machine is expected, and a separate warning covers that case.
   if (response.rebuilt !== true || unread.movedFrom === undefined)
     problems.reportAll(reported.map((diagnostic) => onHost(diagnostic, subject)));
   if (hasErrors(response.diagnostics)) return undefined;
@@ -209,14 +218,14 @@ async function readInstance(
   }
   const same = valuesEqual(response.state, before);
   const samePrivate = sameBytes(response.private, unread.private);
-  // What is stored is somewhere else, and stays stored until it is made here.
+  // The stored object is at the host's old address. It stays in the state until it has been created at the new address.
   if (isNull(response.state) && unread.movedFrom !== undefined) {
     return { ...unread, object: response.state, unread: false };
   }
   return {
     ...unread,
     ...(response.rebuilt === true ? { rebuilt: true } : {}),
-    // The same object where nothing differs: thousands of them are kept.
+    // Reusing the stored object when nothing differs saves memory with thousands of instances.
     object: same ? before : response.state,
     unread: response.unread === true,
     ...(response.unread === true ? { unreached: true } : {}),
@@ -227,7 +236,10 @@ async function readInstance(
   };
 }
 
-/** About a host rather than one of its instances: a host that does not answer is reported once (C12). */
+/**
+ * Attributes a diagnostic to the host instead of the instance, unless it concerns an attribute. An unreachable host is
+ * then reported only once (C12).
+ */
 function onHost(diagnostic: Diagnostic, subject: Subject): Diagnostic {
   const { host, ...instance } = concerned(subject);
   if (diagnostic.attribute !== undefined || host === undefined) return { ...instance, ...diagnostic };
@@ -254,7 +266,7 @@ const unknownType = (address: string): Diagnostic => ({
   address,
 });
 
-/** Whether the hosts have something else than the state says. */
+/** Checks whether any refreshed object differs from its stored version. */
 export function stateChanged(refreshed: RefreshedInstances): boolean {
   for (const instances of refreshed.values()) {
     for (const { before, object } of instances.values())

@@ -1,8 +1,9 @@
 /**
- * @module `moved` and `removed` blocks about what is still configured: an error, as in OpenTofu and Terraform. Followed,
- * the one would give an object away and have it made anew, and the other would mean nothing.
- * Source: what `plan` of OpenTofu 1.12 and Terraform 1.11 says ("Moved object still exists", "Removed resource still
- * exists").
+ * @module Rejects `moved` and `removed` blocks that refer to an instance which is still configured, as OpenTofu and
+ * Terraform do. Such a `moved` block would cause the object to be created again, and such a `removed` block would have
+ * no effect.
+ * Source: the errors "Moved object still exists" and "Removed resource still exists" from `plan` in OpenTofu 1.12 and
+ * Terraform 1.11.
  */
 import { fileAndLine } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -13,7 +14,10 @@ import type { Planning } from "../planning.ts";
 import { isRemoved, removalsOf } from "./declared-removals.ts";
 import { type DeclaredMove, isMovedFrom, isMovedTo, movesOf } from "./moves.ts";
 
-/** One for each block as it is written, at the first instance that it is wrong about: in a circuit it moves many. */
+/**
+ * Returns one error for each `moved` or `removed` block that refers to a configured instance. The error names only the
+ * first match, because a block in a circuit covers many instances.
+ */
 export function stillConfigured({ loaded, planned }: Planning): readonly Diagnostic[] {
   const moves = movesOf(loaded.configuration);
   const removals = removalsOf(loaded.configuration);
@@ -33,7 +37,10 @@ export function stillConfigured({ loaded, planned }: Planning): readonly Diagnos
   return [...new Map(found.reverse().map((one) => [one.range, one])).values()].reverse();
 }
 
-/** Unlike other engines: what is moved on may have left its name to something else that is moved. */
+/**
+ * Checks whether a block moves an address away and no other block moves an object to it. Unlike OpenTofu and Terraform,
+ * this allows another moved object to reuse the address.
+ */
 const isGivenAway = (
   block: DeclaredMove,
   moves: readonly DeclaredMove[],
