@@ -77,7 +77,10 @@ import { templateStep } from "./files/template/template.ts";
 import { factsData } from "./data/sources/facts.ts";
 import { fileData } from "./data/sources/file.ts";
 
-/** An `id` reveals the settings that it is made of, so it is as sensitive as they are. */
+/**
+ * Returns the kind with its `id` marked as revealing the settings that it is built from, so that it inherits their
+ * sensitivity.
+ */
 function withShownId<K extends Kind>(kind: K): K {
   const { schema } = kind;
   const id = { ...schema.attributes.id!, reveals: kind.id.from };
@@ -162,11 +165,11 @@ const registered = new Map<string, Kind>(
     customKind,
     customFactsKind,
     httpRequestKind,
-    // Control of a run
+    // Run control
     assertKind,
     waitForKind,
     rebootKind,
-    // Behind `host.facts`
+    // The kind that implements `host.facts`
     factsKind,
     // Handlers
     serviceActionKind,
@@ -174,27 +177,33 @@ const registered = new Map<string, Kind>(
   ].map((kind) => [kind.type, withShownId(kind)]),
 );
 
-/** The kinds of this process by resource type: `conn3x_file`. */
+/** All registered kinds, keyed by resource type (such as `conn3x_file`). */
 export const kinds: ReadonlyMap<string, Kind> = registered;
 
-/** All that can be written in a step or handler: the kinds, and `template` after the `file` that it compiles to. */
+/**
+ * Returns every block type that a step or handler can contain: all kinds, plus `template`, which compiles to `file`.
+ */
 export const documentedKinds = (): readonly KindReference[] =>
   [...kinds.values()].flatMap((kind) => (kind.type === templateStep.type ? [kind, templateStep] : [kind]));
 
 let generation = 0;
 
-/** Changes whenever {@link kinds} does, for what is derived from them and kept. */
+/**
+ * Returns a counter that changes whenever {@link kinds} changes. Use it to invalidate caches that are derived from the
+ * kinds.
+ */
 export const kindsGeneration = (): number => generation;
 
 /**
- * Adds a plug-in's kind, before anything asks for kinds: a process works with one configuration directory, and everything in it
- * has the kinds of that.
+ * Registers a kind from a plug-in. Call it before any code reads {@link kinds}. The registry is global because a
+ * process works with only one configuration directory.
  */
 export function addKind(kind: Kind): void {
   registered.set(kind.type, withShownId(kind));
   generation++;
 }
 
+/** Unregisters the kind with the given resource type. */
 export function removeKind(type: string): void {
   registered.delete(type);
   generation++;
@@ -204,7 +213,7 @@ export function removeKind(type: string): void {
 export { decidingRule, type Rule, ruleOf } from "./access/firewall_rule/rule.ts";
 export { factsData, templateStep };
 
-/** The data sources by type: `conn3x_file`. */
+/** All data sources, keyed by type (such as `conn3x_file`). */
 export const dataSources: ReadonlyMap<string, DataSource> = new Map(
   [fileData, commandData, factsData].map((source) => [source.type, source]),
 );

@@ -1,32 +1,37 @@
 /**
- * @module How root runs something as another user on a host: by runuser(1), or by su(1) where that is missing.
+ * @module Builds scripts in which root runs a command as another user, with runuser(1) or, if that is not installed,
+ * su(1).
  */
 import { raw, type Script, script } from "../../host/shell/script.ts";
 
+/** The options of {@link asUser}. */
 export interface AsUser {
-  /** A name, or shell text for one word. */
+  /** The user name, or shell code that expands to a single word. */
   readonly user: string | Script;
-  /** Text for `/bin/sh`. It is an argument, which every user of the host can see. */
+  /** The command for `/bin/sh`. It is passed as an argument, so every user on the host can see it. */
   readonly command: string;
-  /** A builtin that prints the command's standard input: this is how scripts and secrets reach it. */
+  /** A shell builtin that prints the command's standard input. Use it to pass scripts and secrets. */
   readonly input: Script;
   /**
-   * Whether it always gets a session of its own. Otherwise it stays in our process group, which a time limit kills, unless we
-   * have a controlling terminal (sudo's `requiretty`): by that the user could type into root's shell (TIOCSTI, ioctl_tty(2)).
+   * Whether the command always runs in a new session. By default it stays in the caller's process group, so that a
+   * timeout kills it. A new session is still used if there is a controlling terminal (sudo's `requiretty`), because the
+   * user could otherwise inject input into root's shell (TIOCSTI, ioctl_tty(2)).
    */
   readonly ownSession?: boolean;
-  /** Words before the program, such as a call of timeout(1). */
+  /** A command prefix, such as a call to timeout(1). */
   readonly prefix?: Script;
 }
 
-/** Else the user could read from it what is sent to root's shell. */
+/**
+ * Reopens terminal descriptors as write-only, so that the target user cannot read input that is meant for root's shell.
+ */
 const terminalWriteOnly = raw(
   'for c3x_fd in 1 2 3; do [ ! -t $c3x_fd ] || eval "exec $c3x_fd>>/dev/fd/$c3x_fd"; done',
 );
 
 /**
- * Shell text with the status of the command, which inherits no descriptor above 3. It sets the positional parameters, so `user`
- * and `input` must not refer to them.
+ * Returns a script that runs a command as another user and has the command's exit status. The command inherits no file
+ * descriptor above 3. The script overwrites the positional parameters, so `user` and `input` must not refer to them.
  */
 export function asUser({ user, command, input, ownSession, prefix = raw("") }: AsUser): Script {
   const likeSu = script`-s /bin/sh -c ${command} ${user}`;

@@ -3,23 +3,27 @@
  */
 import type { Show } from "../../values/schema/schema.ts";
 
-/** Returns what is wrong with a value, as the rest of a sentence that starts with the setting's name. */
+/**
+ * Validates the value of a setting. Returns undefined if it is valid, or else a message that continues a sentence
+ * starting with the setting's name, such as "must not be empty".
+ */
 export type Check<T> = (value: T, show: Show) => string | undefined;
 
 /**
- * The characters that some program reads as the end of a line. Python's `str.splitlines`, which pip and others use, has the
- * longest list; systemd and the Unicode line breaking rules use parts of it.
+ * Matches every character that some program treats as a line break. The list is that of Python's `str.splitlines`,
+ * which pip and other tools use. systemd and the Unicode line breaking rules use subsets of it.
  */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: these separators are the subject
+// biome-ignore lint/suspicious/noControlCharactersInRegex: The pattern is meant to match control characters.
 const lineBreaks = /[\n\v\f\r\x1c-\x1e\x85\u2028\u2029]/g;
 
-/** Whether any program may read the string as more than one line. */
+/** Checks whether a string contains a character that some program treats as a line break. */
 export const hasLineBreak = (text: string): boolean => text.search(lineBreaks) >= 0;
 
 /**
- * Returns a check that a string matches a pattern. Where the pattern refuses a line feed, it refuses every other line break too.
+ * Returns a check that requires a string to match a pattern. If the pattern rejects a line feed, the check also rejects
+ * all other line break characters.
  *
- * @param expected completes "must be …"
+ * @param expected a description of valid values, which completes the phrase "must be …"
  */
 export const matching =
   (pattern: RegExp, expected: string): Check<string> =>
@@ -28,11 +32,14 @@ export const matching =
       ? undefined
       : `must be ${expected}${show(`, not ${JSON.stringify(value)}`)}`;
 
+/** Rejects a string that contains a line break. */
 export const oneLine: Check<string> = (text) =>
   hasLineBreak(text) ? "must not contain line breaks" : undefined;
 
+/** Requires a single line that is not blank. */
 export const singleLine = matching(/^(?=.*\S).*$/, "a single non-empty line");
 
+/** Returns a check that requires an integer between the given minimum and 2³¹ − 1. */
 export const wholeNumber =
   (least: number): Check<number> =>
   (value) =>
@@ -46,7 +53,11 @@ export const allOf =
   (value, show) =>
     checks.reduce<string | undefined>((problem, check) => problem ?? check(value, show), undefined);
 
-/** Returns the first problem among the parts of a collection. @param part their name in the message, with its article */
+/**
+ * Returns the first problem found among the keys or elements of a collection.
+ *
+ * @param part the noun for one item in the message, including its article, such as "an element"
+ */
 function findInvalidPart(
   part: string,
   values: readonly string[],

@@ -16,12 +16,13 @@ import {
 
 type Comparable<S> = NoInfer<Partial<Planned<S>> | Partial<Desired<S>>>;
 
-/** The comparisons are the same for every setting, so they use this type internally. */
+/** Untyped setting values. The comparisons use this type internally because they treat all settings alike. */
 type AnyValues = Readonly<Record<string, Plain | Ignored | undefined>>;
 
 /**
- * Returns the settings whose value on the host has another meaning. A null setting differs from any value on the host. An ignored
- * setting never differs, and neither does one for which `found` has no value.
+ * Returns the names of the settings whose value on the host is not equivalent to the configured value. A null setting
+ * differs from any non-null value on the host. Ignored settings, and settings that are missing from `found`, never
+ * differ.
  */
 export function differingFrom<S extends SettingDeclarations>(
   declarations: S,
@@ -38,7 +39,10 @@ export function differingFrom<S extends SettingDeclarations>(
     .map(([name]) => name);
 }
 
-/** Like {@link differingFrom}, but skips the settings that are null or unknown, and reads null on the host as the default. */
+/**
+ * Returns the names of the managed settings that differ on the host. Unlike {@link differingFrom}, it skips null and
+ * unknown settings, and treats a null value on the host as the setting's default.
+ */
 export function unmetBy<S extends SettingDeclarations>(
   declarations: S,
   settings: Comparable<S>,
@@ -53,8 +57,8 @@ export function unmetBy<S extends SettingDeclarations>(
 }
 
 /**
- * Returns the result of `read.values` for a kind that leaves unset settings to the host. It has the host's values of the unmet
- * settings, and of the computed and required ones that have no value yet.
+ * Builds the result of `read.values` for a kind that does not manage unset settings. The result contains the host's
+ * value for each managed setting that differs, and for each computed or required setting that is still null.
  */
 export function observedValues<S extends SettingDeclarations>(
   declarations: S,
@@ -70,8 +74,8 @@ export function observedValues<S extends SettingDeclarations>(
 }
 
 /**
- * Returns the result of `read.values` for settings that a host has in several places, such as a file and the running kernel. Each
- * setting gets the value from the first source that differs.
+ * Builds the result of `read.values` for settings that the host stores in several places, such as a file and the
+ * running kernel. Each setting takes its value from the first source that differs from the configuration.
  */
 export const driftedValues = <S extends SettingDeclarations>(
   declarations: S,

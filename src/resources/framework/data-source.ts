@@ -1,5 +1,6 @@
 /**
- * @module The interface of a data source. Like a kind it is pure: `src/core/read/read-data.ts` talks to the host.
+ * @module Defines data sources. Like a kind, a data source performs no I/O. `src/core/read/read-data.ts` runs its
+ * queries on the host.
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -12,38 +13,47 @@ import type { FactQuery } from "./reading.ts";
 import type { CommonDefinition, Explicitness, ReturnedValues } from "./step-definition.ts";
 import type { SettingDeclarations, Settings } from "./typed-settings.ts";
 
-/** `F` are the facts about what is read, `S` its subject. */
+/**
+ * The untyped interface through which the core calls a data source. `F` is the type of its facts and `S` the type of
+ * its query subject.
+ */
 export interface DataSource<F = unknown, S extends Plain = Plain> {
-  /** The first label of its `data` block: `conn3x_file`. */
+  /** The first label of the `data` block, such as `conn3x_file`. */
   readonly type: string;
-  /** HCL, for the reference. */
+  /** An HCL example for the reference documentation. */
   readonly example: string;
   readonly schema: ResourceSchema;
-  /** Checks that types cannot express. Must accept unknown values. */
+  /** Validates rules that the schema cannot express. It must accept unknown values. */
   readonly check?: (config: PlainObject) => readonly Diagnostic[];
   readonly facts: FactQuery<F, S>;
-  /** Returns the operations that follow the query: the user's command, or a refusal. */
+  /** Returns the operations to run after the query, such as the user's command or a refusal. */
   readonly run?: (config: PlainObject, facts: F) => readonly Operation[];
   /**
-   * @param answers of {@link run}, in order
-   * @returns the computed attributes; those that are left out are null
+   * Returns the computed attributes. Omitted attributes are null.
+   *
+   * @param responses the responses to the operations from {@link run}, in order
    */
   readonly result: (config: PlainObject, facts: F, answers: readonly CommandAnswer[]) => PlainObject;
 }
 
-/** The input of the hooks of a data source. */
+/** The request that the hooks of a data source receive. */
 export interface DataRequest<S, F> extends Explicitness<S> {
   readonly settings: Settings<S>;
   readonly facts: F;
 }
 
-/** A data source, as {@link defineDataSource} takes it. The type parameters are those of `StepDefinition`. */
+/**
+ * The definition that is passed to {@link defineDataSource}. The type parameters are the same as for `StepDefinition`.
+ */
 export interface DataSourceDefinition<S, F, Q extends Plain, N extends string> extends CommonDefinition<S> {
   readonly example: string;
   readonly query: FactQuery<F, Q, Settings<NoInfer<S>>>;
-  /** Returns the operations that follow the query, such as the user's command or a refusal. */
+  /** Returns the operations to run after the query, such as the user's command or a refusal. */
   readonly run?: (request: DataRequest<NoInfer<S>, NoInfer<F>>) => readonly Operation[];
-  /** Returns the computed attributes. Those that are left out are null. `responses` are those of {@link run}, in order. */
+  /**
+   * Returns the computed attributes. Omitted attributes are null. `responses` holds one response per operation from
+   * {@link run}.
+   */
   readonly result: (
     request: DataRequest<NoInfer<S>, NoInfer<F>> & { readonly responses: readonly CommandAnswer[] },
   ) => ReturnedValues<NoInfer<S>, N>;
@@ -70,6 +80,6 @@ export function defineDataSource<S extends SettingDeclarations, F, Q extends Pla
     result: (config, facts, responses) =>
       withoutUndefined<S>(result({ ...request(config, facts), responses })),
   });
-  // Only the data source knows the type of its facts. The core passes them from one hook to the next.
+  // The type of the facts can be erased because the core only passes them from one hook to the next.
   return source as unknown as DataSource;
 }

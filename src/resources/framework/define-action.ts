@@ -20,13 +20,19 @@ import type { SettingDeclarations, SettingName, Settings } from "./typed-setting
 /** The input of {@link ActionDefinition.run}. */
 export interface RunRequest<S> extends Explicitness<S> {
   readonly settings: Settings<S>;
-  /** Set if this run has started the service that the action restarts, and has changed nothing on the host since. */
+  /**
+   * Set if this run has already started the service that the action would restart, and has not changed the host since
+   * then.
+   */
   readonly started: Start | undefined;
 }
 
-/** A kind that runs operations when its triggers change, and has nothing to read on the host (C9, C10). */
+/**
+ * The definition of an action kind, which runs operations when its triggers change and has no object to read on the
+ * host (C9, C10).
+ */
 export interface ActionDefinition<S> extends CommonDefinition<S> {
-  /** The computed `id`: the settings that it consists of, and the function that formats it. */
+  /** The settings that the computed `id` is built from, and the function that formats it. */
   readonly id: {
     readonly from: readonly SettingName<NoInfer<S>>[];
     readonly format: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => string;
@@ -34,21 +40,27 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
   readonly plan: {
     /** Decides when the action runs again. `runAgainOnTriggers` implements the usual rule. */
     readonly modify: (request: ModifyRequest<NoInfer<S>>) => void;
-    /** Returns the action for an existing instance, as for a step. A replacement runs the operations again. */
+    /**
+     * Returns the planned action for an existing instance, like `plan.decide` of a step. A replacement runs the
+     * operations again.
+     */
     readonly decide?: NonNullable<PlanHooks<NoInfer<S>, never, never>["decide"]>;
-    /** Returns a check of the host for a planned run, or undefined if there is nothing to check yet. */
+    /** Returns a host check for a planned run of the action, or undefined if there is nothing to check yet. */
     readonly check?: (request: ValidateRequest<NoInfer<S>>) => HostLook | undefined;
   };
   /** Returns the operations of the action. */
   readonly run: (request: RunRequest<NoInfer<S>>) => readonly Operation[];
   /**
-   * Splits {@link run} into the change and the operations that only watch its result, or returns undefined if it cannot be split.
-   * The next handler does not wait for the second part.
+   * Splits the operations of {@link run} into those that make the change and those that only monitor the result. The
+   * next handler does not wait for the monitoring. Returns undefined if the operations cannot be split.
    */
   readonly runInParts?: (
     request: RunRequest<NoInfer<S>>,
   ) => Readonly<Record<"run" | "watch", readonly Operation[]>> | undefined;
-  /** Set if the action only restarts or reloads something, so that a redundant run can be skipped. */
+  /**
+   * Returns the service that the action restarts or reloads. Define it if that is the action's only effect, so that
+   * redundant runs can be skipped.
+   */
   readonly restarts?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => Renewal;
   readonly display?: DisplayHooks<NoInfer<S>>;
 }

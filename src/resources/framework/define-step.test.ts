@@ -49,7 +49,7 @@ const on = present({ state: "on" });
 
 // `npm run check` runs these assertions through tsc. An unused `@ts-expect-error` is an error too.
 describe("the inferred types", () => {
-  test("follow the flags and the phase", () => {
+  test("depend on the flags of each setting and on the phase", () => {
     expectTypeOf<Desired<S>>().toEqualTypeOf<{
       readonly name: string;
       readonly value: string | Ignored;
@@ -107,7 +107,7 @@ describe("the inferred types", () => {
     });
   });
 
-  test("reject a misspelt setting beside correct ones in a result", () => {
+  test("reject a result that has a misspelt setting among correct ones", () => {
     defineStep({
       name: "test_switch",
       description: "",
@@ -205,7 +205,7 @@ describe("settings", () => {
     return seen;
   }
 
-  test("have their defaults when a hook receives them", () => {
+  test("are passed to hooks with their defaults applied", () => {
     expect(desiredFor(object, on)).toMatchObject({ live: true, state: "on", owner: null });
     expect(desiredFor({ ...object, live: false }, on)).toMatchObject({ live: false });
   });
@@ -227,7 +227,7 @@ describe("settings", () => {
     expect(kind.observe({ state: "off" }, object)).toEqual({ ...object, state: "off" });
   });
 
-  test("are not `known` while a configured value is unknown", () => {
+  test("are not passed as `known` while a configured value is unknown", () => {
     const seen: unknown[] = [];
     const kind = defineStep({ ...base, plan: { check: ({ known }) => void seen.push(known?.size) } });
     kind.planCheck!({ ...object, size: new Unknown() }, on);
@@ -271,7 +271,7 @@ describe("an unmet precondition", () => {
     plan: { check: () => [warningAt("name", "test-warning", "Warning", "Detail.")] },
   });
 
-  test("is an error in the plan, beside the warnings", () => {
+  test("is reported by the plan as an error, together with any warnings", () => {
     expect(kind.planCheck!(object, on).map(({ code }) => code)).toEqual(["test-error", "test-warning"]);
   });
 
@@ -295,7 +295,7 @@ describe("a failed read", () => {
     expect(kind.planCheck!(object, notKnownYet)).toEqual([]);
   });
 
-  test("includes an absent object, unless the kind has facts for that case", () => {
+  test("is reported for an absent object unless the kind defines read.absent", () => {
     expect(kind.operate(object, { state: "absent" })).toMatchObject([{ do: "refuse" }]);
     const accepting = defineStep({
       name: "test_switch",

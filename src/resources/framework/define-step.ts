@@ -66,14 +66,14 @@ export function defineStep<
     explicitOnly: requests.settings.flagged("explicitOnly"),
     advice: requests.settings.flagged("permissionOnly"),
   });
-  // Only the kind knows the type of its facts. The core passes them from one hook to the next.
+  // The type of the facts can be erased because the core only passes them from one hook to the next.
   return kind as unknown as StepKind<unknown, Plain>;
 }
 
 /**
- * Returns a `read.onFailure` hook that reports the cause as an error.
+ * Returns a `read.onFailure` hook that reports the reason for a failed read as an error.
  *
- * @param noun the name of the object in the message: `cron job`
+ * @param noun the name of the object in the message, such as `cron job`
  */
 export const reportReadFailure =
   (noun: string) =>
@@ -209,7 +209,10 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   };
 }
 
-/** Returns the members that must not continue after a failed read or an unmet precondition. */
+/**
+ * Builds `planCheck`, `operate` and `remove`, which report an error instead of calling the kind's hook if the read has
+ * failed.
+ */
 function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   definition: StepDefinition<S, F, Q, A>,
   requests: RequestBuilder<S>,
@@ -217,7 +220,7 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   const { name, read, preconditions, plan } = definition;
   const onFailure = read.onFailure ?? reportReadFailure(name.replaceAll("_", " "));
 
-  /** Calls `proceed` with the facts, or reports that there are none. */
+  /** Calls `proceed` with the facts if the read succeeded, and otherwise reports the problems from `read.onFailure`. */
   function withFacts<T>(
     found: Found<F>,
     request: {
@@ -260,7 +263,7 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     });
 
   return {
-    // Without a check, a plan does not have to read the host for an update.
+    // Omitting the check lets the plan of an update skip reading the host.
     planCheck:
       plan?.checksHost === false ? undefined : (preconditions ?? plan?.check ?? read.onFailure) && planCheck,
     operate: (object, found, stored, changing, removals) =>

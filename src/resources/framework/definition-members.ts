@@ -1,6 +1,6 @@
 /**
- * @module The parts that `defineStep`, `defineAction` and `defineDataSource` share: the requests that their hooks receive, and
- * the members that every kind has.
+ * @module Code shared by `defineStep`, `defineAction` and `defineDataSource`. It builds the requests that hooks receive
+ * and the members that every kind has.
  */
 
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
@@ -27,7 +27,10 @@ import {
   type Stored,
 } from "./typed-settings.ts";
 
-/** A mistake in the definition of a kind. The message contains only names from the definition, so it is safe to show. */
+/**
+ * Thrown if the definition of a kind is invalid. The message contains only names from the definition, so it is safe to
+ * display.
+ */
 export class KindDefinitionError extends TypeError {
   override readonly name = "KindDefinitionError";
 }
@@ -44,7 +47,7 @@ function checkDeclarations(kindName: string, settings: SettingDeclarations): voi
   }
 }
 
-/** Builds typed requests from the objects of the core. */
+/** Converts the core's untyped objects into the typed requests that hooks receive. */
 export class RequestBuilder<S extends SettingDeclarations> {
   readonly settings: SettingsConverter<S>;
 
@@ -78,15 +81,19 @@ export class RequestBuilder<S extends SettingDeclarations> {
   }
 }
 
-/** Removes the members that are undefined. The core tests whether a kind has a hook before it prepares the hook's input. */
+/**
+ * Returns a copy of an object without its undefined members. The core checks whether a hook exists before preparing its
+ * input.
+ */
 export function definedMembers<T>(members: { readonly [K in keyof T]?: T[K] | undefined }): T {
-  // Every start runs this for all kinds, before V8 has optimised anything. A loop is several times faster than `Object.entries`.
+  // This runs for every kind at startup, before V8 has optimised it. A loop is several times faster than
+  // `Object.entries` then.
   const defined: Partial<T> = {};
   for (const name in members) if (members[name] !== undefined) defined[name] = members[name];
   return defined as T;
 }
 
-/** Returns the values from a hook as an object of the core. */
+/** Converts the values that a hook returned into a plain object without undefined entries. */
 export const withoutUndefined = <S>(values: SomeValues<S>): PlainObject =>
   definedMembers<PlainObject>(values as PlainObject);
 
@@ -115,7 +122,8 @@ export function commonMembers<S extends SettingDeclarations>(
     display: { title, ...display } = {},
   } = definition;
   checkDeclarations(name, definition.settings);
-  // The diff checks every name against the schema at run time, and its type parameter only adds the same check to `tsc`.
+  // The cast is safe because the diff validates every name against the schema at run time. The type parameter only adds
+  // the same check at compile time.
   const typed = (diff: ResourceDiff) => diff as unknown as SettingsDiff<S>;
   return definedMembers<CommonMembers>({
     name,
@@ -150,9 +158,10 @@ function displayMember<S extends SettingDeclarations>(
 }
 
 /**
- * Returns the identifier of a kind.
+ * Builds the `id` member of a kind from its `occupies.id` hooks.
  *
- * @throws KindDefinitionError if the id lacks a required identity setting, which the type `Planned` promises to be known
+ * @throws KindDefinitionError if the id omits a required identity setting. The type `Planned` relies on such settings
+ *   being known.
  */
 export function idMember<S extends SettingDeclarations, F>(
   kindName: string,

@@ -1,6 +1,7 @@
 /**
- * @module Describes drift in the host's terms, for attributes that only stand for it: `in_sync`, a digest, or `exclusive` read as
- * false. Plans, drift reports and the verification of an apply print these descriptions instead of the attribute.
+ * @module Describes drift in readable sentences for attributes that only summarise it, such as `in_sync`, a digest, or
+ * `exclusive` being read as false. Plans, drift reports and post-apply verification print these sentences instead of
+ * the attribute's value.
  */
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -8,15 +9,18 @@ import type { ResourceSchema } from "../../values/schema/schema.ts";
 
 /** One way in which a host differs from the desired state. */
 export interface Difference {
-  /** A complete sentence about the host: `The file has an extra key: ...` */
+  /** A complete sentence that describes the host's state, such as `The file has an extra key: ...` */
   readonly text: string;
-  /** A complete sentence about the apply: `It will be removed.` Without it, a plan shows its usual lines instead. */
+  /**
+   * A complete sentence that describes the fix, such as `It will be removed.` If unset, the plan shows its usual lines
+   * instead.
+   */
   readonly remedy?: string;
-  /** The line of `plan.sideEffects` that reports the same, so that a plan does not print both. */
+  /** The line from `plan.sideEffects` that reports the same difference, so that the plan does not print it twice. */
   readonly sideEffect?: string;
 }
 
-/** Differences by the name of the attribute that stands for them. */
+/** Lists of differences, keyed by the name of the attribute that summarises them. */
 export type Differences = Readonly<Record<string, readonly Difference[]>>;
 
 /** The untyped form of the hooks in `read.differences`. */
@@ -45,10 +49,10 @@ export function excerpt(text: string): string {
 }
 
 /**
- * Calls the hook of an attribute, and limits the size of its result.
+ * Calls the `read.differences` hook for an attribute, and limits the number and length of the returned sentences.
  *
- * @param host the result of the read. Leave it out if it is not available or may not be shown.
- * @returns undefined if the values of the attribute describe the difference themselves
+ * @param host the result of the read. Omit it if it is unavailable or must not be displayed.
+ * @returns undefined if the attribute's own values should be shown instead
  */
 export function describeDifferences(
   hooks: DifferenceHooks | undefined,
@@ -79,13 +83,16 @@ export function describeEach(
   summary: string,
 ): readonly Difference[] {
   if (typeof names === "string") return [{ text: summary }];
-  // A shortened list ends with the number of omitted names.
+  // The last entry of a truncated list is the count of omitted names, not a name.
   return (names ?? []).map((name) => ({
     text: /^\(and \d+ more\)$/.test(name) ? name : describe(excerpt(name)),
   }));
 }
 
-/** Returns the name under which an attribute is shown: the setting that it tracks, or `content` for the text of a file. */
+/**
+ * Returns the display name of an attribute. An attribute that tracks a write-only setting is shown under that setting's
+ * name, and a file's text or hash is shown as `content`.
+ */
 export function displayName(schema: ResourceSchema | undefined, name: string): string {
   const attributes = schema?.attributes ?? {};
   const secret = Object.keys(attributes).find((other) => attributes[other]!.writeOnly === name);

@@ -1,12 +1,12 @@
-/**
- * @module One script for several sorts of hosts, with a body for each sort.
- */
+/** @module Builds scripts that branch on a property of the host, such as its package manager. */
 import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 
 /**
- * @param word shell text inside double quotes that gives the sort on the host
- * @param bodies by sort
- * @param otherwise for a sort that has none; unset: nothing
+ * Returns a shell `case` statement with one branch for each variant.
+ *
+ * @param word shell code that expands to the host's variant. It is placed inside double quotes.
+ * @param bodies the script for each variant
+ * @param otherwise the script for all other variants. By default, nothing runs for them.
  */
 export function dispatch(
   word: Script,

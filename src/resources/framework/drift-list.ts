@@ -7,27 +7,33 @@ import { stringsOf } from "./plain-settings.ts";
 import type { Detail } from "./shown.ts";
 
 /**
- * A computed list of what has drifted inside an object; a plan wants it empty. The settings that it follows belong in the
- * kind's `asFound`.
+ * Declares a computed attribute that lists the drifted parts of an object. Its desired value is the empty list. The
+ * settings in `follows` should be declared with `inheritsHostValue`.
  */
 export const driftList = <N extends string>(follows: readonly N[], description: string) =>
   stringList({ computed: true, observed: true, follows, description });
 
-/** Returns the lines of a plan for a {@link driftList} that the apply empties. A string is the placeholder of a hidden list. */
+/**
+ * Returns the plan lines for a {@link driftList} that the apply will empty. A string argument is the placeholder for a
+ * hidden list.
+ */
 export const listRevertedDrift = (before: DisplayedList, after: DisplayedList): readonly Detail[] =>
   stringsOf(after).length > 0 ? [] : stringsOf(before).map((text) => ["~", text]);
 
 type DisplayedList = readonly string[] | string | null | undefined;
 
-/** Elements of a {@link driftList} that are stored and shown. */
+/** The maximum number of entries in a {@link driftList} that are stored and displayed. */
 const mostListed = 15;
 
+/** Truncates a list of names for a {@link driftList}, and appends the number of omitted names. */
 export const shortened = (names: readonly string[]): string[] =>
   names.length <= mostListed
     ? [...names]
     : [...names.slice(0, mostListed), `(and ${names.length - mostListed} more)`];
 
-/** Whether the object is new, or one of these settings changes its meaning. */
+/**
+ * Checks whether the object is being created or any of the named settings changes to a value that is not equivalent.
+ */
 export const changesAny = <S>(
   diff: ResourceDiff<S>,
   names: readonly (keyof NoInfer<S> & string)[],

@@ -1,6 +1,7 @@
 /**
- * @module The API with which kinds are written. Built-in kinds import nothing else from outside their family, and the package
- * exports it as `conn3x/kind`. This file lists the parts that every kind needs, and `toolkit.ts` the optional helpers.
+ * @module The API for writing kinds, which the package exports as `conn3x/kind`. It is the only module that built-in
+ * kinds import from outside their family. This file exports the parts that every kind needs, and `toolkit.ts` exports
+ * the optional helpers.
  */
 
 // Definitions, and the requests that their hooks receive.
@@ -134,7 +135,7 @@ export {
 export { boolType, listOf, mapOf, numberType, objectOf, stringType } from "../../values/type.ts";
 export { numberValue, Unknown } from "../../values/value.ts";
 
-// Queries, operations and shell text.
+// Queries, operations and shell scripts.
 export { type Interpolated, lines, quote, raw, script, Script, tidy } from "../../host/shell/script.ts";
 export { reportSlowRead } from "../../host/shell/slowly.ts";
 export {

@@ -20,9 +20,9 @@ import type { FactQuery, FollowUpQuery, Found } from "./reading.ts";
 import type { InSeries } from "./series.ts";
 import type { ShownInPlan } from "./shown.ts";
 
-/** How an instance identifies its object: the computed `id`, and the name in messages. */
+/** Computes the `id` of an instance, which identifies its object on the host and names it in messages. */
 export interface Identifier {
-  /** The attributes that the id is made of: it is known as soon as they are. */
+  /** The attributes that the id is built from. The id is known as soon as all of them are known. */
   readonly from: readonly string[];
   readonly of: (object: PlainObject) => string;
   /**
@@ -32,185 +32,242 @@ export interface Identifier {
    */
   readonly canonical?: (object: PlainObject, facts: unknown) => string;
   /**
-   * Returns the id that the same object has when it is declared with other settings. An equal one prevents a deletion, but is not
-   * reported as a conflict. Undefined if there is none, or it is unknown.
+   * Returns the id that the same object would have if it were declared with other settings, or undefined if there is no
+   * such id or it is unknown. A match with another instance prevents a deletion, but is not reported as a conflict.
    */
   readonly equivalent?: (object: PlainObject) => string | undefined;
   /**
-   * Like {@link canonical}, for a name that copies of the object have too, such as the UUID of a file system. An equal alias
-   * prevents a deletion, but is not reported as a conflict. Undefined if the object has none.
+   * Returns an identifier that copies of the object share, such as a file system UUID, or undefined if the object has
+   * none. A match with another instance prevents a deletion, but is not reported as a conflict.
    */
   readonly alias?: (facts: unknown, object: PlainObject) => string | undefined;
-  /** Approximates {@link canonical} for an object that was not read. An equal result prevents the deletion of data. */
+  /**
+   * Approximates {@link canonical} for an object that has not been read. A match with another instance prevents the
+   * deletion of data.
+   */
   readonly presumed?: (object: PlainObject) => string;
 }
 
 export type { PlanContext, PlannedRemovals, SideEffects };
 
-/** A file on the controller that a setting names. */
+/** The result of reading a file on the controller that a setting refers to. */
 export type LocalFile =
   | {
       readonly state: "file";
       readonly sha256: string;
       readonly size: number;
-      /** Its content, if that is UTF-8 and small enough for a plan to show. */
+      /** The content of the file, if it is valid UTF-8 and small enough to show in a plan. */
       readonly text?: string;
     }
   | { readonly state: "unreadable"; readonly why: string };
 
-/** By path, as the setting has it. */
+/** Files on the controller, keyed by the path as it is written in the setting. */
 export type LocalFiles = ReadonlyMap<string, LocalFile>;
 
 /**
- * Something that an object needs on its host: a user, a group, space.
+ * A requirement that the host must meet before an object can be applied: a user, a group or free disk space.
  *
  * @template F the facts about the object
  */
 export type Need<F = unknown> = NamedNeed | SpaceNeed<F>;
 
+/** A requirement that a user or group exists on the host. */
 export interface NamedNeed {
   readonly what: "user" | "group";
   readonly name: string;
-  /** Name of the setting that asks for it. */
+  /** The name of the setting that refers to the user or group. */
   readonly attribute: string;
-  /** Whether an apply may succeed without it: a plan then only warns, and only of what looks like a typing error. */
+  /**
+   * Whether the apply can succeed without the user or group. If so, the plan only warns, and only about a likely typo.
+   */
   readonly optional?: boolean;
 }
 
+/** A requirement for free disk space on the host. */
 export interface SpaceNeed<F = unknown> {
   readonly what: "space";
-  /** Path of the file that needs the space. */
+  /** The path of the file that will occupy the space. */
   readonly path: string;
   readonly bytes: number;
   readonly attribute: string;
-  /** Whether the facts show that the need is met already. */
+  /** Returns whether the object's facts show that no additional space is needed. */
   readonly isMet: (found: Found<F>) => boolean;
 }
 
 /** The result of the operations of an apply. */
 export interface Effect {
-  /** Computed attributes that are not observed: the output of a command. */
+  /** Computed attributes that cannot be read back from the host, such as the output of a command. */
   readonly attributes: PlainObject;
-  /** Whether anything was changed on the host; otherwise the instance keeps its revision. */
+  /** Whether the operations changed the host. If not, the instance keeps its revision. */
   readonly changed: boolean;
 }
 
-/** What every kind declares. */
+/** The members that step kinds and action kinds have in common. */
 interface AnyKind {
-  /** Name of its block in a step or handler: `file`. */
+  /** The name of the kind's block in a step or handler, such as `file`. */
   readonly name: string;
-  /** Type of its resource: `conn3x_file`. */
+  /** The resource type, such as `conn3x_file`. */
   readonly type: string;
-  /** For the reference and `conn3x kinds`: formatted HCL, the blocks of a circuit without its hosts and login. */
+  /**
+   * A formatted HCL example for the reference and `conn3x kinds`. It contains a circuit's blocks without the hosts and
+   * login.
+   */
   readonly example?: string;
   readonly schema: ResourceSchema;
   readonly id: Identifier;
-  /** What a plan calls the object, after the kind's name: `nginx reload`. Default: as {@link Identifier.of} names it. */
+  /** Returns the label that follows the kind's name in a plan, such as `nginx reload`. Defaults to the id. */
   readonly title?: (object: PlainObject) => string;
-  /** How a plan of circuits shows it. */
+  /** Options for displaying the object in a circuit plan. */
   readonly shown?: ShownInPlan;
-  /** Checks that types cannot express. Must accept unknown values. */
+  /** Validates rules that the schema cannot express. It must accept unknown values. */
   readonly check?: (config: PlainObject) => readonly Diagnostic[];
-  /** The files on the controller that settings name. */
+  /** The names of the settings whose values are paths of files on the controller. */
   readonly localFiles?: readonly string[];
-  /** The directory on the controller that the settings name, for {@link plan}; undefined while that is not known. */
+  /** Returns the directory on the controller to read for {@link plan}, or undefined while its path is unknown. */
   readonly localTree?: (config: PlainObject) => LocalTreeRequest | undefined;
-  /** Custom plan logic: computed values, vetoes, forced replacement. */
+  /** Customises the plan by setting computed values, rejecting a change or forcing replacement. */
   readonly plan?: (diff: ResourceDiff, local: LocalFiles, tree?: LocalTree) => void;
-  /** Default: replace when an identity attribute differs, update when anything differs. */
+  /**
+   * Chooses the action for an existing object. By default, an identity change forces replacement and any other change
+   * is an update.
+   */
   readonly changed?: (question: ChangeQuestion) => ChangeAnswer;
 }
 
-/** A kind whose objects are on a host and can be read. `F` are the facts about one object, `S` the subjects. */
+/**
+ * A kind whose objects exist on a host and can be read. `F` is the type of one object's facts, and `S` the type of the
+ * query subject.
+ */
 export interface StepKind<F, S extends Plain = string> extends AnyKind {
   readonly role: "step";
-  /** The plug-in program behind it. It is not believed: the host must also show a removal, and that nothing was to be done. */
+  /**
+   * The plug-in program that implements the kind, if any. Its reports are not trusted, so the core reads the host again
+   * to verify both a removal and a claim that no change was needed.
+   */
   readonly program?: string;
   readonly facts: FactQuery<F, S>;
   readonly closer?: FollowUpQuery<F>;
-  /** The object on the host by the facts, with the spelling of the given object where that means the same. */
+  /**
+   * Returns the object as it exists on the host. Values that are equivalent to those in `object` keep the spelling from
+   * `object`.
+   */
   readonly observe: (facts: F, object: PlainObject) => PlainObject;
-  /** Describes drift in the host's terms, for the attributes that only stand for it. */
+  /** Describes drift in readable sentences for attributes that only summarise it, such as a digest. */
   readonly differences?: DifferenceHooks<F>;
-  /** Exact names on the host of what the observed object's settings stand for: see `AttributeOptions.fits`. */
+  /** Returns the exact values on the host that the observed settings resolve to. See `AttributeOptions.fits`. */
   readonly exact?: (facts: F, observed: PlainObject) => Readonly<Record<string, string | null>>;
   /**
-   * SHA-256, in lower-case hexadecimal, of the host's value of a write-only setting; undefined when that
-   * cannot be determined. Where the host only has something derived from the value, such as a salted hash, any text that
-   * changes with that: a refresh compares it with what was found after the last apply.
+   * Returns the lower-case hexadecimal SHA-256 of a write-only setting's value on the host, or undefined if it cannot
+   * be determined. If the host only stores a derived value, such as a salted hash, any string that changes with that
+   * value is sufficient. A refresh compares the result with the one from the last apply.
    */
   readonly fingerprint?: (facts: F, name: string) => string | undefined;
   /**
-   * Whether the facts are about the object, and not about another thing that is there instead. Default: always.
+   * Returns whether the facts describe this object rather than a different object in its place. Defaults to true.
    *
-   * @param made whether Conn3x created the object; false if it existed before, or is to be created
+   * @param wasCreated whether Conn3x created the object. It is false if the object was adopted or has yet to be
+   *   created.
    */
   readonly isOurs?: (facts: F, object: PlainObject, made?: boolean) => boolean;
-  /** Whether the facts may show a change that the host is about to undo: a refresh then keeps the stored object. */
+  /**
+   * Returns whether the facts may reflect an unconfirmed change that the host will roll back. If so, a refresh keeps
+   * the stored object.
+   */
   readonly isOnTrial?: (facts: F) => boolean;
   /**
-   * The settings that an import id stands for. Unset: a kind whose objects cannot be identified by one word.
+   * Converts an import ID into settings. Kinds whose objects cannot be identified by a single string leave it unset.
    *
-   * @param identity the slash and what follows it: a path, or a name after the slash
+   * @param identity the part of the import ID from the first slash: either a path, or a slash followed by a name
    */
   readonly imported?: (identity: string) => PlainObject;
-  /** What {@link imported} takes, for errors: `NAME or USER/NAME`. Default: the first attribute of the id, in capitals. */
+  /**
+   * The import ID format for error messages, such as `NAME or USER/NAME`. Defaults to the id's first attribute in upper
+   * case.
+   */
   readonly importForm?: string;
-  /** Whether any of the object exists on the host, for the plan's text. Default: {@link isOurs}. */
+  /**
+   * Returns whether any part of the object exists on the host, which affects the wording of the plan. Defaults to
+   * {@link isOurs}.
+   */
   readonly isThere?: (facts: F) => boolean;
-  /** Whether removing an instance leaves the host unchanged, unless `on_remove` says otherwise. Default false. */
+  /** Whether removing an instance leaves the object on the host unless `on_remove` is `delete`. Defaults to false. */
   readonly keepsUnlessAsked?: boolean;
   /**
-   * What would make an apply fail, checked while planning. Errors only count if nothing that the same run does earlier on
-   * the host can change that. The object may hold `Unknown`s.
+   * Detects problems during planning that would make the apply fail. Errors are only reported if no earlier change to
+   * the host in the same run could resolve them. The object may contain unknown values.
    */
   readonly planCheck?: (object: PlainObject, found: Found<F>, around?: PlanContext) => readonly Diagnostic[];
-  /** Side effects on objects that the step does not name, for the plan to show. */
+  /** Returns the side effects on objects that the step does not name, so that the plan can show them. */
   readonly besides?: (facts: F, object: PlainObject, going: PlannedRemovals) => SideEffects | undefined;
   /** Set for kinds whose objects contain data, such as a database or a volume. */
   readonly dataLoss?: DataLoss<F>;
-  /** For a plan to show: content that changes and that no setting holds. Undefined: there is none, or it cannot be shown. */
+  /**
+   * Returns changed content that is not stored in any setting, for the plan to show. Returns undefined if there is none
+   * or it cannot be shown.
+   */
   readonly contents?: (facts: F, object: PlainObject, local: LocalFiles) => Contents | undefined;
-  /** Set if the object is a list whose members can exist before Conn3x, or move to another instance, one by one. */
+  /**
+   * Tracks the members of a list individually, for lists whose members can be adopted or can move to another instance.
+   */
   readonly members?: Members<F>;
-  /** Names of the objects that this one removes on purpose: other instances may then remove them as a side effect. */
+  /**
+   * Returns the names of the objects that this instance removes explicitly. Other instances may then remove them as a
+   * side effect.
+   */
   readonly takesAway?: (object: PlainObject) => readonly string[];
-  /** Names of what the object brings to its host: the plan checks of later steps count on them. */
+  /**
+   * Returns the names that the object adds to the host. The plan checks of later steps assume that these names will
+   * exist.
+   */
   readonly provides?: (object: PlainObject) => readonly string[];
-  /** The wanted object that stands for a removal, for {@link planCheck}. Unset: a removal is not checked. */
+  /**
+   * Returns the desired object that represents a removal, for use with {@link planCheck}. If unset, removals are not
+   * checked.
+   */
   readonly gone?: (prior: PlainObject) => PlainObject;
-  /** Checks what a removal would leave behind, such as a running unit whose file is removed. */
+  /** Returns a check for anything that a removal would leave behind, such as a running unit whose file is deleted. */
   readonly leftover?: (prior: PlainObject) => HostLook | undefined;
   /**
-   * Computed settings for which it matters whether they were configured. In the prior object of {@link planCheck}, {@link
-   * operate} and {@link remove} they are null if their value was only read from the host.
+   * The computed settings for which a configured value must be distinguished from an observed one. They are null in the
+   * prior object that {@link planCheck}, {@link operate} and {@link remove} receive if their value was only read from
+   * the host.
    */
   readonly explicitOnly?: readonly string[];
-  /** Settings that only permit something: the kind gets their configured value, even if editing it was no change. */
+  /**
+   * The settings that only grant a permission. The kind always receives their configured value, even if editing it
+   * caused no change.
+   */
   readonly advice?: readonly string[];
-  /** Names of other things that are removed when the object is created: a plan has to show them. */
+  /** Returns the names of other objects that are deleted when this object is created. The plan must show them. */
   readonly removes?: (object: PlainObject, facts: F) => readonly string[];
-  /** Further needs of an apply. The object may have `Unknown`s. */
+  /** Returns the users, groups and disk space that the apply requires. The object may contain unknown values. */
   readonly needs?: (object: PlainObject, local: LocalFiles) => readonly Need<F>[];
-  /** Computed attributes of an object to create, as far as they are known from reading the host. */
+  /** Returns the computed attributes of a new object that can already be determined from the facts. */
   readonly predict?: (found: Found<F>, object: PlainObject) => PlainObject;
   /**
-   * Settings whose null means a default, or that cannot be null: if somebody else owns one of them, `operate` gets
-   * the observed value instead. For all others null leaves the host's value as it is.
+   * The settings for which `operate` receives the observed value when they are externally managed, because null is
+   * either invalid or selects a default. All other externally managed settings are passed as null, which leaves the
+   * host's value unchanged.
    */
   readonly asFound?: readonly string[];
-  /** Applies with equal keys on one host run one after another: those that read, edit and write one file. */
+  /**
+   * Returns a lock key, such as the path of an edited file. Applies with the same key on the same host run one at a
+   * time.
+   */
   readonly exclusive?: (object: PlainObject) => string;
-  /** How it shares round trips with the steps around it, under the embedded engine. Unset: it is applied by itself. */
+  /**
+   * Lets the embedded engine batch this step with adjacent steps to save round trips. If unset, the step is applied
+   * separately.
+   */
   readonly series?: InSeries<F>;
   /**
-   * The operations that bring the host to the wanted state; empty when nothing is to be done.
+   * Returns the operations that bring the host to the desired state, or an empty list if it is up to date.
    *
-   * @param want the planned object; what is not known yet is null. In an update its `drift.ignore` names all settings that are
-   *   somebody else's, also by `mode = "warn"`. These are null, even required ones, unless {@link asFound} names them: the host's
-   *   value must stay
-   * @param prior the stored object; undefined when it is being created
-   * @param changing for an update: the changes that led to it, with every value known
+   * @param desired the planned object, in which unknown values are null. In an update, its `drift.ignore` lists all
+   *   externally managed settings, including those that drifted under `mode = "warn"`. Their values on the host must
+   *   not change. They are null, even if they are required, unless {@link asFound} lists them.
+   * @param prior the stored object, or undefined if the object is being created
+   * @param changing the changes that caused an update, with all values known
    */
   readonly operate: (
     want: PlainObject,
@@ -219,28 +276,34 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
     changing?: Changing,
     going?: PlannedRemovals,
   ) => readonly Operation[];
-  /** Explains in whole sentences why the object differs although its operations succeeded, or returns undefined if that is unknown. */
+  /**
+   * Explains in complete sentences why the object still differs after its operations succeeded. Returns undefined if
+   * the cause is unknown.
+   */
   readonly explainMismatch?: (want: PlainObject, after: Found<F>, show: Show) => string | undefined;
   /**
-   * The result of the operations, for kinds with results that are not read back.
+   * Returns the result of the operations, for kinds whose results cannot be read back from the host.
    *
-   * @param answers of the operations that were carried out, in order
+   * @param responses the responses to the operations that ran, in order
    */
   readonly outcome?: (want: PlainObject, answers: readonly CommandAnswer[], prior?: PlainObject) => Effect;
   /**
-   * The service or the like that has started, and so read all its files, when the object was made as wanted. Undefined if
-   * nothing has started.
+   * Returns the service that the apply started, which has therefore just read its configuration. Returns undefined if
+   * nothing was started.
    *
-   * @param before what `operate` was given, like `prior`
+   * @param before the read result that was passed to `operate`
    */
   readonly starts?: (want: PlainObject, before: Found<F>, after: F, prior?: PlainObject) => Start | undefined;
-  /** Whether creating the object also creates its container: the file of a line. Stored for {@link remove}. */
+  /**
+   * Returns whether creating the object also creates its container, such as the file for a line. The result is stored
+   * for {@link remove}.
+   */
   readonly makesHolder?: (found: Found<F>) => boolean;
   /**
-   * The operations that remove the object; empty when it is gone already.
+   * Returns the operations that remove the object, or an empty list if it no longer exists.
    *
    * @param prior the object as it was last applied
-   * @param holderMade whether Conn3x created its container
+   * @param createdContainer whether Conn3x created the object's container
    */
   readonly remove: (
     prior: PlainObject,
@@ -252,21 +315,21 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
 
 /** A plan check that reads an object of another kind, such as the service that a handler restarts. */
 export interface HostLook {
-  /** The query, which is batched with the host's others of this type. */
+  /** The query to run. It is batched with the other queries of the same type for the host. */
   readonly kind: Pick<StepKind<unknown, Plain>, "type" | "facts">;
   /** The object to read. */
   readonly object: PlainObject;
-  /** Type of the kind whose objects it is about. */
+  /** The resource type of the kind that manages the checked objects. */
   readonly about: string;
   /**
-   * Errors only count where the same run changes nothing else on the host.
+   * Converts the read result into diagnostics. Errors are only reported if the run changes nothing else on the host.
    *
-   * @param going what instances of the kind that it is about take away
+   * @param removals the objects that instances of the type {@link about} will remove
    */
   readonly means: (found: Found<unknown>, going: PlannedRemovals) => readonly Diagnostic[];
 }
 
-/** Builds a {@link HostLook}, checking that `means` fits the type of the facts. */
+/** Creates a {@link HostLook}, and verifies at compile time that `evaluate` accepts the query's facts. */
 export const hostLook = <F, S extends Plain, O>(
   kind: { readonly type: string; readonly facts: FactQuery<F, S, O> },
   {
@@ -280,41 +343,54 @@ export const hostLook = <F, S extends Plain, O>(
   },
 ): HostLook => ({ kind, object, about, means }) as unknown as HostLook;
 
-/** The part of a host that an action renews: a service that is restarted or reloaded. */
+/** The service that an action restarts or reloads. */
 export interface Renewal {
-  /** The same text for each action on it: `service nginx`. */
+  /** A key that is the same for all actions on the service, such as `service nginx`. */
   readonly what: string;
-  /** True for a restart; false for a reload, which is redundant right after a restart. */
+  /** True for a restart. False for a reload, which is redundant immediately after a restart. */
   readonly wholly: boolean;
 }
 
-/** What a step has started from nothing. */
+/** A service that a step has started and that was not running before. */
 export interface Start extends Pick<Renewal, "what"> {
-  /** Whether a restart could add nothing: no part of it, such as a socket, was running before. */
+  /** Whether a restart would be redundant because no part of the service, such as its socket, was running before. */
   readonly isComplete: boolean;
 }
 
-/** A kind that runs something when it is created, and has nothing on the host to read (C9, C10). */
+/** A kind that runs operations when an instance is created, and has no object to read on the host (C9, C10). */
 export interface ActionKind extends AnyKind {
   readonly role: "action";
-  /** Set if the action does nothing but restart or reload something, so that a redundant run can be skipped. */
+  /**
+   * Returns the service that the action restarts or reloads. It is set if that is the only effect, so that redundant
+   * runs can be skipped.
+   */
   readonly renewal?: (want: PlainObject) => Renewal;
-  /** The check for a planned run; undefined if there is nothing to check, or its settings are not known yet. */
+  /**
+   * Returns the host check for a planned run, or undefined if there is nothing to check or the settings are not known
+   * yet.
+   */
   readonly planCheck?: (want: PlainObject) => HostLook | undefined;
-  /** @param fresh set where the same run has started what it is about, and has done nothing else on the host since */
+  /**
+   * Returns the operations of the action.
+   *
+   * @param started set if this run has already started the action's service and has not changed the host since then
+   */
   readonly run: (want: PlainObject, fresh?: Start) => readonly Operation[];
-  /** The same where it ends by only watching the result: the next handler of the kind need not wait for that. */
+  /**
+   * Like `run`, but returns the final monitoring operations separately, so that the next handler of this kind need not
+   * wait for them.
+   */
   readonly runInParts?: (
     want: PlainObject,
     fresh: Start | undefined,
   ) => Readonly<Record<"run" | "watch", readonly Operation[]>> | undefined;
 }
 
-/** Any kind, whatever its facts are. */
+/** A step kind or an action kind, with the type of its facts erased. */
 export type Kind = StepKind<unknown, Plain> | ActionKind;
 
-/** What the reference shows of a kind, or of a step that the compiler writes as another kind. */
+/** The data for the reference page of a kind, or of a step type that compiles to another kind. */
 export interface KindReference extends Pick<Kind, "role" | "name" | "type" | "schema" | "example"> {
-  /** Of such a step: how the resource differs from it. */
+  /** Describes how the compiled resource differs from the step, for a step type that compiles to another kind. */
   readonly compiledAs?: string;
 }

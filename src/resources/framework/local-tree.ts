@@ -1,23 +1,29 @@
-/**
- * @module A directory on the controller, as `src/core` reads it for a kind's plan.
- */
+/** @module Types for a directory tree on the controller, which `src/core` reads so that a kind can plan with it. */
 import { compileGlob } from "./regexp.ts";
 
+/** Specifies a directory on the controller to read. */
 export interface LocalTreeRequest {
   readonly path: string;
-  /** See {@link excludedBy}. */
+  /** Glob patterns for the entries to skip. See {@link excludedBy}. */
   readonly exclude: readonly string[];
 }
 
+/** An entry of a directory tree on the controller. */
 export type LocalEntry =
   | { readonly type: "file"; readonly sha256: string; readonly executable: boolean }
   | { readonly type: "link"; readonly target: string }
   | { readonly type: "directory" | "other" };
 
-/** Entries by their relative paths, with `/`; links are not followed. */
+/**
+ * The entries of a directory tree, keyed by slash-separated relative path, or the reason why it could not be read.
+ * Symbolic links are not followed.
+ */
 export type LocalTree = { readonly entries: ReadonlyMap<string, LocalEntry> } | { readonly problem: string };
 
-/** Whether a relative path is at or below a match. As in gitignore(5), a pattern without a slash matches at any depth. */
+/**
+ * Returns a function that checks whether a relative path, or one of its parents, matches any of the patterns. As in
+ * gitignore(5), a pattern without a slash matches at any depth.
+ */
 export function excludedBy(patterns: readonly string[]): (name: string) => boolean {
   const globs = patterns.map((written) => {
     const pattern = written.replace(/\/+$/, "");

@@ -7,7 +7,7 @@ import { documentedKinds } from "../index.ts";
 const acceptsNull =
   /\.triggers$|^(?:command|custom|custom_facts|container)\.(?:secret_)?environment$|^container\w*\.(?:labels|options)$|^postgresql_role\.settings$/;
 
-/** Each map accepts at least one of these keys with one of these values. */
+/** Sample keys and values. Every map setting accepts at least one combination of them. */
 const keys = ["name", "O", "/a", "nofile", "PermitRootLogin"];
 const values = ["1", "/b", "1G"];
 

@@ -1,5 +1,6 @@
 /**
- * @module Reasons why an object cannot be made as wanted, stated once: as errors of a plan, and as refusals of an apply.
+ * @module Builds the diagnostics that explain why an object cannot be applied. The same diagnostic serves as an error
+ * in a plan and as a refusal in an apply.
  */
 import {
   type Diagnostic,
@@ -14,19 +15,24 @@ import { at } from "../../values/path.ts";
 import type { Refusal } from "./operation.ts";
 import type { Found } from "./reading.ts";
 
-/** What is found of an object whose settings do not yet say where to look. No plan reports it. */
+/**
+ * The read result for an object that cannot be queried because its settings are still unknown. Plans do not report it
+ * as an error.
+ */
 export const notKnownYet: Found<never> = {
   state: "unreadable",
   why: "depends on values that are not known yet",
 };
 
+/** Returns an error diagnostic that points at the named setting. */
 export const obstacle = (setting: string, code: string, summary: string, detail: string): Diagnostic =>
   errorDiagnostic(code, summary, detail, { attribute: at(setting) });
 
+/** Returns a warning diagnostic that points at the named setting. */
 export const warningAt = (setting: string, code: string, summary: string, detail: string): Diagnostic =>
   warningDiagnostic(code, summary, detail, { attribute: at(setting) });
 
-/** What a plan reports as an error, as the operation that fails an apply. */
+/** Converts a diagnostic into an operation that fails the apply with the same code and message. */
 export const asRefusal = ({
   code,
   summary,
@@ -37,26 +43,32 @@ export const asRefusal = ({
 
 type MaybeLasting = Diagnostic & { readonly lasting?: true };
 
-/** Marks an error that no earlier step is likely to resolve: see {@link lastingAsWarnings}. */
+/**
+ * Marks an error as persistent, which means that an earlier step is unlikely to resolve it. See
+ * {@link lastingAsWarnings}.
+ */
 export const lasting = (error: Diagnostic): MaybeLasting => ({ ...error, lasting: true });
 
 /**
- * Marks an error about an unknown name as {@link lasting} if a similar name exists. Such a name is more likely a typing mistake
- * than the name of an object that an earlier step creates.
+ * Marks an error about an unknown name as persistent if a similar name exists. In that case the name is more likely to
+ * be a typo than to refer to an object that an earlier step creates.
  */
 export const lastingIfMisspelled = (hasSimilarName: boolean, error: Diagnostic): Diagnostic =>
   hasSimilarName ? lasting(error) : error;
 
 type MaybeBlocking = Diagnostic & { readonly blocking?: true };
 
-/** Marks an error that fails the plan even if other steps change the host, because an apply that stops at this step does harm. */
+/**
+ * Marks an error as blocking, so that it fails the plan even if other steps change the host. Use it if an apply that
+ * stops at this step would cause harm.
+ */
 export const blocking = (error: Diagnostic): MaybeBlocking => ({ ...error, blocking: true });
 
 /**
- * Returns the diagnostics of a plan check that the plan reports.
+ * Selects the diagnostics from a plan check that the plan should report.
  *
- * @param othersChange whether the run changes more on the host. An earlier step may then resolve an error, so only warnings, and
- *   errors that are {@link lasting} or {@link blocking}, remain.
+ * @param othersChange whether the run makes other changes to the host. An earlier step could then resolve an error, so
+ *   only warnings and persistent or blocking errors are kept.
  */
 export const reportedInPlan = (
   found: readonly MaybeBlocking[],
@@ -70,12 +82,13 @@ export const reportedInPlan = (
         ),
   );
 
+/** Returns an error that points at the named setting and is marked as persistent. See {@link lasting}. */
 export const lastingObstacle = (setting: string, code: string, summary: string, detail: string): Diagnostic =>
   lasting(obstacle(setting, code, summary, detail));
 
 /**
- * Where the run changes more on the host, a plan drops the errors of a check, since an earlier step may resolve them. Those
- * that are {@link lasting} become warnings instead.
+ * Downgrades persistent errors to warnings if the run makes other changes to the host. In that case a plan drops the
+ * errors of a check because an earlier step may resolve them, but still shows its warnings.
  */
 export const lastingAsWarnings = (
   found: readonly MaybeLasting[],
@@ -86,10 +99,10 @@ export const lastingAsWarnings = (
   );
 
 /**
- * The diagnostics of a plan check, such that a path which is refused as unsafe shows whatever else the run changes: an error
- * about it is {@link lasting}, and there is a warning where the kind has said nothing.
+ * Ensures that the diagnostics of a plan check report an unsafe path even if the run makes other changes to the host.
+ * An existing error about the path is marked as persistent. If the kind reported no such error, a warning is added.
  *
- * @param what the object, as the subject of a sentence
+ * @param subject the name of the object, which starts the message
  */
 export function showingUnsafePath(
   checked: readonly Diagnostic[],
@@ -103,7 +116,11 @@ export function showingUnsafePath(
   return [...checked, warningDiagnostic("unsafe-path", "Unsafe path", detail)];
 }
 
-/** @param what the object, as the subject of a sentence */
+/**
+ * Returns the refusal for an object that could not be read or does not exist.
+ *
+ * @param subject the name of the object, which starts the message
+ */
 export const cannotRead = (what: string, found: Found<unknown>): Refusal => ({
   do: "refuse",
   code: "host-read-failed",
@@ -112,9 +129,9 @@ export const cannotRead = (what: string, found: Found<unknown>): Refusal => ({
 });
 
 /**
- * An error for each name that the host does not have, with the nearest one that it has.
+ * Returns an error for each name that does not exist on the host, and suggests the most similar existing name.
  *
- * @param what `role`, `extension`
+ * @param noun the type of object in the message, such as `role` or `extension`
  */
 export const unknownNames = (
   setting: string,

@@ -1,10 +1,12 @@
 /**
- * @module The operations of kinds on a host, as plain data: `src/core` carries them out through `src/host/ssh`.
+ * @module Describes operations on a host as plain data. Kinds return them, and `src/core` runs them through
+ * `src/host/ssh`.
  */
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { PutRequest } from "../../host/shell/put-request.ts";
 import { type Script, script } from "../../host/shell/script.ts";
 
+/** One action that Conn3x performs on a host on behalf of a kind. */
 export type Operation =
   | PutOperation
   | ScriptOperation
@@ -14,128 +16,157 @@ export type Operation =
   | RenewLogins
   | Refusal;
 
-/** The answer of a script or command. */
+/** The exit status and output of a script or command. */
 export interface CommandAnswer {
-  /** Exit status; 128 + N when signal N ended it. */
+  /** The exit status, or 128 + N if the process was killed by signal N. */
   readonly status: number;
   readonly stdout: Buffer;
   readonly stderr: Buffer;
-  /** The cause that the script has reported beside its message. */
+  /** The machine-readable failure cause that the script reported along with its error message. */
   readonly cause?: FailureCause;
 }
 
-/** The whole output of a removal that left the object in place. */
+/** The exact output with which a removal script reports that it kept the object. */
 export const keptAnswer = "kept";
 
-/** Leaves everything as it is, and reports that. */
+/** A removal script that changes nothing and reports that the object was kept. */
 export const reportKept: Script = script`printf ${keptAnswer}`;
 
-/** Puts a whole file in place, atomically and verified. */
+/** Writes a complete file atomically and verifies its content. */
 export interface PutOperation extends PutRequest {
   readonly do: "put";
   readonly content: Buffer | LocalContent;
-  /** Whether it may run at the same time as adjacent operations that are `concurrent` too. Default false. */
+  /** Whether the write may run in parallel with adjacent operations that are also `concurrent`. Defaults to false. */
   readonly concurrent?: boolean;
-  /** Whether nothing was found at the path: such files are cheaper to write together. Only a hint; default false. */
+  /**
+   * A hint that the path did not exist when it was read, because new files are cheaper to write in a batch. Defaults to
+   * false.
+   */
   readonly isNew?: boolean;
 }
 
-/** The bytes of a file on the controller. */
+/** Refers to a file on the controller whose content is uploaded. */
 export interface LocalContent {
   readonly localPath: string;
-  /** The SHA-256 that it must still have. */
+  /** The SHA-256 that the file must still have when it is uploaded. */
   readonly sha256: string;
 }
 
-/** Runs one of our own scripts. A status other than 0 fails the instance. */
+/** Runs a script that the kind generated. A non-zero exit status fails the instance. */
 export interface ScriptOperation {
   readonly do: "script";
   readonly script: Script;
-  /** What it does, for errors: `create the directory /srv/web`. */
+  /** A verb phrase that describes the script in error messages, such as `create the directory /srv/web`. */
   readonly purpose: string;
   /** See {@link CommandOperation.subject}. */
   readonly subject?: string;
-  /** Whether it may take long or leave processes behind: it then gets a channel of its own. */
+  /**
+   * Whether the script runs on a dedicated SSH channel. Set it if the script may be slow or leave processes running.
+   */
   readonly own: boolean;
-  /** Whether it shares a round trip with its neighbours that say the same; it still runs after them. Not with `own`. */
+  /**
+   * Whether the script is pipelined with adjacent scripts that also set this flag. They still run in order. It cannot
+   * be combined with `own`.
+   */
   readonly chained?: boolean;
-  /** Whole sentences: where to look when it fails. */
+  /** Troubleshooting advice in complete sentences, which is added to the error if the script fails. */
   readonly advice?: string;
-  /** Summary of a warning that shows its standard error after a success. Unset: that output is ignored. */
+  /**
+   * The summary of a warning that shows the script's standard error after it succeeds. If unset, that output is
+   * ignored.
+   */
   readonly warns?: string;
-  /** Seconds, for one with a channel of its own; unset: the login's `command_timeout`. */
+  /** The timeout in seconds for a script on a dedicated channel. Defaults to the login's `command_timeout`. */
   readonly timeout?: number;
-  /** What it works on, as a text that stays the same: see `RunRequest.work`. Unset: the script itself. */
+  /**
+   * A key for the script's target that stays the same across runs (see `RunRequest.work`). Defaults to the script's
+   * text.
+   */
   readonly work?: string;
-  /** Whether the host may go away while it runs, as it does in a reboot. Default false. */
+  /** Whether the script may drop the connection to the host, as a reboot does. Defaults to false. */
   readonly endsConnection?: boolean;
 }
 
-/** Runs what the user wrote, on a channel of its own. */
+/** Runs a user-supplied command on a dedicated SSH channel. */
 export interface CommandOperation {
   readonly do: "command";
   readonly script: string;
   readonly stdin?: Buffer;
-  /** Seconds; unset: the login's `command_timeout`. */
+  /** The timeout in seconds. Defaults to the login's `command_timeout`. */
   readonly timeout?: number;
-  /** What it does, for errors: `run the command`. */
+  /** A verb phrase that describes the command in error messages, such as `run the command`. */
   readonly purpose: string;
   /**
    * The name of the command in errors, as a noun phrase: `the create script`. Set it if running the command is the whole purpose,
    * so that a failure is not reported as "could not run".
    */
   readonly subject?: string;
-  /** What it works on, as a text that stays the same: see `RunRequest.work`. Unset: the script itself. */
+  /**
+   * A key for the command's target that stays the same across runs (see `RunRequest.work`). Defaults to the script's
+   * text.
+   */
   readonly work?: string;
-  /** Statuses that are no failure. */
+  /** The exit statuses that count as success. */
   readonly accept: readonly number[];
-  /** What of its output is shown in errors. */
+  /** Returns the form of the command's output that error messages may show. */
   readonly shown: (output: string) => string;
-  /** The script as a log may show it. */
+  /** The form of the script that is safe to write to logs. */
   readonly written: string;
 }
 
-/** Asks repeatedly, from the controller, until the answer's status is 0. */
+/** Repeats a request from the controller until it returns the status 0. */
 export interface WaitOperation {
   readonly do: "wait";
   readonly question: Question;
-  /** Seconds between an answer and the next question. */
+  /** The delay in seconds between a response and the next request. */
   readonly interval: number;
-  /** Seconds after which the instance fails. */
+  /** The time in seconds after which the wait fails. */
   readonly timeout: number;
-  /** What it waits for, for errors: `TCP port 80 to be open`. */
+  /** The awaited condition as it appears in error messages, such as `TCP port 80 to be open`. */
   readonly purpose: string;
-  /** The status of an answer that ends the waiting without success. Unset: none. */
+  /** A response status that fails the wait immediately. If unset, every non-zero status is retried. */
   readonly hopeless?: number;
-  /** Whole sentences: where to look when the time is over. */
+  /** Troubleshooting advice in complete sentences, which is added to the error after a timeout. */
   readonly advice?: string;
-  /** Whether the host may be away meanwhile: each question then uses a new connection. Default false. */
+  /**
+   * Whether each request opens a new connection, because the host may be unreachable during the wait. Defaults to
+   * false.
+   */
   readonly reconnect?: boolean;
 }
 
 /**
- * A change that may lock the run out of its host. It stands only if a second login succeeds after it. Otherwise it is undone:
- * at once, or by a timer on the host where the controller is cut off or killed. Needs root.
+ * Makes a change that could lock Conn3x out of the host, and keeps it only if a second login succeeds. Otherwise the
+ * change is rolled back, either immediately or by a timer on the host if the controller is disconnected or killed.
+ * Requires root.
  */
 export interface TrialOperation {
   readonly do: "trial";
   readonly change: Script;
-  /** Restores the state from before, however much of the change was made. */
+  /** The script that restores the previous state. It must also work if the change was only partly applied. */
   readonly undo: Script;
-  /** What it does, for errors: `change the settings of sshd`. */
+  /** A verb phrase that describes the change in error messages, such as `change the settings of sshd`. */
   readonly purpose: string;
-  /** Ports that sshd listens on afterwards: they are tried when the run's own no longer answers. */
+  /**
+   * The ports on which sshd listens after the change. They are tried if the current port no longer accepts connections.
+   */
   readonly ports?: readonly number[];
 }
 
-/** Makes the run's sessions with the host log in anew. One that cannot keeps its connection, with a warning. */
+/**
+ * Makes the run's sessions to the host log in again. A session that cannot log in keeps its connection and reports a
+ * warning.
+ */
 export interface RenewLogins {
   readonly do: "renew_logins";
-  /** Only those that log in as this user or become it. Unset: all. */
+  /** Limits the operation to sessions with this login user or become user. If unset, all sessions are renewed. */
   readonly user?: string;
 }
 
-/** What is wanted is impossible or must not be done: the instance fails and nothing more is done for it. */
+/**
+ * Fails the instance with an error because the desired state is impossible or unsafe. No further operations run for the
+ * instance.
+ */
 export interface Refusal {
   readonly do: "refuse";
   readonly code: string;
@@ -145,31 +176,34 @@ export interface Refusal {
   readonly failureCause?: FailureCause;
 }
 
-/** Asks a URL from the controller; the answer's status is 0 when it is as wanted. */
+/** An HTTP request from the controller. The response has the status 0 if the HTTP status meets the condition. */
 export interface UrlQuestion {
   readonly ask: "url";
   readonly url: string;
   readonly statuses: readonly number[];
-  /** Whether the answer must have one of these statuses, or none of them. */
+  /** If true, the HTTP status must be one of `statuses`. If false, it must not be any of them. */
   readonly wanted: boolean;
-  /** Seconds for the answer. */
+  /** The timeout in seconds for the response. */
   readonly timeout?: number;
 }
 
-/** One of our own short scripts, or the user's text, which is never run but on a channel of its own. */
+/**
+ * A single request for a wait or a follow-up query: an HTTP request, a generated script, or a user-supplied command.
+ * User-supplied commands always run on a dedicated channel.
+ */
 export type Question =
   | UrlQuestion
-  /** `hidesAnswer`: the answer is what is in a file, and no log shows it. */
+  /** A short generated script. Set `hidesResponse` if it prints file contents, which must not be logged. */
   | {
       readonly ask: "script";
       readonly script: Script;
       readonly hidesAnswer?: true;
-      /** Bytes that the answer may have, where it is content: more than any answer of another kind. */
+      /** The maximum response size in bytes. Set it if file contents can exceed the default limit. */
       readonly most?: number;
     }
-  /** One of ours that may take seconds. */
+  /** A generated script that may take several seconds. */
   | { readonly ask: "slow"; readonly script: Script; readonly timeout?: number }
-  /** `written`: the script as a log may show it, where that is less than all of it. */
+  /** A user-supplied command. `written` is the form to log if parts of the script must be hidden. */
   | {
       readonly ask: "command";
       readonly script: string;
@@ -179,7 +213,7 @@ export type Question =
 
 type Extras = Pick<ScriptOperation, "advice" | "warns" | "work">;
 
-/** A script that ends at once. */
+/** Returns an operation for a script that finishes quickly and can therefore run in the shared shell. */
 export const quickScript = (purpose: string, script: Script, extras: Extras = {}): ScriptOperation => ({
   do: "script",
   purpose,
@@ -188,7 +222,10 @@ export const quickScript = (purpose: string, script: Script, extras: Extras = {}
   ...extras,
 });
 
-/** A script that may take long, or leave a process running. */
+/**
+ * Returns an operation for a script that may be slow or leave a process running, and therefore needs a dedicated
+ * channel.
+ */
 export const slowScript = (purpose: string, script: Script, extras: Extras = {}): ScriptOperation => ({
   ...quickScript(purpose, script, extras),
   own: true,

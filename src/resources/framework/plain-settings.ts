@@ -1,9 +1,8 @@
-/**
- * @module Typed access to the settings of an object.
- */
+/** @module Helpers for reading setting values that may be null or unknown. */
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
 import { Unknown } from "../../values/value.ts";
 
+/** Checks whether a value is unknown or contains an unknown value at any depth. */
 export function hasUnknown(value: Plain | undefined): boolean {
   if (value instanceof Unknown) return true;
   return typeof value === "object" && value !== null && Object.values(value).some(hasUnknown);
@@ -27,11 +26,11 @@ export function knownSettings<O extends PlainObject, K extends keyof O & string>
   return hasUnknown(settings) ? null : (settings as { readonly [P in K]: Known<O[P]> });
 }
 
-/** The known elements of a list of strings; none for one that is not set. */
+/** Returns the known, non-null elements of a list of strings. Returns an empty list if the value is not a list. */
 export const stringsOf = (list: Plain | undefined): readonly string[] =>
   Array.isArray(list) ? list.filter((element) => typeof element === "string") : [];
 
-/** The known entries of a map of strings that are not null, sorted by key. */
+/** Returns the known, non-null entries of a map of strings, sorted by key. */
 export const entriesOf = (map: Plain | undefined): readonly (readonly [string, string])[] =>
   Object.entries(isPlainObject(map) ? map : {})
     .filter((entry): entry is [string, string] => typeof entry[1] === "string")

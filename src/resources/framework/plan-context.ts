@@ -1,15 +1,16 @@
 /**
- * @module What a kind knows of the rest of the run while it is planned, and the side effects that it reports.
+ * @module Types for the information about the run that a kind receives during planning, and for the side effects that
+ * it reports.
  */
 import type { PlainObject } from "../../values/plain.ts";
 
-/** Side effects of a change, which a plan shows: the packages that an installation removes. */
+/** The side effects of a change that the plan shows, such as the packages that an installation removes. */
 export interface SideEffects {
   /** One line of the plan for each effect. */
   readonly text: readonly string[];
-  /** Replaces `text` with `-untrusted`. Set it if `text` quotes a file on the host. */
+  /** The lines to show instead of `text` when `-untrusted` is set. Set it if `text` quotes a file on the host. */
   readonly textWithoutContents?: readonly string[];
-  /** Names of the objects that the change removes, and is allowed to. */
+  /** The names of the objects that the change is allowed to remove. */
   readonly removes: readonly string[];
 }
 
@@ -19,14 +20,17 @@ export interface SideEffects {
  * @template F the facts about the object
  */
 export interface DataLoss<F> {
-  /** Where the data is, as it follows "all data in": `the database`. It must not contain the value of a setting. */
+  /**
+   * The location of the data, which completes the phrase "all data in", such as `the database`. It must not contain a
+   * setting's value.
+   */
   readonly location: string;
-  /** Whether removing the stored object with `on_remove = "delete"` deletes data. Default: it does. */
+  /** Returns whether removing the stored object with `on_remove = "delete"` deletes data. Defaults to true. */
   readonly onRemoval?: (prior: PlainObject) => boolean;
   /**
-   * Whether creating or updating the object deletes data, as `state = "absent"` does. Default: it does not.
+   * Returns whether creating or updating the object deletes data, as `state = "absent"` does. Defaults to false.
    *
-   * @param want the planned object, which may contain unknown values
+   * @param desired the planned object, which may contain unknown values
    * @param facts undefined if the object could not be read during the plan
    */
   readonly onApply?: (want: PlainObject, facts: F | undefined) => boolean;
@@ -34,32 +38,39 @@ export interface DataLoss<F> {
 
 /** The other removals that this run plans on the host. */
 export interface PlannedRemovals {
-  /** Names of the objects that other instances remove: see `StepKind.takesAway`. */
+  /** The names of the objects that other instances remove explicitly. See `StepKind.removedNames`. */
   readonly named: ReadonlySet<string>;
-  /** The {@link SideEffects.removes} that the plan showed; absent if they were not known then. */
+  /** The {@link SideEffects.removes} that the plan showed, or undefined if they were unknown during planning. */
   readonly shown?: readonly string[];
 }
 
-/** The context of a plan check: the stored object, and the rest of the run. */
+/** The information about the prior state and the rest of the run that a plan check receives. */
 export interface PlanContext {
-  /** The stored object: see `StepKind.explicitOnly`. */
+  /** The object from the state. The settings in `StepKind.explicitOnly` are null unless they were configured. */
   readonly prior?: PlainObject;
   readonly going: PlannedRemovals;
-  /** Whether other instances change this host too, so that the facts may be out of date at the apply. */
+  /**
+   * Whether other instances also change this host, in which case the facts may be outdated by the time of the apply.
+   */
   readonly others: boolean;
-  /** Names that the instances planned so far bring to the host, by type of their kind: see `StepKind.provides`. */
+  /**
+   * Returns the names that previously planned instances of a resource type add to the host. See `StepKind.provides`.
+   */
   readonly provided?: (type: string) => ReadonlySet<string>;
-  /** How the run is logged in to the host. Absent without SSH. */
+  /** The SSH login that the run uses for the host, or undefined if it does not use SSH. */
   readonly login?: RunLogin;
 }
 
-/** What a run needs to get into a host: a plan warns when it takes any of it away. */
+/** The SSH login that a run depends on. A plan warns about changes that would break this login. */
 export interface RunLogin {
   readonly user: string;
   /** The port that the controller connects to. */
   readonly port: number;
-  /** The accepted public key as `TYPE BASE64`; null after a login by password; absent where that is not known. */
+  /**
+   * The public key that the host accepted, as `TYPE BASE64`. It is null after a password login, and undefined if the
+   * key is unknown.
+   */
   readonly key?: string | null;
-  /** Absent where the run does not use sudo. `user` is the become user. */
+  /** The sudo settings, or undefined if the run does not use sudo. `user` is the become user. */
   readonly sudo?: { readonly hasPassword: boolean; readonly user: string };
 }

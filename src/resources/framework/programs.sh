@@ -1,4 +1,4 @@
-# Tests for programs that a host may lack.
+# Checks whether programs are installed on a host.
 
 # c3x_fail LINE...
 # Prints the lines to standard error and exits with 1.

@@ -1,13 +1,15 @@
-/**
- * @module Programs that a host may lack: the test in a script, and the error of a plan.
- */
+/** @module Detects missing programs in scripts and reports them in plans. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { raw, type Script } from "../../host/shell/script.ts";
 import { obstacle } from "./obstacles.ts";
 import programsLibrary from "./programs.sh";
 
-/** @param from the package that usually has the program, where its name is another */
+/**
+ * Returns an error that a required program is not installed on the host.
+ *
+ * @param from the package that usually provides the program, if it has a different name
+ */
 export const missingProgram = (setting: string, program: string, from = "it"): Diagnostic =>
   obstacle(
     setting,
@@ -16,5 +18,8 @@ export const missingProgram = (setting: string, program: string, from = "it"): D
     `${program} is not installed on the host. Install ${from} in an earlier step.`,
   );
 
-/** `c3x_fail LINE…` ends a script with a message, `c3x_has PROGRAM` tests for a program, `c3x_need PROGRAM` fails without it. */
+/**
+ * Defines three shell functions. `c3x_fail LINE…` exits with a message, `c3x_has PROGRAM` checks whether a program is
+ * installed, and `c3x_need PROGRAM` exits with an error if it is not.
+ */
 export const failures: Script = raw(programsLibrary);

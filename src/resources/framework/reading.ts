@@ -1,5 +1,6 @@
 /**
- * @module How a kind reads its objects: one query for all of them on a host, and what is found.
+ * @module Defines the queries with which a kind reads all of its objects on a host at once, and the results of those
+ * queries.
  */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
@@ -8,24 +9,26 @@ import { raw } from "../../host/shell/script.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { CommandAnswer, Question } from "./operation.ts";
 
-/** Canonical names on the host, by the name that was asked about: `/var/run/x` is `/run/x`, `messagebus` is `dbus`. */
+/**
+ * Maps queried names to their canonical names on the host, such as `/var/run/x` to `/run/x`, or `messagebus` to `dbus`.
+ */
 export type RealNames = Readonly<Record<string, string>>;
 
-/** The result of a read. A failed read is never `absent`. */
+/** The result of reading one object from a host. A failed read is always `unreadable`, never `absent`. */
 export type Found<F> = (
   | { readonly state: "present"; readonly facts: F }
   | { readonly state: "absent" }
   | { readonly state: "unreadable"; readonly why: string; readonly cause?: FailureCause }
 ) & {
-  /** By the name that was asked about, only where it is another. Absent: none is, or that is not known. */
+  /** The canonical names that differ from the queried names. It is undefined if none differ or they are unknown. */
   readonly realNames?: RealNames;
 };
 
 /**
  * Returns the result of a failed read.
  *
- * @param why the rest of a sentence that begins with the object
- * @param cause the machine-readable cause. A result that quotes the `why` of another one passes its cause on.
+ * @param why the reason, worded to follow the object's name in a sentence, such as "is not a regular file"
+ * @param cause the machine-readable cause. If `why` quotes another failed read, pass on that read's cause.
  */
 export const unreadable = (why: string, cause?: FailureCause): Found<never> => ({
   state: "unreadable",
@@ -33,85 +36,112 @@ export const unreadable = (why: string, cause?: FailureCause): Found<never> => (
   ...(cause && { cause }),
 });
 
-/** The result with the canonical names that the host reported. */
+/** Adds the canonical names that the host reported to a read result. */
 export const foundAs = <F>(found: Found<F>, realNames: RealNames | undefined): Found<F> =>
   realNames === undefined ? found : { ...found, realNames };
 
 /**
- * One query for all objects of a kind on a host, and the parser of its answer. A subject is what is asked about
- * one object: its path, its name; objects with equal subjects share an answer.
+ * Reads all objects of a kind on a host with a single script, and parses the script's output. Each object is identified
+ * by a subject, such as its path or name. Objects with equal subjects share one result.
  *
  * @template F the facts about one object
  * @template S the subject
  * @template O the settings that the subject is derived from, usually `Planned<…>`
  */
 export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
+  /** Returns the subject that identifies an object in the query. */
   readonly subject: (settings: O) => S;
   /**
-   * One script for all subjects. The number of processes that it starts must not grow with theirs. Empty: nothing to ask.
+   * Returns one script that reads all subjects, or an empty script if there is nothing to read. The number of processes
+   * that it starts must not grow with the number of subjects.
    *
-   * @param acts whether the objects are about to be changed: only then may the script clean up after a killed run,
-   *   since reading and planning change nothing on a host
+   * @param isApplying whether the objects are about to be changed. Only then may the script clean up after a killed
+   *   run, because refreshing and planning must not change the host.
    */
   readonly ask: (subjects: readonly S[], acts?: boolean) => Script;
   /**
-   * @returns one for each subject, in their order
-   * @throws AnswerError when the answer is not of the form that `ask` produces
+   * Parses the output of the script.
+   *
+   * @returns one result per subject, in order
+   * @throws AnswerError if the output does not have the expected format
    */
   readonly parse: (stdout: Buffer, subjects: readonly S[]) => readonly Found<F>[];
   /**
-   * The same facts from queries that other kinds ask as well, so that all files of a host, say, are read by one process. Used
-   * instead of `ask` and `parse`, except right before a change.
+   * Derives the same facts from queries that are shared with other kinds, so that one process can read all files on a
+   * host, for example. It is used instead of `buildScript` and `parse`, except immediately before a change.
    */
   readonly split?: (subject: S) => SplitQuery<F>;
-  /** Bytes that the answer may have, where it is content: more than any answer of another kind. @param subjects their number */
+  /**
+   * Returns the maximum response size in bytes for a number of subjects. Set it if file contents can exceed the default
+   * limit.
+   */
   readonly most?: (subjects: number) => number;
-  /** Whether the answer has contents of files, which no log shows. Default false. */
+  /** Whether the response contains file contents and must therefore not be logged. Defaults to false. */
   readonly hidesAnswer?: true;
   /**
-   * Set where the script runs what the user wrote: it then gets a channel of its own and the host's environment, and no log
-   * shows it or its answer. When `timeout` seconds are over, each subject is asked about by itself.
+   * Runs the script on a dedicated channel with the host's environment, and keeps the script and its output out of
+   * logs. Define it if the script runs user-supplied code. If the script exceeds `timeout` seconds, each subject is
+   * queried separately.
    */
   readonly ownChannel?: (subjects: readonly S[]) => { readonly timeout: number };
 }
 
-/** Subjects of the same query, the same object in memory, are asked about in one script. */
+/** A query that several kinds can share. All subjects that use the same query object are read with one script. */
 export type Query<F, S extends Plain> = Omit<FactQuery<F, S>, "subject" | "split">;
 
+/** One subject to read with a shared query. */
 export interface Lookup<F> {
   readonly query: Query<F, Plain>;
   readonly subject: Plain;
 }
 
+/** The lookups in shared queries that are needed for one object, and the function that combines their results. */
 export interface SplitQuery<F> {
   readonly lookups: readonly Lookup<unknown>[];
-  /** @param answer of one of {@link lookups} */
+  /** Combines the results into the object's facts. The callback returns the result for one of the {@link lookups}. */
   readonly join: (answer: <A>(lookup: Lookup<A>) => Found<A>) => Found<F>;
 }
 
 /**
- * Why a host is read: to refresh the state, to check the plan of a change or of what is to be made, to see before an apply
- * whether something else has replaced that, before an operation, or after it.
+ * The reason why a host is being read.
+ *
+ * - `refresh`: to refresh the state.
+ * - `plan_check`: to check a planned change.
+ * - `plan_create`: to check the plan for a new object.
+ * - `in_place`: to detect before an apply whether another object has replaced the managed one.
+ * - `act`: to determine the operations immediately before a change.
+ * - `verify`: to verify the result after a change.
  */
 export type Look = "refresh" | "plan_check" | "plan_create" | "in_place" | "act" | "verify";
 
+/** Checks whether a read is part of a plan check. */
 export const isOfPlan = (look: Look): boolean => look === "plan_check" || look === "plan_create";
 
 /**
- * A further query about one existing object, sent only if the facts call for it: it may cost as much as the
- * object is large, or run what the user wrote.
+ * A second query about one existing object, which is only sent if the first query's facts are not sufficient. Its cost
+ * may grow with the object's size, and it may run user-supplied code.
  */
 export interface FollowUpQuery<F> {
-  /** @returns undefined when the facts are enough */
+  /** Returns the request to send, or undefined if the facts are sufficient. */
   readonly ask: (facts: F, object: PlainObject, look: Look) => Question | undefined;
-  /** @throws AnswerError when the answer is not of the form that `ask` produces */
+  /**
+   * Returns the facts with the information from the response added.
+   *
+   * @throws AnswerError if the response does not have the expected format
+   */
   readonly parse: (answer: CommandAnswer, facts: F) => F;
 }
 
-/** Thrown for output that is not the expected answer. The object then counts as unreadable, with this message. */
+/**
+ * Thrown by a parser if the host's output has an unexpected format. The object is then reported as unreadable with this
+ * message.
+ */
 export class AnswerError extends Error {
   override readonly name = "AnswerError";
-  /** Becomes the `cause` of the unreadable object. `Error.cause` remains the underlying error. */
+  /**
+   * The machine-readable cause, which becomes the `cause` of the read result. `Error.cause` remains the underlying
+   * error.
+   */
   readonly failureCause: FailureCause | undefined;
 
   constructor(
@@ -123,20 +153,25 @@ export class AnswerError extends Error {
   }
 }
 
-/** By its name: a plug-in's copy of the class is another one. */
+/**
+ * Checks whether an error is a {@link AnswerError}. It compares the name because each plug-in has its own copy of the
+ * class.
+ */
 export const isAnswerError = (error: unknown): error is AnswerError =>
   error instanceof Error && error.name === "AnswerError";
 
+/** A query for kinds that read nothing from the host. Every object is reported as present with null facts. */
 export const nothingToRead: FactQuery<null, null, unknown> = {
   subject: () => null,
   ask: () => raw(""),
   parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: null })),
 };
 
+/** Pairs a shared query with a subject, for use in {@link SplitQuery.lookups}. */
 export const lookup = <F, S extends Plain>(query: Query<F, S>, subject: S): Lookup<F> =>
   ({ query, subject }) as unknown as Lookup<F>;
 
-/** For `split`, where the facts are those of one shared query. */
+/** Returns a {@link FactQuery.split} function for a kind whose facts come directly from one shared query. */
 export const sharing =
   <F, S extends Plain>(query: Query<F, S>) =>
   (subject: S): SplitQuery<F> => {

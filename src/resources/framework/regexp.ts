@@ -1,6 +1,7 @@
 /**
- * @module Regular expressions that users write for lines of text. They are evaluated here, on the controller, and mean
- * the same whatever tools a host has: RE2's, as in the language's `regex`.
+ * @module Compiles user-supplied regular expressions and glob patterns. They are evaluated on the controller, so their
+ * meaning does not depend on the host's tools. Regular expressions use RE2 syntax, like the `regex` function of the
+ * configuration language.
  */
 
 import { globRegExp } from "../../lang/regexp/glob.ts";
@@ -13,29 +14,35 @@ import {
 } from "../../lang/regexp/go-regexp.ts";
 import type { Show } from "../../values/schema/schema.ts";
 
-/** @param source one that {@link badRegexp} finds nothing wrong with */
+/** Compiles a regular expression that {@link badRegexp} has already accepted. Throws if the expression is invalid. */
 export function compile(source: string): GoRegExp {
   const regexp = compileGoRegExp(source);
   if (!isGoRegExp(regexp)) throw new Error(`unchecked regular expression ${source}: ${regexp.problem}`);
   return regexp;
 }
 
-/** What is wrong with a regular expression; undefined when it is fine. */
+/** Validates a regular expression. Returns the error message, or undefined if the expression is valid. */
 export function badRegexp(source: string, show: Show): string | undefined {
   const regexp = compileGoRegExp(source);
   return isGoRegExp(regexp) ? undefined : `must be a valid regular expression${show(`: ${regexp.problem}`)}`;
 }
 
-/** `\1` to `\9`, `\g<10>`, `\g<name>`, and `\\` for a backslash: no digit that follows is ever part of a reference. */
+/**
+ * Matches the backreferences `\1` to `\9`, `\g<10>` and `\g<name>`, and the escape `\\`. A digit that follows `\1` is
+ * literal text.
+ */
 const reference = /\\(?:([0-9])|g<(\w+)>|(\\))/g;
 
-/** The text with references replaced by what the groups of the first match got; a group that took no part gives nothing. */
+/**
+ * Replaces the backreferences in `text` with the groups from the first match in `subject`. An unmatched group expands
+ * to an empty string.
+ */
 export function expand(text: string, regexp: GoRegExp, subject: string): string {
   const [match] = regexp.matches(subject);
   return expandMatch(text, match);
 }
 
-/** The text with references replaced by what the groups of a match got. */
+/** Replaces the backreferences in `text` with the groups captured by a match. */
 export function expandMatch(text: string, match: GoMatch | undefined): string {
   return text.replace(reference, (_, digit: string | undefined, name: string | undefined, backslash) =>
     backslash !== undefined ? "\\" : (groupOf(match, digit ?? name ?? "") ?? ""),
@@ -47,7 +54,10 @@ function groupOf(match: GoMatch | undefined, group: string): string | undefined 
   return Number(group) === 0 ? match?.text : match?.groups[Number(group) - 1];
 }
 
-/** A reference to a group that the regular expression does not have. */
+/**
+ * Returns the first backreference in `text` to a group that the regular expression does not define, or undefined if all
+ * are valid.
+ */
 export function unknownReference(text: string, regexp: GoRegExp): string | undefined {
   for (const [whole, digit, name] of text.matchAll(reference)) {
     const group = digit ?? name;
@@ -60,14 +70,14 @@ export function unknownReference(text: string, regexp: GoRegExp): string | undef
   return undefined;
 }
 
-/** @param pattern one that {@link badGlob} finds nothing wrong with */
+/** Compiles a glob pattern that {@link badGlob} has already accepted. Throws if the pattern is invalid. */
 export function compileGlob(pattern: string): GoRegExp {
   const regexp = globRegExp(pattern);
   if (!isGoRegExp(regexp)) throw new Error(`unchecked pattern ${pattern}: ${regexp.problem}`);
   return regexp;
 }
 
-/** What is wrong with a pattern for file names; undefined when it is fine. */
+/** Validates a glob pattern. Returns the error message, or undefined if the pattern is valid. */
 export const badGlob = (pattern: string, show: Show): string | undefined =>
   pattern !== "" && isGoRegExp(globRegExp(pattern))
     ? undefined

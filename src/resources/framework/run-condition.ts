@@ -1,6 +1,4 @@
-/**
- * @module When something has to run again whose result cannot be compared (C13).
- */
+/** @module Decides when to rerun a step whose result cannot be compared with the host (C13). */
 
 import { isDeepStrictEqual } from "node:util";
 import type { Plain } from "../../values/plain.ts";
@@ -15,7 +13,10 @@ export interface RunCondition<S> {
     readonly desired: Desired<S> | Planned<S>;
     readonly prior: Stored<S> | undefined;
   }) => boolean;
-  /** The hook `plan.modify`. It plans the results of a run as unknown, and keeps the stored ones if the step does not run. */
+  /**
+   * The `plan.modify` hook. It marks the results as unknown if the step will run, and otherwise keeps the stored
+   * results.
+   */
   readonly modifyPlan: (request: ModifyRequest<S>) => void;
 }
 

@@ -1,4 +1,4 @@
-/** Other words for the same state of a host: they renew no revision, and so run no handler; every kind that has such settings. */
+/** Checks that changing a setting to an equivalent spelling keeps the revision, and therefore runs no handler. */
 import { createHash } from "node:crypto";
 import { describe, expect, test } from "vitest";
 import { decide } from "../../revision/decide.ts";
@@ -29,13 +29,13 @@ interface Case {
   readonly kind: string;
   readonly before: Settings;
   readonly after: Settings;
-  /** What is on the host, where that is not what was last applied. */
+  /** The values on the host that differ from the last applied values. */
   readonly seen?: Settings;
-  /** By its exact names. */
+  /** The exact values that the settings resolve to on the host. */
   readonly exact?: Readonly<Record<string, string>>;
 }
 
-/** Whether the revision is kept. */
+/** Plans the change and returns whether it keeps the revision. */
 function keeps({ kind: name, before, after, seen = {}, exact = {} }: Case): boolean {
   const kind = kinds.get(`conn3x_${name}`)!;
   const type = kind.type;
@@ -82,9 +82,12 @@ const body = (settings: Settings): Settings => ({
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const web = { port: 80 };
 
-describe("the same in other words", () => {
+describe("keeps the revision for an equivalent spelling", () => {
   test.each<[string, Case]>([
-    ["mode", { kind: "file", before: file, after: { ...body({ content: "x" }), mode: "644" } }],
+    [
+      "mode without a leading zero",
+      { kind: "file", before: file, after: { ...body({ content: "x" }), mode: "644" } },
+    ],
     ["owner by number", { kind: "file", before: file, after: { ...body({ content: "x" }), owner: "0" } }],
     [
       "group by number",
@@ -102,22 +105,25 @@ describe("the same in other words", () => {
     ["content as base64", { kind: "file", before: file, after: body({ content_base64: base64("x") }) }],
     ["content from a file", { kind: "file", before: file, after: body({ source: "a" }) }],
     [
-      "a file with the same bytes",
+      "a different source file with the same content",
       { kind: "file", before: { ...body({ source: "a" }), sha256: hash("x") }, after: body({ source: "b" }) },
     ],
     [
       "a path with two slashes",
       { kind: "file", before: file, after: { ...body({ content: "x" }), path: "/etc//x" } },
     ],
-    ["a path with a slash at its end", { kind: "directory", before: { path }, after: { path: "/etc/x/" } }],
+    ["a path with a trailing slash", { kind: "directory", before: { path }, after: { path: "/etc/x/" } }],
     [
-      "links that are not followed",
+      "follow set to its default",
       { kind: "file", before: file, after: { ...body({ content: "x" }), follow: false } },
     ],
-    ["no recursion", { kind: "directory", before: { path }, after: { path, recurse: false, purge: false } }],
-    ["no recursion, left out", { kind: "directory", before: { path, recurse: false }, after: { path } }],
     [
-      "a line that is present",
+      "recurse and purge set to their defaults",
+      { kind: "directory", before: { path }, after: { path, recurse: false, purge: false } },
+    ],
+    ["recurse = false removed", { kind: "directory", before: { path, recurse: false }, after: { path } }],
+    [
+      "a line's state and backrefs set to their defaults",
       {
         kind: "line",
         before: { path, line: "x" },
@@ -125,11 +131,11 @@ describe("the same in other words", () => {
       },
     ],
     [
-      "a symbolic link",
+      "a link's kind set to its default",
       { kind: "link", before: { path, target: "/x" }, after: { path, target: "/x", kind: "symbolic" } },
     ],
     [
-      "a version by its beginning",
+      "a version pattern that matches the installed version",
       {
         kind: "package",
         before: { name: "p", version: "1.0", automatic: false, hold: false },
@@ -138,7 +144,7 @@ describe("the same in other words", () => {
       },
     ],
     [
-      "a version in full",
+      "the exact version instead of a pattern",
       {
         kind: "package",
         before: { name: "p", version: "1.*", automatic: false, hold: false },
@@ -147,7 +153,7 @@ describe("the same in other words", () => {
       },
     ],
     [
-      "names in another order, one twice",
+      "package names reordered and duplicated",
       {
         kind: "package",
         before: { names: ["a", "b"], automatic: false, hold: false },
@@ -155,7 +161,7 @@ describe("the same in other words", () => {
       },
     ],
     [
-      "a package that is present",
+      "a package's state set to its default",
       {
         kind: "package",
         before: { name: "p", automatic: false, hold: false },
@@ -163,7 +169,7 @@ describe("the same in other words", () => {
       },
     ],
     [
-      "a unit's whole name",
+      "a unit name with its suffix",
       {
         kind: "service",
         before: { name: "web", running: true },
@@ -171,11 +177,11 @@ describe("the same in other words", () => {
       },
     ],
     [
-      "what is waited for",
+      "wait_for with the default state and a new timeout",
       { kind: "wait_for", before: web, after: { ...web, state: "present", timeout: 5 } },
     ],
     [
-      "statuses in another order",
+      "HTTP statuses reordered",
       {
         kind: "wait_for",
         before: { http: "http://a/", http_status: [200, 204] },
@@ -183,7 +189,7 @@ describe("the same in other words", () => {
       },
     ],
     [
-      "what is kept in another order",
+      "keep reordered and duplicated",
       {
         kind: "directory",
         before: { path, purge: true, keep: ["a", "b"], extra: [] },
@@ -202,11 +208,11 @@ describe("the same in other words", () => {
       { kind: "wait_for", before: { http: before! }, after: { http: after! } },
     ]),
     [
-      "the interpreter that it is anyway",
+      "the interpreter set to its default",
       { kind: "command", before: { script: "x" }, after: { script: "x", interpreter: ["/bin/sh"] } },
     ],
     [
-      "where it runs",
+      "a working directory with extra slashes",
       { kind: "command", before: { run: "x", cwd: "/srv" }, after: { run: "x", cwd: "//srv/" } },
     ],
   ])("%s", (_, one) => {
@@ -214,16 +220,19 @@ describe("the same in other words", () => {
   });
 });
 
-describe("something else", () => {
+describe("changes the revision for a different value", () => {
   test.each<[string, Case]>([
     ["mode", { kind: "file", before: file, after: { ...body({ content: "x" }), mode: "0600" } }],
     [
-      "another number",
+      "a different group ID",
       { kind: "file", before: file, after: { ...body({ content: "x" }), group: "5" }, exact: { group: "4" } },
     ],
-    ["other content as base64", { kind: "file", before: file, after: body({ content_base64: base64("y") }) }],
     [
-      "a file with other bytes",
+      "different content as base64",
+      { kind: "file", before: file, after: body({ content_base64: base64("y") }) },
+    ],
+    [
+      "a source file with different content",
       { kind: "file", before: { ...body({ source: "a" }), sha256: hash("x") }, after: body({ source: "c" }) },
     ],
     [
@@ -236,16 +245,16 @@ describe("something else", () => {
       },
     ],
     [
-      "a version of which nothing is known",
+      "a version pattern when the installed version is unknown",
       {
         kind: "package",
         before: { name: "p", version: "1.0", automatic: false, hold: false },
         after: { name: "p", version: "1.*" },
       },
     ],
-    ["recursion", { kind: "directory", before: { path }, after: { path, recurse: true } }],
+    ["recurse enabled", { kind: "directory", before: { path }, after: { path, recurse: true } }],
     [
-      "something else is kept",
+      "an entry removed from keep",
       {
         kind: "directory",
         before: { path, purge: true, keep: ["a", "b"], extra: [] },
@@ -267,7 +276,7 @@ describe("something else", () => {
   });
 });
 
-describe("what a run that was killed may have done to the host already", () => {
+describe("changes the revision when a killed run may already have applied the edit", () => {
   test.each<[string, Case]>([
     [
       "content",
@@ -279,7 +288,7 @@ describe("what a run that was killed may have done to the host already", () => {
       },
     ],
     [
-      "content in another form",
+      "content as base64",
       {
         kind: "file",
         before: file,
@@ -288,7 +297,7 @@ describe("what a run that was killed may have done to the host already", () => {
       },
     ],
     [
-      "content of another file",
+      "content from a different source file",
       {
         kind: "file",
         before: { ...body({ source: "a" }), sha256: hash("x") },
@@ -297,7 +306,7 @@ describe("what a run that was killed may have done to the host already", () => {
       },
     ],
     [
-      "owner",
+      "group",
       {
         kind: "file",
         before: file,

@@ -1,8 +1,9 @@
-# Prints sections of a query's response without starting a process. Needs programs.sh, and c3x_section of sections.ts.
+# Prints sections of a query's response without starting a process. Requires programs.sh, and c3x_section from
+# sections.ts.
 
 # c3x_show_as NAME FILE
-# Prints FILE as the section NAME. If it is not a readable regular file, it prints nothing and succeeds. It follows links and ends
-# every line, so it is only for files of the kernel or of root that are not written back.
+# Prints FILE as the section NAME. If it is not a readable regular file, it prints nothing and succeeds. It follows links and adds
+# a missing final newline, so use it only for kernel files and root-owned files that are not written back.
 c3x_show_as() {
   [ -f "$2" ] && [ -r "$2" ] || return 0
   c3x_section "$1"

@@ -1,10 +1,10 @@
-/**
- * @module Answers of hosts for tests, in the format of `sections.ts`.
- */
+/** @module Builds fake host responses in the format of `sections.ts` for tests. */
 
 const boundary = `@${"0".repeat(24)}:`;
 
-/** @param records for each, the content of its sections by name; a list stands for lines */
+/**
+ * Encodes records as a response. Each record maps section names to their content, given as a string or a list of lines.
+ */
 export function answerOf(...records: readonly Record<string, string | readonly string[]>[]): Buffer {
   const sections = records
     .flatMap((record) => [...Object.entries(record), ["", ""] as const])

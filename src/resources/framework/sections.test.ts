@@ -17,7 +17,7 @@ const shells = [["/bin/sh"], ["bash"], ["busybox", "sh"]].filter(
 describe.each(shells)("with %s", (program, ...args) => {
   const run = ({ text }: Script) => spawnSync(program!, args, { input: text, cwd: root }).stdout;
 
-  test("values, output, files and programs, without any program on the path", () => {
+  test("returns values, output, files and programs without running an external program", () => {
     writeFileSync(join(root, "text"), " a\\\n\nb");
     const bodies = [
       script`c3x_section v 1%s; c3x_section v; echo 2; c3x_section ${"é\n"}`,
@@ -35,11 +35,11 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(["/bin/sh", "no-such-program"].map(third!.hasProgram)).toEqual([true, false]);
   });
 
-  test("sections survive a command substitution", () => {
+  test("preserves sections that are printed inside a command substitution", () => {
     expect(parseSections(run(askSections(script`printf %s "$(c3x_section a b)"`))).get("a")).toBe("b");
   });
 
-  test("not even a copy of an earlier answer forges a section", () => {
+  test("does not let a copy of an earlier response forge a section", () => {
     const hostile = Buffer.concat([
       run(askSections(script`c3x_section forged`)),
       Buffer.from([0xff, 0, 0x40]),
@@ -49,7 +49,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect([sections.names, sections.bytes("file")]).toEqual([["file"], hostile]);
   });
 
-  test("an answer that is cut off anywhere is refused", () => {
+  test("rejects a response that is truncated at any position", () => {
     const answer = run(askRecords([script`c3x_section a b`, script`c3x_section c d`]));
     for (let length = 0; length < answer.length; length++)
       expect(() => parseRecords(answer.subarray(0, length), 2)).toThrow(AnswerError);

@@ -1,14 +1,15 @@
 /**
- * @module The format of a host's answer: records that consist of named sections of any bytes.
+ * @module Defines a response format for queries. A response is a list of records, each of which contains named sections
+ * of arbitrary bytes.
  *
  * ```
- * answer  = BOUNDARY record…
- * record  = section… BOUNDARY BOUNDARY
- * section = BOUNDARY NAME BOUNDARY CONTENT
+ * response = BOUNDARY record…
+ * record   = section… BOUNDARY BOUNDARY
+ * section  = BOUNDARY NAME BOUNDARY CONTENT
  * ```
  *
- * As in MIME (RFC 2046, 5.1.1), nothing is escaped. The boundary is random, new for each query, and only ever in the shell's
- * input and output, so no content or name that a user of the host controls can forge a section.
+ * As in MIME (RFC 2046, 5.1.1), nothing is escaped. Each query uses a new random boundary that only appears in the
+ * shell's input and output, so users on the host cannot forge a section through content or names that they control.
  */
 
 import { randomBytes } from "node:crypto";
@@ -17,35 +18,41 @@ import { failures } from "./programs.ts";
 import { AnswerError } from "./reading.ts";
 import sectionsLibrary from "./sections.sh";
 
-/** One record. A name may occur several times. Texts are decoded as UTF-8. */
+/** The sections of one record in a response. Several sections may have the same name. Strings are decoded as UTF-8. */
 export interface Sections {
   readonly names: readonly string[];
   has(name: string): boolean;
-  /** Whether `c3x_programs` found it. */
+  /** Returns whether `c3x_programs` reported the program as installed. */
   hasProgram(program: string): boolean;
-  /** The content of the last section of that name. */
+  /** Returns the raw content of the last section with the given name. */
   bytes(name: string): Buffer | undefined;
-  /** The same as text. */
+  /** Returns the content of the last section with the given name as a string. */
   get(name: string): string | undefined;
-  /** The text of each section of that name. */
+  /** Returns the contents of all sections with the given name. */
   all(name: string): readonly string[];
-  /** The lines of all sections of that name, empty ones included. */
+  /** Returns the lines of all sections with the given name, including empty lines. */
   lines(name: string): readonly string[];
 }
 
-/** Its first character occurs only once, so the end of a content cannot overlap it. */
+/**
+ * Returns a random boundary. Its first character does not recur, so the end of a section's content cannot overlap with
+ * it.
+ */
 const newBoundary = (): string => `@${randomBytes(12).toString("hex")}:`;
 const boundaryLength = 26;
 
 /**
- * A query with a record for each body. A body can call those of {@link failures} and these functions; none starts a process:
+ * Returns a script that prints one record for each body. A body can call the functions from {@link failures} and the
+ * following functions, none of which starts a process:
  *
- * - `c3x_section NAME [TEXT]` begins a section. Its content is TEXT and all output until the next one. NAME is not empty.
- * - `c3x_show_as NAME FILE` prints a file as a section, if it is readable; `c3x_show FILE…` names each by its path. They follow
- *   links and end every line, so they are only for files of the kernel or of root that are not written back.
- * - `c3x_programs PROGRAM…` reports those that are installed.
+ * - `c3x_section NAME [TEXT]` starts a section, which contains TEXT and all output up to the next section. NAME must
+ *   not be empty.
+ * - `c3x_show_as NAME FILE` prints a readable file as a section, and `c3x_show FILE…` uses each path as the section
+ *   name. Both follow links and add a missing final newline, so use them only for kernel files and root-owned files
+ *   that are not written back.
+ * - `c3x_programs PROGRAM…` reports which of the programs are installed.
  *
- * @param definitions runs before the first body
+ * @param definitions a script that runs before the first body
  */
 export function askRecords(bodies: readonly Script[], definitions: Script = raw("")): Script {
   const boundary = newBoundary();
@@ -59,12 +66,15 @@ c3x_section() { printf %s%s%s%s ${boundary} "$1" ${boundary} "\${2-}"; }`,
   ]);
 }
 
-/** A query with one record: see {@link askRecords}. */
+/**
+ * Returns a script that runs the parts in order and prints their sections as a single record. See {@link askRecords}.
+ */
 export const askSections = (...parts: readonly Script[]): Script => askRecords([lines(parts)]);
 
 /**
- * @returns the first `count` records, and the output after them
- * @throws AnswerError when the script ended before that
+ * Parses the first `count` records of a response, and returns them together with the remaining output.
+ *
+ * @throws AnswerError if the output contains fewer records
  */
 export function takeRecords(
   stdout: Buffer,
@@ -97,11 +107,19 @@ export function takeRecords(
   return { records, rest: stdout.subarray(position) };
 }
 
-/** The answer to {@link askRecords}. @throws AnswerError when it is incomplete */
+/**
+ * Parses the output of {@link askRecords}.
+ *
+ * @throws AnswerError if the output is incomplete
+ */
 export const parseRecords = (stdout: Buffer, count: number): readonly Sections[] =>
   takeRecords(stdout, count).records;
 
-/** The answer to {@link askSections}. @throws AnswerError when it is incomplete */
+/**
+ * Parses the output of {@link askSections}.
+ *
+ * @throws AnswerError if the output is incomplete
+ */
 export const parseSections = (stdout: Buffer): Sections => parseRecords(stdout, 1)[0]!;
 
 function asSections(contents: ReadonlyMap<string, readonly Buffer[]>): Sections {

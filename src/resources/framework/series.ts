@@ -1,42 +1,46 @@
 /**
- * @module How steps that follow each other share round trips. The host is read once for all of them, before any is applied, so a
- * kind has to say what is left of its facts after the operations of the earlier steps.
+ * @module Types for step batches, in which consecutive steps share round trips. The host is read once before any step
+ * of the batch is applied, so each kind must predict how the earlier steps change its facts.
  */
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Operation } from "./operation.ts";
 import type { Found } from "./reading.ts";
 
+/** The untyped hooks that let a kind's steps take part in a step batch. */
 export interface InSeries<F> {
   /**
-   * Steps of one family form a series: `files`, `packages`. Undefined: the object is applied by itself.
+   * Returns the name that the steps of a batch share, such as `files` or `packages`, or undefined to apply the object
+   * separately.
    *
-   * @param object as planned; computed attributes may be unknown
+   * @param object the planned object, whose computed attributes may be unknown
    */
   readonly family: (object: PlainObject) => string | undefined;
   /**
-   * What a read would find after the earlier steps. Undefined where only the host can tell: it is then read again.
+   * Predicts the read result after the earlier steps have run. Returns undefined if the host must be read again.
    *
-   * @param earlier those that change something, in order
+   * @param earlier the preceding steps of the batch that change the host, in order
    */
   readonly predict: (step: ReadStep<F>, earlier: readonly DecidedStep[]) => Found<F> | undefined;
-  /** Operations that do the work of all these steps at once. Unset: each step's own are sent, one behind the other. */
+  /** Returns combined operations for all of the steps. If unset, each step's operations are sent in order. */
   readonly merge?: (steps: readonly DecidedStep<F>[]) => readonly Operation[];
 }
 
+/** A step in a batch whose object has been read from the host. */
 export interface ReadStep<F = unknown, O = PlainObject> {
-  /** Of its kind: `conn3x_file`. */
+  /** The resource type of the step's kind, such as `conn3x_file`. */
   readonly type: string;
-  /** Its key of `StepKind.exclusive`: for a file the path. */
+  /** The step's lock key from `StepKind.exclusive`. For a file, this is the path. */
   readonly key: string;
   readonly want: O;
   readonly found: Found<F>;
 }
 
+/** A step in a batch whose operations have been determined. */
 export interface DecidedStep<F = unknown, O = PlainObject> extends ReadStep<F, O> {
   readonly operations: readonly Operation[];
 }
 
-/** The key as the host has it: a path without symbolic links. */
+/** Returns the canonical form of a step's lock key on the host, such as a path with its symbolic links resolved. */
 export const resolvedKey = ({ key, found }: ReadStep<unknown, unknown>): string =>
   plainPath(found.realNames?.[key] ?? key);

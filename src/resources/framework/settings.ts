@@ -1,5 +1,6 @@
 /**
- * @module Settings of every resource on a host: its login, its id, its revision.
+ * @module Declares the settings that all host resources have, such as the login, id and revision, and the common
+ * `state` and `on_remove` settings.
  */
 import { sshBlock } from "../../host/login/index.ts";
 import {
@@ -12,7 +13,7 @@ import {
   stringList,
 } from "../../values/schema/schema.ts";
 
-/** Who owns what of an object; of kinds that read something from the host. */
+/** The schema of the `drift` block, which every kind with observed settings has. */
 export const driftBlock: BlockSchema = {
   description: "Controls how Conn3x handles drift, which is a change made on the host outside of Conn3x.",
   hostEffect: false,
@@ -31,7 +32,7 @@ export const driftBlock: BlockSchema = {
   blocks: {},
 };
 
-/** Schema of a resource on a host: a kind's own settings and the ones that all have. */
+/** Builds the schema of a host resource by adding the common settings and blocks to a kind's own settings. */
 export function hostResource(
   description: string,
   attributes: Readonly<Record<string, AttributeSchema>>,
@@ -87,7 +88,7 @@ export const reservedSettingNames: ReadonlySet<string> = new Set([
   ],
 ]);
 
-/** `on_remove`, of every kind whose objects can be removed. */
+/** The declaration of the `on_remove` setting for kinds whose objects can be removed. */
 export const onRemove = oneOf(["delete", "keep"], {
   optional: true,
   hostEffect: false,
@@ -95,7 +96,11 @@ export const onRemove = oneOf(["delete", "keep"], {
     "The action on the host when the step is removed: `delete` or `keep`. By default, an object that Conn3x created is deleted, and an object that already existed is kept.",
 });
 
-/** `on_remove`, of kinds whose removal can hurt: nothing is removed unless it is asked for. @param what is then done */
+/**
+ * Declares `on_remove` with the default `keep`, for kinds whose objects are risky to remove.
+ *
+ * @param effect a clause that describes the effect of `delete`, for the setting's description
+ */
 export const onRemoveUnused = (what: string) =>
   oneOf(["delete", "keep"], {
     optional: true,
@@ -103,7 +108,11 @@ export const onRemoveUnused = (what: string) =>
     description: `The action on the host when the step is removed. With \`delete\`, ${what}. With \`keep\` (the default), the host is not changed.`,
   });
 
-/** The setting `state`. @param absent what `absent` does, as the rest of a sentence */
+/**
+ * Declares the `state` setting, whose value is `present` or `absent`.
+ *
+ * @param absent the rest of the sentence "With `absent`, …" in the setting's description
+ */
 export const presence = (absent?: string) =>
   oneOf(["present", "absent"], {
     default: "present",
@@ -115,5 +124,5 @@ export const presence = (absent?: string) =>
         : `The desired state: \`present\` (the default) or \`absent\`. With \`absent\`, ${absent}`,
   });
 
-/** The hooks `import` of kinds whose import id is the setting `name`, after the slash that follows the host. */
+/** The `import` hooks for kinds whose import ID is the host, a slash, and the `name` setting. */
 export const nameImport = { parse: ({ id }: { readonly id: string }) => ({ name: id.slice(1) }) };

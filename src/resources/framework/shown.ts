@@ -1,37 +1,52 @@
 /**
- * @module How plans for people show objects of a kind, beside what its schema says.
+ * @module Options that control how a kind's objects appear in human-readable plans, beyond the information in the
+ * schema.
  */
 import type { PlainObject } from "../../values/plain.ts";
 
-/** A line of a plan, with its sign. */
+/** One line of a plan, with the sign that marks it as an addition, a removal or a change. */
 export type Detail = readonly [sign: "+" | "-" | "~", text: string];
 
+/** The untyped form of a kind's `display` hooks. */
 export interface ShownInPlan {
   /**
-   * What changes that no setting shows: the files of a tree. A sensitive or unknown attribute is a text that stands in for it.
+   * Returns lines for changes that no setting shows, such as the files of a tree. Sensitive and unknown attributes are
+   * replaced by placeholder strings.
    *
-   * @param before empty for a new object
+   * @param before the prior object, which is empty if the object is new
    */
   readonly details?: (before: PlainObject, after: PlainObject) => readonly Detail[];
-  /** Settings that the compiler makes, and that nobody writes. */
+  /** The settings that the plan hides, such as those that the compiler generates. */
   readonly hidden?: readonly string[];
   /**
-   * Settings whose change is about several things, with the computed list of their names, which is shown instead:
-   * `{ recurse: "differing" }`
+   * Maps a setting that affects several objects to the computed attribute that lists their names, as in
+   * `{ recurse: "differing" }`. The plan shows that list instead of the setting.
    */
   readonly names?: Readonly<Record<string, string>>;
-  /** Settings whose text may be JSON: a change of that is shown with a line for each member. */
+  /** The settings that may contain JSON. A change to such a value is shown with one line per JSON member. */
   readonly json?: readonly string[];
-  /** On what it depends whether it runs: `unless test -e /srv/done`. Empty: on nothing. */
+  /**
+   * Returns the condition under which the step runs, such as `unless test -e /srv/done`, or an empty string if it is
+   * unconditional.
+   */
   readonly condition?: (object: PlainObject) => string;
-  /** Words for drift that nobody has caused: `its branch has moved`. Undefined: it was changed on the host. */
+  /**
+   * Returns a phrase for drift that no change on the host caused, such as `its branch has moved`, or undefined for
+   * ordinary drift.
+   */
   readonly drift?: (found: PlainObject) => string | undefined;
-  /** What a removal does, where it may do nothing: `is removed if it is empty`. Undefined: it is removed. */
+  /**
+   * Returns a phrase for a conditional removal, such as `is removed if it is empty`, or undefined if the object is
+   * always removed.
+   */
   readonly removal?: (object: PlainObject) => string | undefined;
 }
 
-/** Whether only its owner may read a file of this mode: what it holds is not for whoever reads a plan. */
+/** Checks whether a mode denies read access to the group and others. Plans must not show the content of such a file. */
 export const isPrivate = (mode: number): boolean => (mode & 0o044) === 0;
 
-/** Bytes up to which the copy of a local file is compared line by line: a plan keeps both texts for each host. */
+/**
+ * The maximum size in bytes of a local file for which a plan shows a line diff. The plan stores both versions for each
+ * host.
+ */
 export const largestCompared = 64 * 1024;

@@ -1,5 +1,5 @@
 /**
- * @module The definition of a step kind, as `defineStep` takes it.
+ * @module The types of the step definition that is passed to `defineStep`.
  *
  * In this module, `S` is the type of the setting declarations, `F` the type of the facts about one object, `Q` the type of the
  * query's subject, and `A` the type that stands for the facts of an absent object. `N` collects the names in the
@@ -46,7 +46,10 @@ export interface CommonDefinition<S> {
   readonly example?: string;
   /** The settings and computed attributes. Conn3x adds those that every kind has, such as `when`, `revision` and `ssh`. */
   readonly settings: S & NoInfer<WithValidReferences<S>>;
-  /** Checks rules that involve several settings. It runs without a host. A single setting has its own `check`. */
+  /**
+   * Validates rules that involve several settings, without access to a host. To validate a single setting, use its
+   * `check` option.
+   */
   readonly validate?: (request: ValidateRequest<NoInfer<S>>) => Problems;
 }
 
@@ -63,15 +66,18 @@ export interface StepDefinition<S, F, Q extends Plain, A, N extends string = nev
   readonly plan?: PlanHooks<NoInfer<S>, NoInfer<F>, NoInfer<A>, N>;
   /** Returns the operations that create or update the object, or none if it is up to date. */
   readonly apply: (request: ApplyRequest<NoInfer<S>, NoInfer<F | A>>) => readonly Operation[];
-  /** Returns the operations that delete the object, or none if it is gone. Without this hook, removing a step changes nothing. */
+  /**
+   * Returns the operations that delete the object, or an empty list if it no longer exists. Without this hook, removing
+   * a step does not change the host.
+   */
   readonly delete?: (request: DeleteRequest<NoInfer<S>, NoInfer<F | A>>) => readonly Operation[];
-  /** Describes what the removal of a step means. */
+  /** Controls the defaults and checks that apply when a step is removed from the configuration. */
   readonly removal?: RemovalHooks<NoInfer<S>, NoInfer<F>, N>;
   /** Makes objects importable. */
   readonly import?: ImportHooks<NoInfer<S>, N>;
   /** Adjusts how plans display the object. */
   readonly display?: DisplayHooks<NoInfer<S>>;
-  /** Describes how the operations are scheduled and what follows from them. */
+  /** Controls how the operations are batched and how their results are interpreted. */
   readonly execution?: ExecutionHooks<NoInfer<S>, NoInfer<F>, NoInfer<A>, N>;
 }
 
@@ -83,23 +89,23 @@ export type ReturnedValues<S, N extends string> = SomeValues<S> & {
   readonly [K in N]?: K extends keyof S ? unknown : NotASetting<K>;
 };
 
-/** No value has this type. Its name and argument appear in the compiler's error. */
+/** A marker type that no value has. It makes the compiler's error name the key that is not a setting. */
 interface NotASetting<Name> {
   readonly "~name": Name;
 }
 
-/** The result of a check. Undefined and an empty list both mean that nothing is wrong. */
+/** The diagnostics that a check returns. Undefined and an empty list both mean that the check passed. */
 export type Problems = readonly Diagnostic[] | undefined;
 
-/** The part of a request that tells configured values from defaults. */
+/** The part of a request that distinguishes explicitly set values from defaults. */
 export interface Explicitness<S> {
-  /** Returns whether the request's object has its own value for a setting, as opposed to the default or null. */
+  /** Returns whether a setting has an explicit value in the request's object, as opposed to its default or null. */
   readonly isSet: (name: SettingName<S>) => boolean;
 }
 
-/** The part of a request that tells externally managed settings from unset ones. */
+/** The part of a request that distinguishes externally managed settings from unset settings. */
 export interface Ownership<S> {
-  /** Returns whether a setting is externally managed and has no value of its own in the request's object. */
+  /** Returns whether a setting is externally managed and therefore has no explicit value in the request's object. */
   readonly isIgnored: (name: SettingName<S>) => boolean;
 }
 
@@ -108,14 +114,20 @@ export interface ValidateRequest<S> extends Explicitness<S> {
   readonly config: Config<S>;
 }
 
-/** An object from a plan or from the state, for hooks that are called in several phases. */
+/** The input of hooks that run in several phases. The settings come from either a plan or the state. */
 export interface ObjectRequest<S> extends Explicitness<S> {
   readonly settings: Planned<S>;
 }
 
-/** The computed `id`, which also names the object in messages, and the ways to recognise one object under several ids. */
+/**
+ * The hooks that compute the `id`, which also names the object in messages, and that detect when different ids refer to
+ * the same object.
+ */
 export interface IdHooks<S, F> {
-  /** The settings that the id consists of, including every required identity setting. The id is known as soon as they are. */
+  /**
+   * The settings that the id is built from, including every required identity setting. The id is known once all of them
+   * are known.
+   */
   readonly from: readonly SettingName<S>[];
   /**
    * Returns the id. It may use only the settings in {@link from}. Without {@link DisplayHooks.title}, a plan also calls it with a
@@ -125,17 +137,23 @@ export interface IdHooks<S, F> {
   /** Returns an id that is equal for all spellings of one object on a host, and different for all other objects. */
   readonly canonical?: (request: IdRequest<S> & { readonly facts: F }) => string;
   /**
-   * Returns the id that the same object has when it is declared with other settings, if there is one. An equal id prevents a
-   * deletion, but is not reported as a conflict.
+   * Returns the id that the same object would have if it were declared with other settings, or undefined if there is
+   * none. A match with another step prevents a deletion, but is not reported as a conflict.
    */
   readonly equivalent?: (request: ObjectRequest<S>) => string | undefined;
-  /** Returns a name that copies of the object have too, such as a UUID. An equal alias prevents a deletion. */
+  /**
+   * Returns an identifier that copies of the object share, such as a UUID. A match with another step prevents a
+   * deletion.
+   */
   readonly alias?: (request: ObjectRequest<S> & { readonly facts: F }) => string | undefined;
-  /** Approximates {@link canonical} for an object that was not read. An equal result prevents the deletion of data. */
+  /**
+   * Approximates {@link canonical} for an object that has not been read. A match with another step prevents the
+   * deletion of data.
+   */
   readonly presumed?: (request: IdRequest<S>) => string;
 }
 
-/** An object of which the settings in {@link IdHooks.from} are known. */
+/** The input of the id hooks, in which the settings in {@link IdHooks.from} are known. */
 export interface IdRequest<S> extends Explicitness<S> {
   readonly settings: Stored<S>;
 }
@@ -143,11 +161,17 @@ export interface IdRequest<S> extends Explicitness<S> {
 /** The objects of a host that a step manages, locks, provides or removes. */
 export interface Occupancy<S, F> {
   readonly id: IdHooks<S, F>;
-  /** Paths that no setting contains literally. A purge spares them, and a plan reports steps that contradict them. */
+  /**
+   * The managed paths that are not the literal value of a setting. A purge keeps them, and a plan reports steps that
+   * conflict with them.
+   */
   readonly paths?: readonly DerivedPath<ReferableName<S>>[];
   /** Returns a key, such as the path of the edited file. Applies with equal keys on one host run one after another. */
   readonly lock?: (request: ObjectRequest<S>) => string;
-  /** Set if the object is a list whose members can exist before the first apply, or move to another step, one by one. */
+  /**
+   * Tracks the members of a list individually. Define it if members can exist before the first apply or can move to
+   * another step.
+   */
   readonly members?: MemberHooks<S, F>;
   /** Returns the names that the object adds to its host. The plan checks of later steps rely on them. */
   readonly provides?: (request: ObjectRequest<S>) => readonly string[];
@@ -169,22 +193,27 @@ export interface Occupancy<S, F> {
 }
 
 /**
- * Lets Conn3x track each member of a list. The prior object of `apply` and `delete` then lacks the members that another step
- * declares. For `delete` it also lacks those that existed before the first apply, unless `on_remove` is `delete`.
+ * The hooks that let Conn3x track each member of a list. The prior object that `apply` and `delete` receive then
+ * excludes the members that another step declares. For `delete`, it also excludes members that existed before the first
+ * apply, unless `on_remove` is `delete`.
  *
- * A member's name is stored in the state. It must be unique for the kind on a host, and follow from the settings of the id.
+ * Member names are stored in the state. Each name must be unique for the kind on a host, and must be derived from the
+ * settings of the id.
  */
 export interface MemberHooks<S, F> {
   /** Returns the names of the members that the object declares. */
   readonly declared: (request: ObjectRequest<S>) => readonly string[];
   /** Returns the names of the members on the host. It may include members of other objects. */
   readonly existing: (request: ObjectRequest<S> & { readonly facts: F }) => readonly string[];
-  /** Returns the settings that change if only the members that `keeps` accepts remain. */
+  /** Returns the changed settings after removing all members for which `keeps` returns false. */
   readonly filter: (request: {
     readonly prior: Stored<S>;
     readonly keeps: (member: string) => boolean;
   }) => SomeValues<S>;
-  /** Returns the facts for `apply` and `delete`, for a kind that also deletes members in locations that only the facts name. */
+  /**
+   * Adjusts the facts for `apply` and `delete`. Define it if the kind also deletes members in locations that are only
+   * known from the facts.
+   */
   readonly withDeclared?: (request: {
     readonly facts: F;
     /** Returns whether another step declares a member. */
@@ -227,13 +256,16 @@ export interface ReadFailureRequest<S> extends ObjectRequest<S> {
   readonly phase: "plan" | "apply" | "delete";
   /** The object from the state during an apply. It is undefined in the other phases, and if the object is being created. */
   readonly prior: Stored<S> | undefined;
-  /** The rest of the run, during a plan. */
+  /** Information about the rest of the run. It is only set during a plan. */
   readonly context: PlanContext | undefined;
 }
 
-/** A second query about one existing object, which is sent only if the facts call for it. It may be expensive. */
+/**
+ * The hooks for a second, possibly expensive query about one existing object. It is only sent if the first query's
+ * facts are not sufficient.
+ */
 export interface FollowUpHooks<S, F> {
-  /** Returns the query, or undefined if the facts are sufficient. */
+  /** Returns the request to send, or undefined if the facts are sufficient. */
   readonly ask: (
     request: ObjectRequest<S> & { readonly facts: F; readonly purpose: Look },
   ) => Question | undefined;
@@ -245,7 +277,7 @@ export interface FollowUpHooks<S, F> {
   readonly parse: (request: { readonly response: CommandAnswer; readonly facts: F }) => F;
 }
 
-/** Turns the output of a query into the values of the settings. */
+/** The hooks that read an object from the host and convert the result into setting values. */
 export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
   /** One script for all objects of the kind on a host, and the parser of its output. */
   readonly query: FactQuery<F, Q, Planned<S>>;
@@ -256,25 +288,31 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
   readonly absent?: A;
   readonly followUp?: FollowUpHooks<S, NoInfer<F>>;
   /**
-   * Returns whether the facts describe this object, as opposed to its surroundings or another object in its place. An object that
-   * is meant to be absent counts as existing. Default: true.
+   * Returns whether the facts describe this object, rather than only its container or a different object in its place.
+   * An object that is meant to be absent counts as existing. Default: true.
    */
   readonly exists?: (request: ExistsRequest<S, NoInfer<F>>) => boolean;
   /** Returns whether any part of the object is on the host, which decides whether a plan reports an adoption. Default: true. */
   readonly isPresent?: (request: { readonly facts: NoInfer<F> }) => boolean;
-  /** Returns the host's values. Keep the spelling of the settings where it means the same, or each refresh reports drift. */
+  /**
+   * Returns the values on the host. If a value is equivalent to the setting, return the setting's spelling, or every
+   * refresh will report drift.
+   */
   readonly values: (request: ReadRequest<S, NoInfer<F>>) => ReturnedValues<S, N>;
   /**
-   * Describes drift in the host's terms, for each attribute that only stands for it, such as a digest or a flipped boolean. Plans,
-   * drift reports and errors show the result instead of the attribute. Return undefined to show the values themselves. Pass text
-   * from the host through `excerpt`, and never quote a secret.
+   * Describes drift in readable sentences for attributes that only summarise it, such as a digest or a boolean flag.
+   * Plans, drift reports and errors show the sentences instead of the attribute. Return undefined to show the
+   * attribute's values. Pass text from the host through `excerpt`, and never quote a secret.
    */
   readonly differences?: {
     readonly [K in keyof S]?: (
       request: DifferenceRequest<S, NoInfer<F>>,
     ) => readonly Difference[] | undefined;
   };
-  /** Returns the exact names that the observed settings have on the host, for `AttributeOptions.fits`. */
+  /**
+   * Returns the exact values on the host that the observed settings resolve to, such as a package's full version. See
+   * `AttributeOptions.fits`.
+   */
   readonly exactNames?: (request: ReadRequest<S, NoInfer<F>>) => { readonly [K in keyof S]?: string | null };
   /**
    * Returns the SHA-256, in lower-case hexadecimal, of the host's value of a write-only setting, or undefined if it cannot be
@@ -295,12 +333,15 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
   readonly upgrade?: {
     /** The current version of the stored form. The first version is 0. */
     readonly version: number;
-    /** Returns the object in the current form. Its attributes may be missing, null, or of other types than today. */
+    /**
+     * Converts a stored object to the current version. The stored attributes may be missing, null, or of outdated
+     * types.
+     */
     readonly convert: (request: { readonly stored: JsonObject; readonly version: number }) => JsonObject;
   };
 }
 
-/** The facts about an object, as the checks and the operations receive them. */
+/** The part of a request that holds the facts about an object. */
 export interface FactsRequest<F> {
   readonly facts: F;
   /** The canonical names that the host reported for the queried names, where they differ. */
@@ -311,18 +352,18 @@ export interface FactsRequest<F> {
 export interface PreconditionRequest<S, F> extends FactsRequest<F>, Explicitness<S>, Ownership<S> {
   /** The object, in which values may be unknown during a plan. An externally managed setting is null or has its default. */
   readonly planned: Planned<S>;
-  /** The same object, or undefined while a configured value is unknown. */
+  /** The planned object with all values known, or undefined while a configured value is unknown. */
   readonly known: Desired<S> | undefined;
   /** The object from the state, or undefined if it is being created. */
   readonly prior: Stored<S> | undefined;
 }
 
-/** A planned object. */
+/** The part of a request that holds the planned object. */
 export interface PlanRequest<S> extends Explicitness<S> {
   readonly planned: Planned<S>;
-  /** The same object, or undefined while a configured value is unknown. Unknown computed attributes are null. */
+  /** The planned object, or undefined while a configured value is unknown. Unknown computed attributes are null. */
   readonly known: Settings<S> | undefined;
-  /** Whether the step's `when` is unknown, so that it may not be applied at all. */
+  /** Whether the step's `when` condition is unknown, which means that the step may be skipped. */
   readonly mayBeSkipped: boolean;
 }
 
@@ -330,9 +371,9 @@ export interface PlanRequest<S> extends Explicitness<S> {
 export interface CheckRequest<S, F> extends PlanRequest<S>, FactsRequest<F>, Ownership<S> {
   /** The object from the state, or undefined if it is being created. */
   readonly prior: Stored<S> | undefined;
-  /** The rest of the run: its login, and the changes that other steps plan on the host. */
+  /** Information about the rest of the run, such as its login and the changes that other steps plan on the host. */
   readonly context: PlanContext | undefined;
-  /** Whether `preconditions` returned nothing. */
+  /** Whether the `preconditions` hook reported no problems. */
   readonly meetsPreconditions: boolean;
 }
 
@@ -342,9 +383,9 @@ export type SettingsDiff<S> = ResourceDiff<S>;
 /** The input of {@link PlanHooks.modify}. */
 export interface ModifyRequest<S> {
   readonly diff: SettingsDiff<S>;
-  /** The files on the controller that the settings with `localFile` name. */
+  /** The files on the controller that are referenced by settings with the `localFile` option. */
   readonly localFiles: LocalFiles;
-  /** The directory that {@link PlanHooks.localTree} asked for. */
+  /** The contents of the directory that {@link PlanHooks.localTree} requested. */
   readonly localTree: LocalTree | undefined;
 }
 
@@ -370,13 +411,14 @@ export interface PlanHooks<S, F, A, N extends string = never> {
   /** Returns the directory on the controller that {@link modify} needs, or undefined while it is unknown. */
   readonly localTree?: (request: ValidateRequest<S>) => LocalTreeRequest | undefined;
   /**
-   * Returns warnings, and errors that only a plan reports. If the run changes other objects on the host, which may resolve an
-   * error, the error is dropped unless it is marked with `lasting` or `blocking`. The same holds for `preconditions`.
+   * Returns warnings, and errors that only a plan reports. If the run changes other objects on the host, an earlier
+   * step may resolve an error, so the error is dropped unless it is marked with `markPersistent` or `markBlocking`. The
+   * same rule applies to `preconditions`.
    */
   readonly check?: (request: CheckRequest<S, F | A>) => Problems;
   /**
-   * Set to false if the plan of an update need not read the host again, although the kind has `read.onFailure`. A failed read
-   * is then only reported by the apply.
+   * Set to false to skip reading the host again when planning an update, even though the kind defines `read.onFailure`.
+   * A failed read is then only reported during the apply.
    */
   readonly checksHost?: false;
   /** Returns the users, groups and disk space that the apply needs. The plan reports those that are missing. */
@@ -385,12 +427,12 @@ export interface PlanHooks<S, F, A, N extends string = never> {
   readonly sideEffects?: (
     request: PlanRequest<S> & { readonly facts: F; readonly removals: PlannedRemovals },
   ) => (Omit<SideEffects, "removes"> & Partial<SideEffects>) | undefined;
-  /** Returns changed content that no setting holds, for the plan to show as a diff. */
+  /** Returns changed content that is not stored in any setting, so that the plan can show it as a diff. */
   readonly contents?: (
     request: PlanRequest<S> & { readonly facts: F; readonly localFiles: LocalFiles },
   ) => Contents | undefined;
   /**
-   * Returns the computed attributes of a new object that are known from the host already.
+   * Returns the computed attributes of a new object that can already be determined from the facts.
    *
    * @param request.facts undefined if the object is absent or unreadable
    */
@@ -422,7 +464,10 @@ export interface DeleteRequest<S, F> extends FactsRequest<F>, Explicitness<S> {
 
 /** Declares when a kind deletes data that no later apply can restore. Every plan format reports such a change. */
 export interface DataLossHooks<S, F> {
-  /** Completes the phrase "all data in", as "the database" does. It must not contain the value of a setting. */
+  /**
+   * The location of the data, which completes the phrase "all data in", such as `the database`. It must not contain a
+   * setting's value.
+   */
   readonly location: string;
   /** Returns whether deleting the stored object deletes data. Default: true. */
   readonly onDelete?: (request: { readonly prior: Stored<S> }) => boolean;
@@ -434,13 +479,18 @@ export interface DataLossHooks<S, F> {
   readonly onApply?: (request: ValidateRequest<S> & { readonly facts: F | undefined }) => boolean;
 }
 
-/** Describes what happens when a step is removed from the configuration. */
+/** The hooks that apply when a step is removed from the configuration. */
 export interface RemovalHooks<S, F, N extends string = never> {
   /** Whether the object stays unless `on_remove` is `delete`, even if Conn3x created it. Default: false. */
   readonly keepsByDefault?: boolean;
-  /** Returns the settings that stand for a deletion, such as `state = "absent"`. The plan then runs its checks with them. */
+  /**
+   * Returns the settings that represent a deletion, such as `state = "absent"`. The plan runs its checks with these
+   * settings.
+   */
   readonly asSettings?: (request: { readonly prior: Stored<S> }) => ReturnedValues<S, N>;
-  /** Returns a check of what the deletion leaves behind, such as a running unit whose file is deleted. */
+  /**
+   * Returns a check for anything that the deletion would leave behind, such as a running unit whose file is deleted.
+   */
   readonly checkLeftovers?: (request: { readonly prior: Stored<S> }) => HostLook | undefined;
   /** Set if the objects contain data, as a database or a volume does. */
   readonly dataLoss?: DataLossHooks<S, F>;
@@ -448,15 +498,22 @@ export interface RemovalHooks<S, F, N extends string = never> {
 
 /** Turns an import id into settings. */
 export interface ImportHooks<S, N extends string = never> {
-  /** The accepted forms, for errors: `NAME or USER/NAME`. Default: the first setting of the id, in capitals. */
+  /**
+   * The accepted import ID formats for error messages, such as `NAME or USER/NAME`. Default: the id's first setting in
+   * upper case.
+   */
   readonly format?: string;
-  /** @param request.id the part of the import id from the slash after the host: a path, or a slash and a name */
+  /**
+   * Converts an import ID into settings.
+   *
+   * @param request.id the part of the import ID that follows the host: either a path, or a slash followed by a name
+   */
   readonly parse: (request: { readonly id: string }) => ReturnedValues<S, N>;
 }
 
 /** Adjusts how a plan displays an object. */
 export interface DisplayHooks<S> {
-  /** Returns the text after the kind's name. Default: the id. */
+  /** Returns the label that follows the kind's name in a plan. Default: the id. */
   readonly title?: (request: { readonly settings: Displayed<S> }) => string;
   /** Returns lines for changes that no setting shows, such as the files of a tree. `before` is empty for a new object. */
   readonly details?: (request: {
@@ -465,7 +522,10 @@ export interface DisplayHooks<S> {
   }) => readonly Detail[];
   /** Attributes that a plan does not show. */
   readonly hidden?: readonly SettingName<S>[];
-  /** For a setting whose change concerns several objects, the computed list of their names, which is shown instead. */
+  /**
+   * Maps a setting that affects several objects to the computed attribute that lists their names. The plan shows that
+   * list instead.
+   */
   readonly names?: { readonly [K in keyof S]?: SettingName<S> };
   /** Settings that may contain JSON. A change is then shown with one line for each member. */
   readonly json?: readonly SettingName<S>[];
@@ -482,7 +542,7 @@ export interface BatchPredictRequest<S, F> {
   readonly step: ReadStep<F, Stored<S>>;
   /** The earlier steps of the batch that change something, in order. They may be of other kinds. */
   readonly earlier: readonly DecidedStep[];
-  /** Those of `earlier` that are of this kind. */
+  /** The steps in `earlier` that have the same kind as this step. */
   readonly earlierOfKind: readonly DecidedStep<F, Stored<S>>[];
 }
 
@@ -490,7 +550,7 @@ export interface BatchPredictRequest<S, F> {
 export interface BatchHooks<S, F> {
   /** Returns the name that steps of one batch share, such as `files`, or undefined to apply the object by itself. */
   readonly group: (request: ValidateRequest<S>) => string | undefined;
-  /** Returns what a query would find after the earlier steps, or undefined if the host must be read again. */
+  /** Predicts the read result after the earlier steps have run, or returns undefined if the host must be read again. */
   readonly predict: (request: BatchPredictRequest<S, F>) => Found<F> | undefined;
   /** Returns operations that do the work of all these steps at once. Default: the operations of each step, in order. */
   readonly merge?: (request: {
@@ -516,10 +576,10 @@ export interface ApplyResult<S, N extends string = never> {
   readonly changed: boolean;
 }
 
-/** Hooks around the operations of an apply. */
+/** The hooks that control how the operations of an apply are batched and how their results are interpreted. */
 export interface ExecutionHooks<S, F, A, N extends string = never> {
   readonly batch?: BatchHooks<S, F>;
-  /** Returns the result of the operations. */
+  /** Derives the computed attributes, and whether the host changed, from the responses to the operations. */
   readonly result?: (request: ResultRequest<S>) => ApplyResult<S, N>;
   /** Returns the service that the apply has started, if any. A handler then does not restart it again. */
   readonly started?: (request: {

@@ -9,18 +9,19 @@ import { script } from "../../host/shell/script.ts";
 import { type HostLook, hostLook } from "./kind.ts";
 import type { FactQuery } from "./reading.ts";
 
-/** Values by the name of a property. */
+/** The properties of a systemd unit, keyed by property name. */
 export type Properties = ReadonlyMap<string, string>;
 
+/** Parses the `NAME=value` lines that `systemctl show` prints for one unit. */
 export const propertiesOf = (block: string): Properties =>
   new Map(
     block.split("\n").map((line) => [line.slice(0, line.indexOf("=")), line.slice(line.indexOf("=") + 1)]),
   );
 
-/** A service that runs, in words that are the same whichever of its names is used. */
+/** Returns the key that identifies a running service. The key is the same with and without the `.service` suffix. */
 export const runningService = (name: string): string => `service ${name.replace(/\.service$/, "")}`;
 
-/** By precedence. */
+/** The directories from which systemd loads unit files, in order of precedence. */
 const directories = [
   "/etc/systemd/system",
   "/run/systemd/system",
@@ -33,16 +34,19 @@ const unitFile = new RegExp(
   `^(?:${directories.join("|")})/([^/]+\\.(?:service|socket|timer|path|mount|automount|swap|slice|scope|target))$`,
 );
 
-/** The name of the unit whose file a path is, or of its template; undefined for other files, such as drop-ins. */
+/** Returns the name of the unit or template that a file defines, or undefined for other files such as drop-ins. */
 const unitOfFile = (path: string): string | undefined => unitFile.exec(path)?.[1];
 
-/** Units that run by a file, and that are something else, or nothing, without it. */
+/** A running unit that was loaded from the queried file and has no other unit file to fall back on. */
 interface RunningUnit {
-  /** All names that it has. */
+  /** The unit's primary name, followed by all of its names including aliases. */
   readonly names: readonly string[];
 }
 
-/** One process for all files. What another file of the same name makes of a unit is what it goes on with. */
+/**
+ * Finds the running units for all unit files with one `systemctl` call. A unit is omitted if another file with the same
+ * name would replace its file.
+ */
 const facts: FactQuery<readonly RunningUnit[]> = {
   subject: ({ path }) => String(path),
   ask: (paths) => script`if [ -d /run/systemd/system ]; then
@@ -74,10 +78,13 @@ fi`,
   },
 };
 
-/** All that are made of a template. */
+/** Returns the `systemctl` pattern for a unit file. For a template, the pattern matches all of its instances. */
 const patternOf = (path: string): string => unitOfFile(path)!.replace(/@(?=\.[a-z]+$)/, "@*");
 
-/** What runs by a file that is to go; undefined where it is no unit's file. */
+/**
+ * Returns a check that warns about units that keep running after their unit file is deleted. Returns undefined if the
+ * path is not a unit file.
+ */
 export function leftRunningBy(path: string): HostLook | undefined {
   if (unitOfFile(path) === undefined) return undefined;
   return hostLook(

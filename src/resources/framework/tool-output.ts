@@ -1,10 +1,8 @@
-/**
- * @module Splits what a tool printed into lines and words.
- */
+/** @module Splits the output of a program into lines and words. */
 
-/** The lines that are not empty; none for a missing text. */
+/** Returns the non-empty lines of a string, or an empty list if it is undefined. */
 export const rowsOf = (text: string | undefined): readonly string[] =>
   (text ?? "").split("\n").filter((line) => line !== "");
 
-/** The words of a text. */
+/** Splits a string at white space. Returns an empty list if it is undefined. */
 export const wordsOf = (text: string | undefined): readonly string[] => text?.match(/[^ \t\r\n]+/g) ?? [];

@@ -1,6 +1,4 @@
-/**
- * @module `triggers`: values whose change makes something run again (C7, C9, C13).
- */
+/** @module Implements `triggers`, the values that make a step or action run again when they change (C7, C9, C13). */
 
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { storedHostKey } from "../../values/address.ts";
@@ -9,14 +7,14 @@ import { dynamic, stringMap } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import type { ModifyRequest } from "./step-definition.ts";
 
-/** The triggers of a handler's action: what the compiler makes of `notify`. */
+/** The declaration of an action's `triggers` setting, which the compiler generates from `notify`. */
 export const actionTriggers = dynamic({
   optional: true,
   description:
     "A list with one entry for each notifying step. An entry is the step's revision on the same host, or a map of the revisions of its instances. The action runs again when the list changes.",
 });
 
-/** The triggers of a step that runs something. */
+/** The declaration of the `triggers` setting for steps that run a command or similar operation. */
 export const stepTriggers = stringMap({
   optional: true,
   anyCharacter: true,
@@ -25,8 +23,9 @@ export const stepTriggers = stringMap({
 });
 
 /**
- * An action's plan: only triggers run it again, and running is being created (C9). Where nothing is left that could
- * trigger it, no new instance would know that it is to run: the old one runs for the last time.
+ * The `plan.modify` hook for actions. An action runs when it is created, so a change of its triggers forces replacement
+ * (C9). If its last notifying step was removed, a replacement would be skipped, so the existing instance runs one final
+ * time in an update instead.
  */
 export function runAgainOnTriggers<S extends { readonly triggers: typeof actionTriggers }>(
   request: ModifyRequest<S>,
@@ -42,13 +41,16 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
   }
 }
 
-/** Whether an update of an action runs it: what triggered it is gone, and nothing else triggers it. */
+/**
+ * Checks whether updating an action must run it one final time, because a notifying step was removed and no other step
+ * notifies it.
+ */
 export const runsLast = (before: PlainObject, after: PlainObject): boolean =>
   after.when === false &&
   before.skipped !== true &&
   lacksAny(before.triggers ?? null, after.triggers ?? null);
 
-/** Whether an entry of triggers, or of a map in them, is not there any more. */
+/** Checks whether any trigger entry in `before`, including entries of nested maps, is missing from `after`. */
 function lacksAny(before: Plain, after: Plain): boolean {
   if (before === null || after instanceof Unknown) return false;
   if (Array.isArray(before)) {
@@ -62,8 +64,9 @@ function lacksAny(before: Plain, after: Plain): boolean {
 }
 
 /**
- * Whether two lists of triggers mean the same runs. Keys of a map are `HOST/KEY`: the host's part is left out, so that
- * renaming a host runs nothing. Entries without a revision do not count: their steps were never applied.
+ * Checks whether two trigger values are equivalent. Map keys have the form `HOST/KEY`, and the host part is ignored so
+ * that renaming a host does not run the action. Entries without a revision are ignored because their steps were never
+ * applied.
  */
 export function sameTriggers(before: Plain, after: Plain): boolean {
   if (before instanceof Unknown || after instanceof Unknown) return false;
@@ -90,7 +93,10 @@ const withoutHosts = (map: PlainObject): ReadonlyMap<string, Plain> =>
     Object.entries(map).flatMap(([key, value]) => (hasRevision(value) ? [[ownKeyIn(key), value]] : [])),
   );
 
-/** A map in a stored object has nothing but its keys. */
+/**
+ * Returns the `for_each` key from a stored `HOST/KEY` string, or the host if there is no key. The string must be parsed
+ * because the state stores nothing else.
+ */
 function ownKeyIn(key: string): string {
   const { host, own } = storedHostKey(key);
   return own ?? host;

@@ -1,6 +1,6 @@
 /**
- * @module The types in which a kind sees its settings. They are inferred from the declarations, so a misspelt or mistyped
- * setting does not compile.
+ * @module The types of the settings that a kind's hooks receive. They are inferred from the declarations, so a misspelt or
+ * mistyped setting does not compile.
  *
  * | Type | Used | May be unknown | May be {@link ignored} |
  * |---|---|---|---|
@@ -22,9 +22,10 @@ import { hasUnknown, type Known, stringsOf } from "./plain-settings.ts";
 export type SettingDeclarations = { readonly [name: string]: Attribute<Plain> };
 
 /**
- * The value of an externally managed setting that cannot be null otherwise, because it is required or has a default. A setting is
- * externally managed if `drift.ignore` names it, or if it has drifted under `drift.mode = "warn"`. An apply must leave the host's
- * value as it is. The symbol is registered because each plug-in has its own copy of this module.
+ * The marker value for an externally managed setting that cannot be null because it is required or has a default. A
+ * setting is externally managed if `drift.ignore` lists it, or if it has drifted under `drift.mode = "warn"`. An apply
+ * must not change its value on the host. The symbol is registered globally because each plug-in has its own copy of
+ * this module.
  */
 export const ignored: unique symbol = Symbol.for("conn3x.ignored");
 
@@ -63,10 +64,13 @@ export type Config<S> = { readonly [K in keyof S]: MaybeUnknown<ConfiguredValue<
 /** The settings of a step whose configuration is wholly known. */
 export type Settings<S> = { readonly [K in keyof S]: ConfiguredValue<S[K]> };
 
-/** The settings that an apply has to establish on the host. */
+/** The desired settings that an apply must establish on the host. */
 export type Desired<S> = { readonly [K in keyof S]: ConfiguredValue<S[K]> | IgnoredValue<S[K]> };
 
-/** An object from the state. A required setting outside the identity is null after an import, and if the host has no value. */
+/**
+ * An object from the state. A required setting that is not part of the identity can be null after an import or if the
+ * host has no value for it.
+ */
 export type Stored<S> = { readonly [K in keyof S]: StoredValue<S[K]> };
 
 /** An object whose identity is known. It comes from a plan, in which other values may be unknown, or from the state. */
@@ -80,7 +84,7 @@ export type Planned<S> = {
  */
 export type Displayed<S> = { readonly [K in keyof S]?: ValueType<S[K]> | string | null };
 
-/** Values for some of the settings. A missing or undefined one stays as it is. */
+/** Values for a subset of the settings. Settings that are omitted or undefined remain unchanged. */
 export type SomeValues<S> = { readonly [K in keyof S]?: ValueType<S[K]> | null | undefined };
 
 /** The name of a setting. */
@@ -119,7 +123,10 @@ export class SettingsConverter<S> {
     return names.length === 0 ? undefined : names;
   }
 
-  /** Applies the defaults. The caller chooses the type for its phase: the core has validated the object against the schema. */
+  /**
+   * Returns the object with defaults applied. The caller chooses the result type for its phase, which is safe because
+   * the core has validated the object against the schema.
+   */
   typed<T extends Config<S> | Settings<S> | Stored<S> | Planned<S> | Displayed<S>>(object: PlainObject): T {
     return this.#withDefaults(object) as T;
   }
@@ -132,14 +139,21 @@ export class SettingsConverter<S> {
     return this.typed({ ...object, ...Object.fromEntries(unknown.map((name) => [name, null])) });
   }
 
-  /** @param isUpdate whether the object exists, because no setting is externally managed before that */
+  /**
+   * Returns the settings for an apply, with defaults applied and externally managed settings marked as {@link ignored}.
+   *
+   * @param isUpdate whether the object already exists. No setting is externally managed during creation.
+   */
   desired(object: PlainObject, isUpdate: boolean): Desired<S> {
     const names = isUpdate ? ignoredSettings(object).filter((name) => this.#isMarkedWhenIgnored(name)) : [];
     const marks = Object.fromEntries(names.map((name) => [name, ignored]));
     return { ...this.#withDefaults(object), ...marks } as Desired<S>;
   }
 
-  /** Returns the object with values from a kind. An unset setting stays null if the value is its default. */
+  /**
+   * Merges values that a kind returned into an object. An unset setting stays null if the returned value equals its
+   * default.
+   */
   merge(object: PlainObject, values: SomeValues<S>): PlainObject {
     const merged: Record<string, Plain> = { ...object };
     for (const [name, value] of Object.entries(values as Record<string, Plain | undefined>)) {

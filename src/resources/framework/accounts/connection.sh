@@ -1,5 +1,6 @@
-# Prints the value of SSH_CONNECTION as the section "connection". Needs c3x_section of sections.ts.
-# sudo and su clear the variable but still have it in their own environment, so up to three ancestor processes are searched.
+# Prints the value of SSH_CONNECTION as the section "connection". Requires c3x_section from sections.ts.
+# sudo and su clear the variable but still have it in their own environment, so up to three ancestor processes are
+# searched.
 connection=$SSH_CONNECTION pid=$PPID
 for level in 1 2 3; do
   # shellcheck disable=SC2015 # The search continues only if both conditions hold.

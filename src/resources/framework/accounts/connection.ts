@@ -1,5 +1,6 @@
 /**
- * @module The run's connection as the host sees it, which behind NAT or a jump host is not what the controller sees.
+ * @module Queries the SSH connection from the host's side, and detects unconfirmed changes to SSH access. Behind NAT or
+ * a jump host, the host sees a different address and port than the controller does.
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -9,15 +10,16 @@ import { warningAt } from "../obstacles.ts";
 import type { Sections } from "../sections.ts";
 import connectionQuery from "./connection.sh";
 
+/** The client address and server port of the current SSH connection, as seen by the host. */
 export interface SshConnection {
   readonly clientAddress: string;
   readonly serverPort: number;
 }
 
-/** A part of `askSections` that prints the section for {@link parseConnection}. */
+/** A script fragment for `askSections` that prints the SSH connection details for {@link parseConnection}. */
 export const askConnection: Script = raw(connectionQuery);
 
-/** Undefined where the host does not show it. */
+/** Parses the output of {@link askConnection}. Returns undefined if `SSH_CONNECTION` is not available on the host. */
 export function parseConnection(sections: Sections): SshConnection | undefined {
   const [, clientAddress, port] =
     /^([\da-f.:]+)\S* \d+ \S+ (\d+)$/.exec(sections.get("connection") ?? "") ?? [];
@@ -25,8 +27,11 @@ export function parseConnection(sections: Sections): SshConnection | undefined {
 }
 
 /**
- * Returns a part of `askSections` that handles an unconfirmed change which a killed run has left. It must precede the parts that
- * read the changed objects. An apply rolls the change back, and other reads only report it.
+ * Returns a script fragment for `askSections` that handles an unconfirmed change left behind by a killed run. An apply
+ * rolls the change back, while other reads only report it. Place the fragment before any fragment that reads the
+ * affected objects.
+ *
+ * @param isApplying whether the query runs immediately before a change
  */
 export const askTrial = (acts = false): Script =>
   acts ? abortLeftTrial : script`if ${isOnTrial}; then c3x_section trial; fi`;
@@ -34,8 +39,9 @@ export const askTrial = (acts = false): Script =>
 /** Returns whether {@link askTrial} found an unconfirmed change. */
 export const parseTrial = (sections: Sections): boolean => sections.has("trial");
 
-/** The key under which trials take turns: a host has one at a time. */
+/** Returns the lock key that serialises unconfirmed changes, because a host can only have one at a time. */
 export const trialLock = (): string => trialDirectory;
 
+/** Returns a warning that a setting would lock the current login out of the host. */
 export const lockoutWarning = (setting: string, detail: string): Diagnostic =>
   warningAt(setting, "login-access-removed", "Change removes access for the current login", detail);

@@ -1,8 +1,8 @@
-# Reads the users and groups of a host. Needs c3x_section of sections.ts.
+# Reads the users and groups of a host. Requires c3x_section from sections.ts.
 
 # c3x_print_database DATABASE NAME...
-# Prints /etc/DATABASE as the section DATABASE, which is "passwd" or "group". The names that the file lacks are looked up with
-# getent(1) and printed as the section other-DATABASE. If there are none, it starts no process. The exit status has no meaning.
+# Prints /etc/DATABASE as the section DATABASE, which is "passwd" or "group". Names that are not in the file are looked up with
+# getent(1) and printed as the section other-DATABASE. No process is started if all names are local. Ignore the exit status.
 c3x_print_database() {
   c3x_file=$1
   shift

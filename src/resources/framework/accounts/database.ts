@@ -1,5 +1,6 @@
 /**
- * @module The users and groups of a host: passwd(5) and group(5), and a directory service for the names that these lack.
+ * @module Reads the users and groups of a host from passwd(5) and group(5), and falls back to a directory service for
+ * names that are not in those files.
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
@@ -8,6 +9,7 @@ import { AnswerError } from "../reading.ts";
 import type { Sections } from "../sections.ts";
 import databaseLibrary from "./database.sh";
 
+/** A user account on the host. */
 export interface User {
   readonly name: string;
   readonly uid: number;
@@ -15,27 +17,32 @@ export interface User {
   readonly comment: string;
   readonly home: string;
   readonly shell: string;
-  /** False for one of a directory service. */
+  /** Whether the user is defined in `/etc/passwd` rather than in a directory service such as LDAP. */
   readonly isLocal: boolean;
 }
 
+/** A group on the host. */
 export interface Group {
   readonly name: string;
   readonly gid: number;
-  /** Without those whose primary group it is. */
+  /** The names of the supplementary members. Users who have the group as their primary group are not included. */
   readonly members: readonly string[];
   readonly isLocal: boolean;
 }
 
+/** The users and groups of a host, keyed by name. */
 export interface Database {
   readonly users: ReadonlyMap<string, User>;
   readonly groups: ReadonlyMap<string, Group>;
-  /** Names of a user's supplementary groups. */
+  /** Returns the names of a user's local supplementary groups. */
   readonly groupsOf: (user: string) => readonly string[];
   readonly hasShadowUtils: boolean;
 }
 
-/** A part of `askSections`: all local users and groups, and the named ones wherever they are. Names have no white space. */
+/**
+ * Returns a script fragment for `askSections` that prints all local users and groups, and also looks up the given names
+ * in directory services. The names must not contain white space.
+ */
 export const askDatabase = (users: readonly string[], groups: readonly string[]): Script =>
   lines([
     raw(databaseLibrary),
@@ -44,7 +51,11 @@ c3x_print_database group ${[...new Set(groups)]}
 c3x_programs usermod`,
   ]);
 
-/** @throws AnswerError when there are no users at all */
+/**
+ * Parses the output of {@link askDatabase}.
+ *
+ * @throws AnswerError if the output contains no users
+ */
 export function parseDatabase(sections: Sections): Database {
   const users = entries(
     sections,
@@ -78,7 +89,10 @@ export function parseDatabase(sections: Sections): Database {
   };
 }
 
-/** By name; the first line of a name counts, as in getpwnam(3). Comments and NIS's `+` lines have no id, and are skipped. */
+/**
+ * Parses passwd or group entries into a map keyed by name. The first entry for a name wins, as in getpwnam(3). Comments
+ * and NIS `+` lines are skipped because they have no numeric ID.
+ */
 function entries<T>(sections: Sections, file: string, parse: (fields: readonly string[]) => T) {
   const byName = new Map<string, T & { readonly isLocal: boolean }>();
   for (const section of [file, `other-${file}`]) {
@@ -97,11 +111,11 @@ export const groupWithId = ({ groups }: Database, gid: number): Group | undefine
 export const userWithId = ({ users }: Database, uid: number): User | undefined =>
   [...users.values()].find((user) => user.uid === uid);
 
-/** The users whose primary group it is. */
+/** Returns the users whose primary group has the given GID. */
 export const usersWithGroup = ({ users }: Database, gid: number): readonly User[] =>
   [...users.values()].filter((user) => user.gid === gid);
 
-/** Names of all groups of a user, the primary one included. */
+/** Returns the names of all groups that a user belongs to, including the primary group. */
 export function allGroupsOf(database: Database, name: string): readonly string[] {
   const user = database.users.get(name);
   const primary = user && groupWithId(database, user.gid);

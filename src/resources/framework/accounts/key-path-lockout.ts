@@ -1,6 +1,4 @@
-/**
- * @module Warns of an owner or a mode that makes sshd ignore the keys of the run's user.
- */
+/** @module Warns about an owner or mode that would make sshd ignore the authorized keys of the login user. */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
@@ -12,11 +10,12 @@ import { lockoutWarning } from "./connection.ts";
 import { conventionalHome } from "./settings.ts";
 
 /**
- * Returns a warning if the step changes the home, `.ssh` or `authorized_keys` of the run's user so that sshd rejects the file.
- * With `StrictModes` (sshd_config(5)), these paths must belong to the user or root, and others must not be able to write to them.
- * sshd also reads the file as the user. Only the conventional home is recognised, so that no query is needed.
+ * Returns a warning if a step changes the login user's home directory, `.ssh` or `authorized_keys` in a way that makes
+ * sshd reject the keys. With `StrictModes` (sshd_config(5)), these paths must belong to the user or root and must not
+ * be writable by others. The user must also be able to read the file. To avoid an extra query, only the conventional
+ * home directory is recognised.
  *
- * @param bits the wanted permission bits, if `mode` is not an octal number
+ * @param bits the desired permission bits, if `mode` is not an octal number
  */
 export function findKeyPathLockout(
   planned: {
@@ -40,7 +39,7 @@ export function findKeyPathLockout(
   const octal = definite(planned.mode);
   const mode = bits ?? (octal === undefined ? facts.mode : parseMode(octal));
   const [isRoots, hasNewOwner] = [/^(?:root|0+)$/.test(owner), owner !== facts.owner];
-  // A new number may be the user's own, unless the user owns the path now.
+  // A new numeric owner could be the login user's UID, unless that user is the current owner.
   const mayBeUsers = owner === user || (/^\d+$/.test(owner) && facts.owner !== user);
   if (hasNewOwner && !isRoots && !mayBeUsers)
     return warn("owner", `${path} belongs to another user, so sshd ignores the keys in authorized_keys`);

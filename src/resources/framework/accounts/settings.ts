@@ -1,6 +1,4 @@
-/**
- * @module Settings and small readers that the kinds about accounts and access share.
- */
+/** @module Setting checks and helpers that are shared by the kinds that manage accounts and access. */
 
 import type { MaybeUnknown } from "../../../values/plain.ts";
 import type { Occupant, Occupies, Show } from "../../../values/schema/schema.ts";
@@ -19,12 +17,14 @@ export const wantsAbsent = ({ state }: Presence): boolean => state === "absent";
 /** Returns whether `state` is `absent`, or is only known after apply. */
 export const mayWantAbsent = ({ state }: Presence): boolean => state === "absent" || state instanceof Unknown;
 
-/** Returns the settings that stand for the deletion of the object. */
+/** Returns a copy of the settings with `state` set to `absent`. */
 export const asAbsent = <T extends Presence>(
   settings: T,
 ): Omit<T, "state"> & { readonly state: "absent" } => ({ ...settings, state: "absent" });
 
-/** For the path of a file that the object needs, unless it is to be absent. */
+/**
+ * Returns an `occupies` function which declares that the path must be a file, unless the step's `state` is `absent`.
+ */
 export const fileUnlessAbsent =
   (content: Pick<Occupant, "whole"> = {}): Occupies<"state"> =>
   (setting) =>
@@ -32,19 +32,25 @@ export const fileUnlessAbsent =
       ? { what: "nothing", followsLinks: true }
       : { what: "file", followsLinks: true, ...content };
 
-/** What useradd(8) accepts, and the `@` of names from a directory service. */
+/**
+ * Validates a user or group name. It accepts the names that useradd(8) accepts, plus `@` for names from a directory
+ * service.
+ */
 export const badAccountName = (name: string, show: Show): string | undefined =>
   /^\w[\w.@-]*\$?$/.test(name) && !/^\d+$/.test(name)
     ? undefined
     : `must be a non-numeric name that consists of letters, digits, "_", "." and "-" and does not start with "-"${show(`, not ${JSON.stringify(name)}`)}`;
 
-/** 2³² − 1 means "none" to chown(2). */
+/** Validates a numeric user or group ID. The value 2³² − 1 is rejected because chown(2) treats it as "unchanged". */
 export const badAccountId = (id: number): string | undefined =>
   Number.isInteger(id) && id >= 0 && id < 2 ** 32 - 1
     ? undefined
     : "must be a whole number from 0 to 4294967294";
 
-/** Returns the users or groups that a setting names. The setting is one name or a list of names. */
+/**
+ * Returns a requirement for each user or group that a setting names. The setting may be a single name or a list. A step
+ * whose `state` is `absent` has no requirements.
+ */
 export const needsNamed = <K extends string>(
   settings: NoInfer<Presence & Readonly<Record<K, MaybeUnknown<string | readonly string[]> | null>>>,
   attribute: K,
@@ -54,5 +60,5 @@ export const needsNamed = <K extends string>(
   return wantsAbsent(settings) ? [] : stringsOf([names].flat()).map((name) => ({ what, name, attribute }));
 };
 
-/** Returns the home that most hosts give to a user. It serves where the host's own entry is not read. */
+/** Returns the home directory that a user has on most hosts. Use it when the user's passwd entry has not been read. */
 export const conventionalHome = (user: string): string => (user === "root" ? "/root" : `/home/${user}`);

@@ -1,19 +1,17 @@
-/**
- * @module Into a directory that a step manages: everything is done from inside, by names relative to it.
- */
+/** @module Builds scripts that safely enter a managed directory, so that later commands can use relative names. */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
 import enterLibrary from "./enter.sh";
 
 /**
- * The text begins a script, or a subshell of one: the working directory is then the managed one, which `$PWD` names. Where
- * something else is there, or the path to it is not safe, the script ends with the reason.
+ * Returns a script that changes into the directory at `path`. Use it at the start of a script or subshell. It exits
+ * with an error if the path is not a directory or cannot be traversed safely.
  */
 export const enter = (path: string, follow: boolean): Script =>
   lines([goToHolder(path, follow), into, raw("c3x_cd_entry")]);
 
-/** Goes to what holds the directory, which is `./$c3x_name` there. */
+/** Returns a script that changes into the parent directory of `path`. The entry is then available as `./$c3x_name`. */
 export const goToHolder = (path: string, follow: boolean, parents = false): Script => script`${walk}
 ${exitOnRefusal(path)}
 ${goTo(path, follow, parents)}`;

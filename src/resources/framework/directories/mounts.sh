@@ -1,4 +1,5 @@
-# Lists mount points. A bind mount is on the same device as its surroundings, so only the kernel's list shows it.
+# Lists mount points. A bind mount can be on the same device as its parent directory, so only the kernel's mount table
+# reveals it.
 
 # c3x_print_mounts DIR
 # Prints the mount points at or below DIR, one on each line. DIR is a physical path without a trailing slash.

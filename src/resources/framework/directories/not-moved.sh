@@ -1,9 +1,9 @@
-# Guards a removal against a user who moves another user's directory to the managed path. Root would then delete content that the
-# first user could not. Needs go.sh and c3x_refuse.
+# Prevents an attack in which a user moves another user's directory to the managed path, so that root deletes content
+# that the attacker could not delete. Requires go.sh and c3x_refuse.
 
 # c3x_not_moved
-# Runs inside the directory. It fails through c3x_refuse if the directory is not empty and does not belong to the one user who can
-# rename it. If the parent is sticky (0x200), only the owner can rename it.
+# Call it inside the directory. It calls c3x_refuse if an untrusted user can rename the directory, does not own it, and the
+# directory is not empty. If the parent is sticky (0x200), only the owner can rename the directory.
 c3x_not_moved() (
   unset IFS
   c3x_check_ancestors "${PWD%/*}" .. || [ -n "$c3x_unsafe" ] || c3x_refuse "$c3x_reason"

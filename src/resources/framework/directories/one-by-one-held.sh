@@ -1,5 +1,5 @@
-# Applies an action to entries of a directory in such a way that no other user can redirect their names.
-# Needs go.sh, held.sh, one-by-one.sh, and these definitions of the caller:
+# Applies an action to directory entries while preventing other users from swapping those entries.
+# Requires go.sh, held.sh and one-by-one.sh. The caller must define:
 #   c3x_act NAME...  The action.
 #   $c3x_operation   The effect of the action, as an OPERATION of c3x_is_safe_to.
 #   $c3x_private     An unpredictable name for a temporary directory.
@@ -25,7 +25,7 @@ c3x_visit_entries() {
 }
 
 # c3x_merge_status STATUS
-# Records STATUS in $c3x_status, unless that already records a failure.
+# Stores STATUS in $c3x_status, unless that variable already holds a failure.
 c3x_merge_status() { [ "$c3x_status" -eq 1 ] || c3x_status=$1; }
 
 # c3x_report_skipped PATH

@@ -1,6 +1,6 @@
 /**
- * @module Does something to objects of a tree that other people may be changing: each by its name in the directory that it
- * is in, from inside that.
+ * @module Applies an action to the entries of a directory tree that other users may be modifying concurrently. Each
+ * entry is accessed by its relative name from inside its parent directory.
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
@@ -10,23 +10,26 @@ import { held } from "../../../host/shell/walk/held.ts";
 import visitLibrary from "./one-by-one.sh";
 import heldEntriesLibrary from "./one-by-one-held.sh";
 
-/** A find(1) pattern for the names of Conn3x's temporary files. Recursive operations skip them, because their writer removes them. */
+/**
+ * A find(1) pattern that matches Conn3x's temporary files. Recursive operations skip these files because the process
+ * that wrote them removes them.
+ */
 export const temporaryNamePattern = ".conn3x-????????????-????????-????????-*";
 
 /**
- * Shell text that reads names as find(1) prints them from inside the tree (`./a/b`, each before a NUL) and does something to
- * each. What is gone by then is passed over.
+ * Returns a script that reads NUL-terminated relative paths from find(1), such as `./a/b`, and applies an action to
+ * each one. Entries that no longer exist are skipped.
  *
- * @param action defines `c3x_act`, which gets names in the working directory (`./b`), follows no link by itself, and does what
- *   is right for whatever is there
+ * @param action defines `c3x_act`, which receives names in the working directory (`./b`). It must not follow symbolic
+ *   links, and must be safe for any object that it finds under those names.
  */
 export const toEach = (action: Script): Script => each([walk, action, raw(visitLibrary), named]);
 
 /**
- * As {@link toEach}, where nobody else can turn those names to something else. For a directory the action is called inside,
- * with `.`, unless nobody else can change names at all.
+ * Like {@link toEach}, but also prevents other users from swapping an entry while the action runs. If other users can
+ * modify the parent, the action for a directory runs inside that directory with the argument `.`.
  *
- * @param operation what the action does, as `c3x_is_safe_to` has it
+ * @param operation the effect of the action, as an OPERATION argument of `c3x_is_safe_to`
  */
 export const toEachHeld = (tree: string, action: Script, operation: string): Script =>
   each([walk, held, action, raw(visitLibrary), holding(tree, operation)]);

@@ -1,7 +1,7 @@
 # An action for one-by-one.sh that refuses directories which another user may have moved into a tree.
 
 # c3x_act NAME...
-# The names are non-empty directories of trusted users. Succeeds if the working directory belongs to a trusted user and neither the
+# Each NAME is a non-empty directory of a trusted user. Succeeds if the working directory belongs to a trusted user and neither the
 # group nor others can write to it (0x12). Otherwise it reports each name on standard error and returns 3.
 c3x_act() {
   set -- "$(c3x_stat "$c3x_f_uid_mode" .)" "$@"

@@ -16,7 +16,9 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-  /** As on a host whose list of mounts has `points` besides the others; `points` as the kernel spells them. */
+  /**
+   * Runs the removal with a fake mount table that includes `points`, which must be escaped as in /proc/self/mountinfo.
+   */
   const remove = (path: string, points: readonly string[] = []) => {
     const list = join(root, "mountinfo");
     const mounted = ["/", "/proc", ...points];
@@ -30,7 +32,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     return join(root, name);
   };
 
-  test("removes everything where nothing is mounted", () => {
+  test("removes the whole tree if it contains no mount point", () => {
     const path = make("a b");
     expect(remove(path, [`${root}/a`, `${root}/a\\040bc`, `${root}/other/in`])).toMatchObject({
       status: 0,
@@ -42,12 +44,12 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 
   test.each([
-    ["below it", "plain", "plain/in", "plain/in"],
-    ["at it", "plain", "plain", "plain"],
-    ["under a name with a blank and a backslash", "a b\\c", "a\\040b\\134c/in", "a b\\c/in"],
-    ["under a name with a tab", "a\tb", "a\\011b/in", "a\tb/in"],
-    ["under a name with pattern characters", "a*[b]", "a*[b]/in", "a*[b]/in"],
-  ])("deletes nothing with a mount %s, and names it", (_, name, point, shown) => {
+    ["below the directory", "plain", "plain/in", "plain/in"],
+    ["at the directory itself", "plain", "plain", "plain"],
+    ["whose path has a space and a backslash", "a b\\c", "a\\040b\\134c/in", "a b\\c/in"],
+    ["whose path has a tab", "a\tb", "a\\011b/in", "a\tb/in"],
+    ["whose path has glob characters", "a*[b]", "a*[b]/in", "a*[b]/in"],
+  ])("deletes nothing and reports a mount point %s", (_, name, point, shown) => {
     const path = make(name);
     const { status, stderr } = remove(path, [`${root}/${point}`]);
     expect(status).toBe(1);
@@ -55,7 +57,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(existsSync(join(path, "in/data"))).toBe(true);
   });
 
-  test("finds a mount behind a link on the way, and with slashes at the end", () => {
+  test("detects a mount point when the path contains a symbolic link and trailing slashes", () => {
     make("real/dir");
     symlinkSync("real", join(root, "link"));
     expect(remove(`${root}/link/dir//`, [`${root}/real/dir/in`]).status).toBe(1);
@@ -63,12 +65,12 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 
   test.runIf(process.getuid?.() === 0).each([
-    ["root's, moved to the path by the owner of the directory above", "home/dir", "home", false],
-    ["of the owner of the directory above", "home/dir", "home home/dir", true],
-    ["of a third user", "home/dir", "home home/dir:65532", false],
-    ["root's, in one of the owner's", "home/dir/in", "home home/dir", false],
-    ["root's, where only root can rename", "dir", "", true],
-  ])("a directory with something in it, %s", (_, holder, owned, goes) => {
+    ["keeps root's directory if another user owns the parent", "home/dir", "home", false],
+    ["removes a directory that belongs to the owner of the parent", "home/dir", "home home/dir", true],
+    ["keeps a directory that belongs to a third user", "home/dir", "home home/dir:65532", false],
+    ["keeps root's directory inside a user's directory", "home/dir/in", "home home/dir", false],
+    ["removes root's directory if only root can rename it", "dir", "", true],
+  ])("with a non-empty directory, %s", (_, holder, owned, goes) => {
     const path = make(holder.split("/").slice(0, 2).join("/"));
     mkdirSync(join(root, holder), { recursive: true });
     writeFileSync(join(root, holder, "secret"), "x");

@@ -1,6 +1,4 @@
-/**
- * @module Removes a directory with everything in it, unless something is mounted there.
- */
+/** @module Removes a directory recursively, unless it contains a mount point. */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { goToHolder } from "./enter.ts";
@@ -16,17 +14,19 @@ export const mounts: Script = raw(mountsLibrary);
 export const notMovedHere: Script = raw(notMovedLibrary);
 
 /**
- * From inside, with find(1)'s tests for what is looked at as `$@`: ends the script where others have a directory in the tree
- * to which root's, with something in them, can have been moved. Looked for where others have a directory at all.
+ * A script that exits with an error if another user could have moved a non-empty directory of root or the effective
+ * user into the tree. Run it inside the tree, with `$@` set to find(1) tests that select the entries to check. The
+ * search is skipped if the tree has no directory that other users can modify.
  */
 export const noneMovedBelow: Script = script`if [ -n "$(find . -xdev -type d \( ! -user 0 ! -user "$c3x_euid" -o -perm -020 -o -perm -002 \) -print | head -n 1)" ]; then
   find . -mindepth 1 -xdev "$@" -type d \( -user 0 -o -user "$c3x_euid" \) ! -empty -print0 | ${toEach(raw(refuseMovable))} || exit
 fi`;
 
 /**
- * `c3x_remove_tree` removes `./$c3x_name`. The `rm` of GNU and BSD does not follow a link that replaces a directory while it runs,
- * and skips file systems that are mounted meanwhile. BusyBox and uutils 0.0.30 delete by path, although uutils accepts GNU's
- * options. With any other `rm`, each name is therefore removed from inside its directory.
+ * Returns the definition of `c3x_remove_tree`, which removes `./$c3x_name` recursively. GNU and BSD `rm` do not follow
+ * a link that replaces a directory during the removal, and they skip file systems that are mounted in the meantime.
+ * BusyBox and uutils 0.0.30 delete by path, even though uutils accepts the GNU options. With those implementations,
+ * each entry is therefore removed from inside its parent directory.
  */
 const removeTree = (path: string): Script => script`c3x_remove_tree() {
   [ -d "./$c3x_name" ] && ! [ -L "./$c3x_name" ] || return 0
@@ -49,6 +49,9 @@ const removeTree = (path: string): Script => script`c3x_remove_tree() {
   ) && rmdir -- "./$c3x_name"
 }`;
 
-/** Fails, and deletes nothing, where the directory or something in it is a mount point. */
+/**
+ * Returns a script that removes a directory recursively. It fails without deleting anything if the tree contains a
+ * mount point.
+ */
 export const removeWithContents = (path: string): Script =>
   lines([goToHolder(path, false), mounts, notMovedHere, removeTree(path), raw("c3x_remove_tree")]);

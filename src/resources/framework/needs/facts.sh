@@ -1,11 +1,11 @@
 # Checks whether users and groups exist, and how much disk space is free.
 
 # c3x_check_names DATABASE NAME...
-# Prints one line for each name. DATABASE is "passwd" or "group". The exit status has no meaning.
+# Prints one of the following lines for each name. DATABASE is "passwd" or "group". Ignore the exit status.
 #   y              The name exists.
-#   n NAME...      It does not exist. All local names follow, for a suggestion.
-#   number [NAME]  It is a number. The name that has this ID follows, if there is one.
-# getent(1) includes directory services. If it is missing or reports another spelling, the file and id(1) decide.
+#   n NAME...      The name does not exist. All local names follow, so that a similar one can be suggested.
+#   number [NAME]  The name is numeric. If an account has this ID, its name follows.
+# getent(1) includes directory services. If it is missing or returns another spelling, the local file and id(1) are used.
 c3x_check_names() {
   d=$1
   shift

@@ -1,6 +1,4 @@
-/**
- * @module Whether a host has users and groups of certain names, and how much space it has: one question about all of them.
- */
+/** @module Checks in a single query whether users and groups exist on a host and how much disk space is free. */
 
 import { nearest } from "../../../diagnostics/nearest.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
@@ -8,9 +6,12 @@ import { AnswerError, type FactQuery, type Found } from "../reading.ts";
 import needsLibrary from "./facts.sh";
 
 export type NeedFacts =
-  /** `nearest`: of a missing one, the host's name with the nearest spelling; of a number, its name. */
+  /**
+   * `nearest` is the most similar existing name if the name is missing, or the account's name if a numeric ID was
+   * given.
+   */
   | { readonly what: "user" | "group"; readonly exists: boolean; readonly nearest?: string }
-  /** Bytes that are left for whoever may use all of them. */
+  /** `bytes` is the free space, including blocks that are reserved for root. */
   | { readonly what: "space"; readonly bytes: number };
 
 /** The name of a user or group, or the path of a file that needs space. */
@@ -18,9 +19,9 @@ export type NeedSubject = { readonly what: NeedFacts["what"]; readonly name: str
 
 const kinds = ["user", "group", "space"] as const;
 
-/** The query for needs. It is read with a {@link NeedSubject} in the place of a step's settings. */
+/** The query that checks requirements. It takes a {@link NeedSubject} instead of a step's settings. */
 export const needFacts: FactQuery<NeedFacts, NeedSubject> = {
-  // The fact reader passes its argument on without a type.
+  // The fact reader passes its argument through untyped.
   subject: (need) => need as NeedSubject,
   ask: askNeeds,
   parse: parseNeeds,
@@ -45,7 +46,7 @@ function parseNeeds(stdout: Buffer, subjects: readonly NeedSubject[]): readonly 
   const named = [...users, ...groups];
   if (answers.length < named.length)
     throw new AnswerError("could not be read: the response about users and groups is incomplete");
-  // After the heading.
+  // The first line of the df(1) output is a header.
   const spaces = answers.slice(named.length + 1);
   const found = new Map<NeedSubject, Found<NeedFacts>>();
   for (const [i, subject] of named.entries()) {
@@ -62,7 +63,10 @@ function parseNeeds(stdout: Buffer, subjects: readonly NeedSubject[]): readonly 
 
 const unknown: Found<NeedFacts> = { state: "unreadable", why: "could not be read" };
 
-/** What is kept for the superuser counts as well: too much is better than an error that is none. */
+/**
+ * Parses the free space from a line of `df -Pk` output. Blocks reserved for root count as free, because an overestimate
+ * is better than a false error.
+ */
 function space(line: string): Found<NeedFacts> {
   const fields = /\s(?<blocks>\d+)\s+(?<used>\d+)\s+(?<available>-?\d+)\s+(?:\d+%|-)\s/.exec(line)?.groups;
   if (fields === undefined) return unknown;

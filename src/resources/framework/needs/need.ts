@@ -1,6 +1,6 @@
 /**
- * @module What an object needs of its host besides what it is made of: looked at while planning, so that a missing user or
- * a full disk shows before anything is touched (P4).
+ * @module Checks an object's requirements during planning, so that a missing user or a full disk is reported before any
+ * change is made (P4).
  */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
@@ -10,14 +10,19 @@ import type { NamedNeed, Need, PlanContext } from "../kind.ts";
 import type { Found } from "../reading.ts";
 import type { NeedFacts } from "./facts.ts";
 
-/** Less than this is not worth asking for. Bytes. */
+/** The content size in bytes below which checking for free disk space is not worth a query. */
 export const largeContent = 1024 * 1024;
 
+/** Marks a required user or group as optional, so that a plan reports at most a warning if it is missing. */
 export const asOptional = (need: NamedNeed): NamedNeed => ({ ...need, optional: true });
 
 /**
- * @param found what was found of the need
- * @param othersChange whether the same run changes something else on the host, which may bring what is missing
+ * Returns the diagnostics for a requirement that the host does not meet, or an empty list if it is met or could not be
+ * checked.
+ *
+ * @param found the result of querying the requirement
+ * @param object the result of reading the step's own object
+ * @param othersChange whether the run makes other changes to the host, which may satisfy the requirement
  */
 export function unmet<F>(
   need: Need<F>,
@@ -37,7 +42,7 @@ export function unmet<F>(
   }
   if (facts.what === "space" || facts.exists) return [];
   if (/^\d+$/.test(need.name)) return facts.nearest === undefined ? [] : [hasName(need, facts.nearest)];
-  // A new user gets a group of its own name.
+  // Creating a user also creates a group with the same name.
   const types = need.what === "user" ? ["conn3x_user"] : ["conn3x_group", "conn3x_user"];
   const coming = types.map((type) => provided?.(type) ?? new Set<string>());
   if (coming.some((names) => names.has(need.name))) return [];
@@ -46,7 +51,7 @@ export function unmet<F>(
       need.name,
       coming.flatMap((names) => [...names]),
     ) ?? facts.nearest;
-  // A package or a command may make it: only what looks like a typing error is worth a warning then.
+  // A package or command may create the account, so only a likely typo deserves a warning in that case.
   const mayBeRight = othersChange || need.optional === true;
   if (mayBeRight && meant === undefined) return [];
   const advice =
@@ -64,7 +69,10 @@ export function unmet<F>(
   ];
 }
 
-/** A number needs no name, but where it has one, that is likelier to mean the same on every host. */
+/**
+ * Returns a warning that suggests a name instead of a numeric ID, because names are more likely to be consistent across
+ * hosts.
+ */
 const hasName = ({ what, name, attribute }: NamedNeed, meant: string): Diagnostic => ({
   ...warningDiagnostic(
     "numeric-id-has-name",
@@ -75,7 +83,7 @@ const hasName = ({ what, name, attribute }: NamedNeed, meant: string): Diagnosti
   withoutValues: `On this host, the ID in ${attribute} belongs to a named ${what}, but on other hosts it may belong to a different ${what}. If you mean that ${what}, use its name.`,
 });
 
-/** `1.5 GiB` */
+/** Formats a number of bytes with a binary unit, such as `1.5 GiB`. */
 function size(bytes: number): string {
   const units = ["bytes", "KiB", "MiB", "GiB", "TiB"];
   const power = bytes < 1024 ? 0 : Math.min(units.length - 1, Math.floor(Math.log2(bytes) / 10));

@@ -1,5 +1,5 @@
 /**
- * The question is put to this machine's own shell, the answers are read, and what is said of them.
+ * Runs the requirements query in the local shell, and checks the parsed results and the diagnostics that they produce.
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -30,10 +30,10 @@ const group = (name: string): NeedSubject => ({ what: "group", name });
 const space = (name: string): NeedSubject => ({ what: "space", name });
 const exists = (what: string, is: boolean) => ({ state: "present", facts: { what, exists: is } });
 
-describe("the answer", () => {
+describe("the requirements query", () => {
   const me = userInfo().username;
 
-  test("tells users and groups that are there from others, whatever their order", () => {
+  test("distinguishes existing users and groups from missing ones in any order", () => {
     const subjects = [
       group("nosuchgroup"),
       user(me),
@@ -50,11 +50,11 @@ describe("the answer", () => {
     ]);
   });
 
-  test("has the nearest name for one that is missing", () => {
+  test("returns the most similar name for a missing user", () => {
     expect(answer([user("rooot")])).toMatchObject([{ facts: { exists: false, nearest: "root" } }]);
   });
 
-  test("does so without getent", () => {
+  test("finds users when getent is not installed", () => {
     const bin = join(folder, "bin");
     mkdirSync(bin);
     for (const tool of ["cat", "id"])
@@ -68,13 +68,13 @@ describe("the answer", () => {
     ]);
   });
 
-  test("has the space of the directory that is there", () => {
+  test("reports the free space of the nearest existing directory", () => {
     const [found, same] = answer([space(`${folder}/a/b/c`), space(`${folder}`)]);
     expect(found).toEqual({ state: "present", facts: { what: "space", bytes: expect.any(Number) } });
     expect(same).toEqual(found);
   });
 
-  test("is unknown where the tool is missing or prints something else", () => {
+  test("reports the space as unreadable if df is missing or its output is invalid", () => {
     const unknown = { state: "unreadable", why: "could not be read" };
     const bin = join(folder, "none");
     mkdirSync(bin);
@@ -83,14 +83,14 @@ describe("the answer", () => {
     expect(answer([space("/")], `${bin}:/bin:/usr/bin`)).toEqual([unknown]);
   });
 
-  // df(1) of POSIX, -P; the reserved blocks of ext4 are not in "Available".
+  // These lines use the POSIX format of `df -P`. The "Available" column excludes the reserved blocks of ext4.
   test.each([
     ["/dev/sda1      1000      400       550      43% /", 600],
     ["a b:c d        1000      400       600      40% /mnt/with space", 600],
     ["overlay        1000     1000         0     100% /", 0],
     ["overlay        1000     1000       -50     106% /", 0],
     ["none           1000      100       900        - /sys", 900],
-  ])("%s", (line, kilobytes) => {
+  ])("parses the df line %s", (line, kilobytes) => {
     const stdout = Buffer.from(`Filesystem 1024-blocks Used Available Capacity Mounted on\n${line}\n`);
     expect(needFacts.parse(stdout, [space("/x")])).toEqual([
       { state: "present", facts: { what: "space", bytes: kilobytes * 1024 } },
@@ -98,7 +98,7 @@ describe("the answer", () => {
   });
 });
 
-describe("what is not met", () => {
+describe("an unmet requirement", () => {
   const owner: NamedNeed = { what: "user", name: "www", attribute: "owner" };
   const large: Need = {
     what: "space",
@@ -112,7 +112,7 @@ describe("what is not met", () => {
   const absent: Found<unknown> = { state: "absent" };
   const present: Found<unknown> = { state: "present", facts: null };
 
-  test("is an error that names the setting, where nothing else can bring it", () => {
+  test("is an error on the setting if no other change could satisfy it", () => {
     expect(unmet(owner, missing, absent, false)).toEqual([
       {
         severity: "error",
@@ -133,19 +133,19 @@ describe("what is not met", () => {
     ]);
   });
 
-  test("is none where an earlier step may bring it; space is a warning then", () => {
+  test("is ignored for a user, and is a warning for disk space, if an earlier step may satisfy it", () => {
     expect(unmet(owner, missing, absent, true)).toEqual([]);
     expect(unmet(large, left(10), absent, true)).toMatchObject([{ severity: "warning" }]);
   });
 
-  test("is none where an earlier step makes it, and a warning where that makes one of nearly that name", () => {
+  test("is ignored if an earlier step creates the user, and is a warning if that step creates a similar name", () => {
     expect(unmet(owner, missing, absent, true, () => new Set(["www", "www2"]))).toEqual([]);
     expect(unmet(owner, missing, absent, true, () => new Set(["www2"]))).toMatchObject([
       { severity: "warning", detail: 'The user www does not exist on the host. Did you mean "www2"?' },
     ]);
   });
 
-  test("is a warning at most where an apply may do without", () => {
+  test("is at most a warning if it is optional", () => {
     const near = { state: "present", facts: { what: "user", exists: false, nearest: "www2" } } as const;
     expect(unmet(asOptional(owner), missing, absent, false)).toEqual([]);
     expect(unmet(asOptional(owner), near, absent, false)).toMatchObject([
@@ -153,7 +153,7 @@ describe("what is not met", () => {
     ]);
   });
 
-  test("is none where it is there, is not needed, or could not be seen", () => {
+  test("is not reported if it is satisfied, no longer applies, or could not be checked", () => {
     const there = { state: "present", facts: { what: "user", exists: true } } as const;
     expect(unmet(owner, there, absent, false)).toEqual([]);
     expect(unmet(owner, { state: "unreadable", why: "" }, absent, false)).toEqual([]);

@@ -1,15 +1,18 @@
 /**
- * @module Changes a file or directory with a tool that follows links, where somebody else may exchange its name meanwhile.
+ * @module Safely changes a file or directory with a tool that follows links, even if another user can replace the path
+ * concurrently.
  */
 import { type Script, script } from "../../../host/shell/script.ts";
 import { held } from "../../../host/shell/walk/held.ts";
 import { goToHolder, into } from "../directories/enter.ts";
 
 /**
- * Calls `c3x_act` with `.` inside a directory, or with the descriptor of a file that is held open. Root's symbolic links are
- * followed. What another user may have moved or linked to there is refused.
- * @param action defines `c3x_act`
- * @param operation what the action amounts to, as `c3x_is_safe_to` has it
+ * Returns a script that applies an action to a path without letting another user swap the object. It calls `c3x_act`
+ * with `.` inside a directory, or with the descriptor of an open file. Symbolic links owned by root are followed. An
+ * object that another user may have moved or linked to the path is refused.
+ *
+ * @param action the script that defines `c3x_act`
+ * @param operation the effect of the action, as an OPERATION argument of `c3x_is_safe_to`
  */
 export const changeHeld = (
   path: string,

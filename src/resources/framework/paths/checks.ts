@@ -1,9 +1,10 @@
-/**
- * @module Checks of settings that are paths on the host.
- */
+/** @module Validation for settings that contain a path on the host. */
 import { allOf, type Check, matching } from "../checks.ts";
 
-/** What to write instead of a path that begins as a home directory does in a shell; undefined for any other. */
+/**
+ * Returns advice if a path starts with `~` or `$HOME`, which Conn3x does not expand. Returns undefined for any other
+ * path.
+ */
 export const unexpandedHome: Check<string> = (path, show) => {
   const home = /^(?:~([^/]*)|\$HOME)(\/.*)?$/s.exec(path);
   if (home === null) return undefined;
@@ -11,7 +12,7 @@ export const unexpandedHome: Check<string> = (path, show) => {
   return `"~" and "$HOME" are not expanded, because no shell processes the path. Use the full path of the home directory${show(`, such as "${meant}"`)}`;
 };
 
-/** Any absolute path. The other checks add to this one. */
+/** Requires an absolute path without NUL characters. The stricter path checks build on this check. */
 export const anyPath: Check<string> = (path, show) => {
   const advice = unexpandedHome(path, show);
   if (advice !== undefined) return `must be an absolute path: ${advice}`;
@@ -20,16 +21,24 @@ export const anyPath: Check<string> = (path, show) => {
   return path.includes("\0") ? "must not contain a NUL character" : undefined;
 };
 
-/** For a path that identifies an object: two spellings of it would be two objects that undo each other's work. */
+/**
+ * Requires an absolute path without `.` or `..` components. Use it for a path that identifies an object, because two
+ * spellings would be treated as two objects that overwrite each other.
+ */
 export const canonicalPath = allOf(
   anyPath,
   matching(/^(?!.*\/\.\.?(\/|$))/s, 'a path without "." or ".." components'),
 );
 
-/** For a path that is written into the system's files, such as passwd(5). */
+/**
+ * Requires a canonical path without control characters. Use it for a path that is written to a system file such as
+ * passwd(5).
+ */
 export const printablePath = allOf(canonicalPath, matching(/^\P{Cc}*$/u, "free of control characters"));
 
-/** For a path that is given to tools which read or print lines. */
+/**
+ * Requires an absolute path, other than `/`, without newlines. Use it for a path that is passed to line-oriented tools.
+ */
 export const hostPath = allOf(
   anyPath,
   matching(/^\/[^\n]*[^\n/]\/*$/, 'a path below "/" without line breaks'),

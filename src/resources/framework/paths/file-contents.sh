@@ -1,4 +1,4 @@
-# Prints the contents of small files, without separators. Needs go.sh, held.sh and path-survey.sh.
+# Prints the contents of small files, without separators. Requires go.sh, held.sh and path-survey.sh.
 # The caller sets $c3x_max_size to the size in bytes above which a file is skipped.
 
 # c3x_print_content PATH
@@ -18,8 +18,8 @@ c3x_print_small() {
 }
 
 # c3x_print_contents WORD...
-# Prints the readable regular files among the words of c3x_needs_walk. Those that need the walk come first. All others follow in
-# their order, with one stat(1) and one cat(1). The exit status is that of cat.
+# Prints the readable regular files among the arguments, which have the format that c3x_needs_walk expects. Files that need the safe
+# walk come first. All others follow in order, with one stat(1) and one cat(1) call. Returns the exit status of cat.
 c3x_print_contents() {
   # Each loop takes the paths from the front of the arguments and appends those that remain.
   for p do

@@ -1,6 +1,4 @@
-/**
- * @module The bytes of small files: one question about many, for kinds that edit what is in them.
- */
+/** @module Reads the contents of many small files in one query, for kinds that edit files. */
 
 import { createHash } from "node:crypto";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
@@ -12,15 +10,16 @@ import type { PathSubject } from "./subject.ts";
 
 export type ContentFacts = (PathFacts & { readonly content?: Buffer }) | DanglingLink;
 
-/** Bytes; larger files are reported without their content. */
+/** The maximum size in bytes of a file whose content is read. Only the metadata of larger files is returned. */
 export const largestContent = 4 * 1024 * 1024;
 
-/** Bytes of the answer about that many files, at most. */
+/** Returns the maximum response size in bytes for a query that reads the given number of files. */
 export const mostOfContents = (files: number): number => files * (largestContent + mostOfFacts);
 
-/** Most bytes that are reported of one file besides its content: its path is up to 4,096 long, more where it is quoted. */
+/** The maximum size in bytes of one file's metadata. A path can have 4,096 bytes, and quoting makes it longer. */
 const mostOfFacts = 64 * 1024;
 
+/** Returns a script that prints the metadata and contents of files for {@link parseContents}. */
 export const askContents = (subjects: readonly PathSubject[]): Script =>
   tidy(
     lines([
@@ -32,9 +31,10 @@ export const askContents = (subjects: readonly PathSubject[]): Script =>
   );
 
 /**
- * @param stdout what {@link askContents} printed for the same paths
- * @returns one for each path, in their order
- * @throws AnswerError when it printed something else, or a file changed while it was read
+ * Parses the output of {@link askContents} for the same subjects.
+ *
+ * @returns one result per path, in order
+ * @throws AnswerError if the output is malformed or a file changed while it was being read
  */
 export function parseContents(
   stdout: Buffer,
@@ -47,7 +47,7 @@ export function parseContents(
     const { sha256, size } = one.facts;
     const content = rest.subarray(position, position + size);
     position += size;
-    // The hash was made before the content was printed: where they agree, nothing changed in between.
+    // The hash was computed before the content was printed, so a match proves that the file did not change in between.
     if (createHash("sha256").update(content).digest("hex") !== sha256) {
       throw new AnswerError("changed while it was being read");
     }
@@ -70,7 +70,7 @@ const isPrinted = (one: Found<PathFacts | DanglingLink>): one is Readable =>
   one.facts.hidden !== true &&
   one.facts.size <= largestContent;
 
-/** Those whose contents were printed, as {@link askContents} goes through them. */
+/** Returns the files whose contents were printed, in the order in which {@link askContents} prints them. */
 const inOrderOfAnswer = ({ found, apart }: Pick<PathAnswers, "found" | "apart">): readonly Readable[] =>
   slices(found).flatMap((some) => {
     const printed = some.filter(isPrinted);

@@ -1,16 +1,17 @@
 /**
- * @module The content of one file that others may be able to turn to something else: opened, looked at, then read.
+ * @module Safely reads a file that another user may be able to replace, by opening it first and then checking the open
+ * descriptor.
  */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
 
 /**
- * Prints a word and the content, or fails.
+ * Returns a script that prints a marker followed by the content of a file, and fails if the file is not safe to read.
  *
- * @param word printed before the content
- * @param filter the command that reads it
- * @param check runs in the file's directory before `./$c3x_name` is opened, and may end the script
+ * @param word the marker to print before the content
+ * @param filter the command that receives the content on standard input
+ * @param check a script that runs in the file's directory before `./$c3x_name` is opened. It may exit.
  */
 export const printHeld = (
   path: string,

@@ -1,16 +1,15 @@
-/**
- * @module Diagnostics about something else that is where an object is to be.
- */
+/** @module Diagnostics for a path that is occupied by an object of the wrong type. */
 
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { FailureCause } from "../../../diagnostics/failure-cause.ts";
 import { at } from "../../../values/path.ts";
 
 /**
- * A warning only: what the run takes away (a step that made a directory where a file is wanted now) goes before anything
- * is made, and is not known yet while this is planned.
+ * Returns a warning that a path is occupied by another object. It is not an error because the run may remove that
+ * object first, for example if a directory step is replaced by a file step. Deletions run before creations, but are not
+ * yet known during this check.
  *
- * @param problem what is there: `/srv/web is a directory`
+ * @param problem a clause that describes the existing object, such as `/srv/web is a directory`
  */
 export const inTheWay = (problem: string): Diagnostic =>
   warningDiagnostic(
@@ -21,8 +20,9 @@ export const inTheWay = (problem: string): Diagnostic =>
   );
 
 /**
- * Why an operation is refused, with what to do.
- * @param problem what is there, or why that is not known: `/srv/web is a directory`
+ * Returns the detail for an error about an occupied or unreadable path, including the next step for the user.
+ *
+ * @param problem a clause that describes the existing object or the read failure, such as `/srv/web is a directory`
  * @param cause the cause of the failed read, if `problem` describes one
  */
 export function refusedFor(problem: string, cause?: FailureCause): string {

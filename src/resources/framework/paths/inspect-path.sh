@@ -1,4 +1,4 @@
-# Describes one path that other users may be able to modify. Needs go.sh, held.sh and squatted-test.sh. The caller sets:
+# Describes one path that other users may be able to modify. Requires go.sh, held.sh and squatted-test.sh. The caller sets:
 #   c3x_follow       "y" to follow a trusted symbolic link at the path.
 #   c3x_hashes       "y" or "n": whether the hash of a readable file is printed.
 #   c3x_print_up_to  The size in bytes up to which the content of a file is printed. If it is empty, no content is printed.
@@ -12,15 +12,15 @@ c3x_print_up_to="" c3x_nl='
 #   x           It is a symbolic link that is not followed.
 #   !x          It is a link that was followed and is dangling.
 #   !qUID:NAME  It is a link that this user may have created in advance in a directory such as /tmp (see squatted.ts).
-#   !pUID:NAME  It is a link below such a squatted directory.
+#   !pUID:NAME  It is a link below a directory that this user may have created in advance in the same way.
 #   !u CAUSE    It cannot be inspected. CAUSE may be empty. The next line has the reason.
 #   !TYPEFLAGS  TYPE is d, f, n or o, as for c3x_print_types. $c3x_f_details follows. For type f, the hash, and an empty line and the
 #               content follow if they are requested. The flags are, in this order:
 #                 l          The object is behind a link.
 #                 s          Other users can modify its directory.
 #                 h          Its content must not leave the host.
-#                 q          It is squatted.
-#                 pUID:NAME  This user has squatted an ancestor.
+#                 q          An untrusted user owns it in a directory such as /tmp.
+#                 pUID:NAME  This untrusted user owns one of its ancestors in a directory such as /tmp.
 # shellcheck disable=SC2030 # The functions that read these variables run in the same subshell.
 c3x_inspect_path() (
   c3x_cd_parent "$1" "$c3x_follow"
@@ -93,11 +93,11 @@ c3x_describe_fd() {
   c3x_is_fd_safe_to touch "$@" || { c3x_print_unreadable; return; }
   if c3x_is_safe_to read "$1" "$2" "$3" "$4"; then h=; else h=h; fi
   s=
-  # A size of eight digits (10 MB) announces a slow read. See slowly.ts.
+  # A size of eight or more digits (10 MB) is reported as a slow read. See slowly.ts.
   case $c3x_hashes$9 in y????????*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
   [ "$c3x_hashes" = n ] || s=$(c3x_sha256 <&5) || return
   printf '%s\n' "!f${c3x_linked:+l}${c3x_shared:+s}$h$c3x_squatted" "${r#* * * * * }"
   [ "$c3x_hashes" = n ] || echo "${s%%[ *]*}"
-  # One more byte than expected reveals a file that has grown.
+  # Reading one extra byte detects a file that has grown.
   if [ -z "$h" ] && [ "$9" -le "${c3x_print_up_to:--1}" ]; then echo; head -c $(($9 + 1)) <&5; fi
 }

@@ -1,6 +1,4 @@
-/**
- * @module Puts a link in place and removes one: by its name in the directory that holds it, from inside that.
- */
+/** @module Creates and removes links safely, by using a relative name from inside the parent directory. */
 import { renameOver } from "../../../host/shell/rename-over.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { temporaryName } from "../../../host/shell/temporary-files.ts";
@@ -12,15 +10,17 @@ import type { ScriptOperation } from "../operation.ts";
 export interface Link {
   readonly path: string;
   readonly target: string;
-  /** Default: `symbolic`. */
+  /** The type of the link. Defaults to `symbolic`. */
   readonly kind?: "symbolic" | "hard";
 }
 
 /**
- * Under another name first, so that there is no moment without it. (A link to a directory would swallow what is moved to
- * it: options of GNU and busybox, then of BSD, keep it from that. A hard link to what is there already is not moved: it goes.)
+ * Returns an operation that creates or replaces a link. The link is created under a temporary name and then renamed, so
+ * that an existing link is replaced atomically. The rename uses GNU, BusyBox or BSD options to avoid moving the new
+ * link into a directory that the old link points to. The temporary name is removed afterwards, because renaming a hard
+ * link onto the same file does nothing.
  *
- * @param over what the link replaces
+ * @param over the type of the existing object that the link replaces, or `new` if the path is free
  */
 export function makeLink(
   { path, target, kind }: Link,
@@ -52,8 +52,8 @@ const begin = (path: string): Script => script`${walk}
 ${exitOnRefusal(path)}`;
 
 /**
- * The file that a hard link is to be another name of, in an open directory: it itself, and not a link that leads there. In a
- * directory that others can change it must belong to who owns that.
+ * Returns a script that opens the directory of a hard link's target and verifies that the target is a regular file. If
+ * other users can modify that directory, the file must belong to the directory's owner.
  */
 const findTarget = (
   path: string,
@@ -76,7 +76,7 @@ exec 8<&-
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 [ -f "./$t" ] && ! [ -L "./$t" ] || c3x_refuse 'was not created because its target changed during the operation'`);
 
-/** Only what is a link, or for a hard link a file. */
+/** Returns a script that removes a path only if it is a symbolic link or, if `hard` is true, a regular file. */
 export const removeLinkAt = (path: string, hard: boolean): Script => script`${begin(path)}
 ${goTo(path, false)}
 if ${hard ? raw('[ -f "./$c3x_name" ]') : raw('[ -L "./$c3x_name" ]')}; then rm -f -- "./$c3x_name"; fi`;

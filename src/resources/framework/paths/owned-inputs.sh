@@ -1,5 +1,5 @@
 # Checks inputs that may belong to a user other than root, such as the socket or the CA certificate of a service.
-# Needs trusted-tree.sh. Each function prints the reason to standard error and returns 1 if the check fails.
+# Requires trusted-tree.sh. Each function prints the reason to standard error and returns 1 if the check fails.
 
 # c3x_require_owned ACCOUNTS PATH
 # Accepts PATH unless other users can create or modify it, or it leads through a user's link to an object of another owner.
@@ -26,7 +26,7 @@ c3x_require_owned() (
   #   of the input. A group that is not in group(5) counts as many users, unless it has the number of one of those owners.
   # - Write access to a socket only allows connections.
   # - Group 100 is "users", and the write bit of group 0 is usually the mask of an ACL. In $acls, ls(1) marks an ACL with "+".
-  # - A user can move a link of root's from their home into a sticky directory, so such a link must not lead to a user's object.
+  # - A user can move a root-owned link from their home into a sticky directory, so such a link must not lead to a user's object.
   found=$(printf '%s\n' "$found" | at=$at acls=$acls awk -v accounts="$1" -v me="$c3x_tool_uid" -v owner="$owner" 'function addWriter(id) { if (id >= 1000 && id != me && !(id in writers)) { writers[id] = 1; total++ } }
 function countWriters(  line, field, uids, members, i, listed) {
   split("", writers); total = 0; addWriter($1); addWriter(owner)

@@ -1,6 +1,7 @@
 /**
- * @module Checks for inputs that may belong to a user other than root, such as the socket or the CA certificate of a service.
- * `trusted-tree.ts` has the strict rule. Each export is a command that prints the reason to standard error if it fails.
+ * @module Security checks for inputs that may belong to a user other than root, such as the socket or CA certificate of
+ * a service. For inputs that only root and the effective user may control, use `trusted-tree.ts`. Each function returns
+ * a shell command that prints the reason to standard error if the check fails.
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
@@ -9,15 +10,24 @@ import { trustChecks } from "./trusted-tree.ts";
 
 const functions = lines([trustChecks, raw(ownedInputsLibrary)]);
 
-/** Accepts a user's socket or key in that user's directory, but no path that an arbitrary user can create or redirect. */
+/**
+ * Returns a check that accepts a user's socket or key in that user's directory, but rejects a path that arbitrary users
+ * can create or redirect.
+ */
 export const checkOwnedPath = (path: string): Script => script`(${functions}
 c3x_require_owned any ${path})`;
 
-/** Accepts the socket of a server, unless an ordinary user could have created it or a directory above it in a place such as `/tmp`. */
+/**
+ * Returns a check that rejects a server's socket if an ordinary user could have created it, or one of its parents, in a
+ * directory such as `/tmp`.
+ */
 export const checkServerSocket = (path: string): Script => script`(${functions}
 c3x_require_owned server ${path})`;
 
-/** Accepts paths of any owner and mode, unless one leads through a user's symbolic link to an object of another owner. */
+/**
+ * Returns a check that rejects a path if a user's symbolic link redirects it to an object of a different owner. Other
+ * owners and modes are not checked.
+ */
 export const checkUserLinks = (paths: readonly string[]): Script => script`(${trustChecks}
 set -f
 IFS='
@@ -34,10 +44,11 @@ for path in ${paths}; do
 done)`;
 
 /**
- * Accepts the certificate or key of a certificate authority if only root, the effective user and system accounts can modify it.
- * Services such as Elasticsearch and Vault own the authority that they generate.
+ * Returns a check that only root, the effective user and system accounts can modify the certificate or key of a
+ * certificate authority. System accounts are trusted because services such as Elasticsearch and Vault own the CA files
+ * that they generate.
  *
- * @param user name or uid of one more trusted user
+ * @param user the name or UID of an additional trusted user
  */
 export const checkAuthorityFiles = (paths: readonly string[], user = "0"): Script => script`(${functions}
 for file in ${paths}; do
@@ -45,11 +56,12 @@ for file in ${paths}; do
 done)`;
 
 /**
- * Accepts the sources of a file if only root, the effective user and a user who controls that file anyway can modify them.
- * That user is the file's owner or the owner of its directory.
+ * Returns a check that the source files for a destination file can only be modified by root, the effective user, or a
+ * user who already controls the destination by owning the file or its directory.
  *
- * @param directory the directory of the file
- * @param owner name or uid of the file's owner; undefined for a new file of the effective user
+ * @param directory the directory of the destination file
+ * @param owner the name or UID of the destination's owner, or undefined for a new file that belongs to the effective
+ *   user
  */
 export const checkSourcesOfFile = (
   sources: readonly string[],

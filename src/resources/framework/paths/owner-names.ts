@@ -1,6 +1,5 @@
 /**
- * @module Names that share a number with the one that a host reports: a user or group is the number, and `stat` prints one
- * of its names.
+ * @module Resolves user and group aliases. Several names can share a numeric ID, but `stat` reports only one of them.
  */
 
 import { raw, type Script, script } from "../../../host/shell/script.ts";
@@ -9,7 +8,10 @@ import { definite } from "../typed-settings.ts";
 import type { PathFacts } from "./path-facts.ts";
 import type { MetadataSettings } from "./settings.ts";
 
-/** Prints a line for the owner and one for the group: the wanted name where it is that of the number, else nothing. */
+/**
+ * Returns a script that prints one line for the owner and one for the group. Each line contains the configured name if
+ * that name resolves to the object's numeric ID, and is empty otherwise.
+ */
 export const askNames = (settings: MetadataSettings, { uid, gid, owner, group }: PathFacts): Script => {
   const names = otherNames(settings, { owner, group });
   const user =
@@ -26,7 +28,7 @@ ${team}
 echo`;
 };
 
-/** Whether other names are wanted than those that the host reports. */
+/** Checks whether the configured owner or group is a different name than the one that the host reports. */
 export function hasOtherNames(
   settings: MetadataSettings,
   facts: Pick<PathFacts, "owner" | "group">,
@@ -44,9 +46,10 @@ function otherNames(settings: MetadataSettings, facts: Pick<PathFacts, "owner" |
 }
 
 /**
- * @param stdout begins with what {@link askNames} printed
- * @returns the facts with the wanted names where these mean the same, and the rest of the answer
- * @throws AnswerError when it does not
+ * Parses the output of {@link askNames} from the start of `stdout`.
+ *
+ * @returns the facts with the configured names substituted if they are aliases, and the remaining output
+ * @throws AnswerError if the output is incomplete
  */
 export function takeNames<F extends PathFacts>(
   stdout: Buffer,

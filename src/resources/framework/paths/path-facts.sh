@@ -1,5 +1,6 @@
-# Describes many paths with one process for each tool. Needs go.sh, path-survey.sh and inspect-path.sh.
-# The three functions are called in this order with the same words. c3x_needs_walk describes a word, and sets $p to its path.
+# Describes many paths with one process per tool. Requires go.sh, path-survey.sh and inspect-path.sh.
+# Call the three functions in order with the same arguments. c3x_needs_walk documents the format of a WORD and sets $p
+# to its path.
 
 # c3x_print_types WORD...
 # Prints one line for each path, or the complete output of c3x_inspect_path for a path that needs the walk.
@@ -42,7 +43,8 @@ c3x_hash_all() {
     if ! c3x_needs_walk "$p" && ! [ -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
   done
   [ $# -gt 0 ] || return 0
-  # A size of eight digits (10 MB) announces a slow read, because there may be a hundred such files. See slowly.ts.
+  # A size of eight or more digits (10 MB) is reported as a slow read, because there may be a hundred such files. See
+  # slowly.ts.
   case $c3x_stats in *' '[1-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
   if command -v sha256sum >/dev/null; then
     if [ $# -eq 1 ]; then sha256sum <"$1"; else sha256sum -- "$@"; fi

@@ -7,7 +7,7 @@ import { AnswerError } from "../reading.ts";
 import { askPaths, parsePaths } from "./path-facts.ts";
 import type { PathSubject } from "./subject.ts";
 
-/** Shells that a host may have as `/bin/sh`; the ones of this machine are tried. */
+/** The shells that hosts commonly use as `/bin/sh`, limited to those that are installed locally. */
 const shells = [["/bin/sh"], ["/bin/dash"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter(
   ([program]) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0,
 );
@@ -33,9 +33,9 @@ beforeAll(() => {
 
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-/** `printf abc | sha256sum` */
+/** The output of `printf abc | sha256sum`. */
 const abc = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
-/** `sha256sum </dev/null` */
+/** The output of `sha256sum </dev/null`. */
 const empty = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
 describe.each(shells)("with %s", (program, ...args) => {
@@ -46,7 +46,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     return parsePaths(run.stdout, paths, hash);
   };
 
-  test("files, directories and what is not there, in one answer", () => {
+  test("reports files, directories and missing paths in one response", () => {
     const [dir, missing, plain, below, deep] = find([
       "dir",
       "missing",
@@ -75,7 +75,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     for (const found of [missing, below, deep]) expect(found).toEqual({ state: "absent" });
   });
 
-  test("odd names", () => {
+  test("hashes files whose names contain special characters", () => {
     const names = ['it\'s "x" (1)', "line\nend", "back\\slash", "Šablony ü"];
     const hashes = find(names).map(
       (found) => found.state === "present" && "sha256" in found.facts && found.facts.sha256,
@@ -83,7 +83,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(hashes).toEqual([abc, abc, abc, empty]);
   });
 
-  test("links are told and followed; dangling and looping ones are told as such", () => {
+  test("follows symbolic links on request, and reports dangling links and loops", () => {
     const [link, dirlink, dangling, loop] = find(["link", "dirlink", "dangling", "loop"]);
     expect(link).toMatchObject({ state: "present", facts: { kind: "file", link: true, sha256: abc } });
     expect(dirlink).toMatchObject({ state: "present", facts: { kind: "directory", link: true } });
@@ -108,19 +108,19 @@ describe.each(shells)("with %s", (program, ...args) => {
     ["missing/below", false, "missing/below"],
     ["dangling/below", false, "nowhere/below"],
     ["loop/below", false, "loop/below"],
-  ])("%s (followed: %s) is %s there", (name, follow, real) => {
+  ])("resolves %s (follow: %s) to %s", (name, follow, real) => {
     const [found] = find([name], false, follow);
     const names = real === name ? undefined : { [path(name)]: path(real) };
     expect(found!.realNames).toEqual(names);
   });
 
-  test("a FIFO does not stop the answer", () => {
+  test("does not block on a FIFO", () => {
     const [fifo, plain] = find(["fifo", "plain"]);
     expect(fifo).toMatchObject({ state: "present", facts: { kind: "other" } });
     expect(plain).toMatchObject({ facts: { sha256: abc } });
   });
 
-  test("a thousand paths, half of them missing", () => {
+  test("reads 500 missing paths together with an existing file", () => {
     const names = Array.from({ length: 1000 }, (_, i) => (i % 2 === 0 ? "plain" : `missing${i}`));
     const distinct = [...new Set(names)];
     const found = find(distinct);
@@ -128,24 +128,24 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(found[0]).toMatchObject({ facts: { sha256: abc } });
   });
 
-  test("no hashes unless asked for", () => {
+  test("omits hashes unless they are requested", () => {
     expect(find(["plain"], false)[0]).not.toHaveProperty("facts.sha256");
   });
 });
 
 describe("parsePaths", () => {
   test.each([
-    ["nothing", ""],
-    ["an unknown word", "what\n"],
-    ["a missing stat", "f\n"],
-    ["a stat of another form", "f\n-rw-r--r-- root\nroot\nroot\n"],
+    ["an empty response", ""],
+    ["an unknown file type", "what\n"],
+    ["a missing stat line", "f\n"],
+    ["a malformed stat line", "f\n-rw-r--r-- root\nroot\nroot\n"],
     ["a missing hash", "f\n644 0 0 3 1\nroot\nroot\n"],
-    ["lines left over", `f\n644 0 0 3 1\nroot\nroot\n${abc}\nmore\n`],
-  ])("refuses %s", (_, answer) => {
+    ["extra lines", `f\n644 0 0 3 1\nroot\nroot\n${abc}\nmore\n`],
+  ])("rejects %s", (_, answer) => {
     expect(() => parsePaths(Buffer.from(answer), [["/a", true]], true)).toThrow(AnswerError);
   });
 
-  test("names may hold spaces", () => {
+  test("accepts a group name that contains a space", () => {
     const answer = Buffer.from(`f\n4755 1000 1001 0 2\nUNKNOWN\ndomain users\n${empty}\n`);
     expect(parsePaths(answer, [["/a", true]], true)[0]).toMatchObject({
       facts: { mode: 0o4755, uid: 1000, gid: 1001, names: 2, owner: "UNKNOWN", group: "domain users" },

@@ -1,11 +1,10 @@
 /**
- * @module What is at a path on a host: one question about many paths, answered by one process per tool and hundred
- * paths, and its reading.
+ * @module Queries the type, metadata and hash of many paths at once, with one process per tool for every hundred paths.
  *
- * Existence and kind come from the shell's own `test`, so that a missing, unreadable or blocking object (a FIFO
- * stops `sha256sum`) disturbs no other. Ownership comes from one `stat`, hashes from one `sha256sum`. Where the directories
- * above a path are such that others can change what is there, and for links that are followed, each is looked at by
- * itself: see `path-survey.ts`.
+ * The shell's `test` builtin determines existence and type, so that a missing, unreadable or blocking object (a FIFO
+ * blocks `sha256sum`) does not affect the other paths. One `stat` call reads the metadata, and one `sha256sum` call
+ * computes the hashes. A path is inspected individually if other users can modify one of its ancestors or if it is a
+ * link to follow (see `path-survey.ts`).
  */
 
 import { parseFailureCause } from "../../../diagnostics/failure-cause.ts";
@@ -18,54 +17,67 @@ import pathFactsLibrary from "./path-facts.sh";
 import { lookAtOne, pathsAtOnce, subjectWord, survey } from "./path-survey.ts";
 import { type PathSubject, pathOf } from "./subject.ts";
 
+/** The metadata of a file, directory or other object on the host. */
 export interface PathFacts {
   readonly kind: "file" | "directory" | "other";
-  /** Whether the path itself is a symbolic link; everything else here is about what it leads to. */
+  /** Whether the path itself is a symbolic link. If so, all other fields describe the link's target. */
   readonly link: boolean;
-  /** Permission bits, set-id and sticky bits included. */
+  /** The permission bits, including the setuid, setgid and sticky bits. */
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number;
-  /** Names that the object has: hard links, of a file. */
+  /** The number of hard links to the object. */
   readonly names: number;
-  /** `UNKNOWN` when the number has no name. */
+  /** The name of the owner, or `UNKNOWN` if the UID has no name. */
   readonly owner: string;
   readonly group: string;
-  /** Lower-case hexadecimal; only where hashes were asked for, and only of a readable regular file. */
+  /**
+   * The SHA-256 in lower-case hexadecimal. It is only set for a readable regular file, and only if hashes were
+   * requested.
+   */
   readonly sha256?: string;
-  /** Whether others than root and the acting user can change what is at the path, or a directory above it. */
+  /** Whether users other than root and the effective user can replace the object or one of its ancestors. */
   readonly shared?: true;
-  /** Whether the content must not leave the host: somebody may have moved the file of another there. */
+  /** Whether the content must not leave the host, because a user may have moved another user's file to this path. */
   readonly hidden?: true;
-  /** Whether an untrusted user owns it in a directory such as `/tmp`, and so may have created it in advance. */
+  /**
+   * Whether an untrusted user owns the object in a directory such as `/tmp`, and therefore may have created it in
+   * advance.
+   */
   readonly squatted?: true;
-  /** The owner of a parent directory that is squatted in the same way. */
+  /** The untrusted user who owns an ancestor of the path in a directory such as `/tmp`, if any. */
   readonly parentSquatter?: { readonly uid: number; readonly owner: string };
 }
 
-/** Why the content of a {@link PathFacts.hidden} file is not known. */
+/** The reason to report when the content of a {@link PathFacts.hidden} file was not read. */
 export const notReadOn =
   "was not read for security reasons: it is not world-readable, and a user other than its owner can write to its directory";
 
-/** A link that is not followed, or that leads nowhere or round in a circle: neither absent nor there. */
+/** A symbolic link that was not followed or whose target does not exist. */
 export interface DanglingLink {
   readonly kind: "dangling";
   readonly link: true;
-  /** Whether it was followed, and led nowhere. */
+  /** Whether the link was followed and its target is missing. */
   readonly followed?: true;
-  /** Set if the link or one of its parent directories is {@link PathFacts.squatted squatted}. */
+  /** The untrusted user who owns the link or one of its ancestors in a directory such as `/tmp`, if any. */
   readonly squatter?: Pick<PathFacts, "squatted" | "parentSquatter" | "owner" | "uid">;
 }
 
-/** What is at paths, with the hashes of files: one question for all kinds that need no more. */
+/**
+ * The shared query for the metadata and hashes of paths. All kinds that need only these facts are read in one script.
+ */
 export const pathsQuery: Query<PathFacts | DanglingLink, PathSubject> = {
   ask: (subjects) => askPaths(subjects, true),
   parse: (stdout, subjects) => parsePaths(stdout, subjects, true),
 };
 
-/** @param hash whether regular files are hashed too */
+/**
+ * Returns a script that prints the type and metadata of paths for {@link parsePaths}.
+ *
+ * @param hash whether to compute the SHA-256 of regular files
+ */
 export function askPaths(subjects: readonly PathSubject[], hash: boolean): Script {
   return tidy(
     lines([
@@ -83,7 +95,10 @@ export function askPaths(subjects: readonly PathSubject[], hash: boolean): Scrip
   );
 }
 
-/** A path with a line end is alone in its group: tools disagree on how to print its name beside a hash. */
+/**
+ * Splits paths into groups that share a process. A path that contains a newline gets its own group, because hash tools
+ * print such names differently.
+ */
 function groupsOf(subjects: readonly PathSubject[]): readonly (readonly PathSubject[])[] {
   const groups: PathSubject[][] = [];
   let open: PathSubject[] | undefined;
@@ -100,9 +115,11 @@ function groupsOf(subjects: readonly PathSubject[]): readonly (readonly PathSubj
 }
 
 /**
- * @param stdout what {@link askPaths} printed for the same paths and the same `hash`
- * @returns one for each path, in their order
- * @throws AnswerError when it printed something else: an object came or went meanwhile, or a tool is missing
+ * Parses the output of {@link askPaths} for the same subjects and the same value of `hash`.
+ *
+ * @returns one result per path, in order
+ * @throws AnswerError if the output is malformed, which happens if an object appears or disappears during the query or
+ *   a tool is missing
  */
 export function parsePaths(
   stdout: Buffer,
@@ -115,15 +132,15 @@ export function parsePaths(
   return found;
 }
 
-/** An answer that goes on with something else. */
+/** The parsed results of a path query, and the output that follows them. */
 export interface PathAnswers {
   readonly found: readonly Found<PathFacts | DanglingLink>[];
-  /** The answers about paths that were looked at one by one. */
+  /** The results for the paths that were inspected individually. */
   readonly apart: ReadonlySet<Found<unknown>>;
   readonly rest: Buffer;
 }
 
-/** Like {@link parsePaths}, for an answer that goes on with something else. */
+/** Like {@link parsePaths}, but allows further output after the results and returns it as `rest`. */
 export function takePaths(stdout: Buffer, subjects: readonly PathSubject[], hash: boolean): PathAnswers {
   let position = 0;
   const next = () => {
@@ -149,7 +166,10 @@ export function takePaths(stdout: Buffer, subjects: readonly PathSubject[], hash
 
 const hasStat = (kind: unknown): kind is string => typeof kind === "string" && /^[dfno]$/.test(kind);
 
-/** A word, or all about a path that was looked at by itself. */
+/**
+ * Parses the entry for one path. Returns its type letter, or the complete result if the path was inspected
+ * individually.
+ */
 function parseKind(
   word: string,
   next: () => string,
@@ -190,7 +210,10 @@ function parseKind(
   return foundOf(kind, facts, hash && kind === "f" ? parseHash(next()) : undefined);
 }
 
-/** Undefined where the other path is but another spelling. */
+/**
+ * Returns a mapping from a path to its resolved path, or undefined if the two are only different spellings of the same
+ * path.
+ */
 export const realPath = (path: string, real: string): RealNames | undefined =>
   plainPath(real) === plainPath(path) ? undefined : { [path]: plainPath(real) };
 
@@ -227,7 +250,7 @@ function parseStat(kind: string, numbers: string, owner: string, group: string):
   };
 }
 
-/** A backslash says that the name after it is escaped: sha256sum(1). */
+/** Parses a line of sha256sum(1) output. A leading backslash indicates that the file name is escaped. */
 function parseHash(line: string): string {
   const hash = /^\\?([0-9a-f]{64})(?: |$)/.exec(line)?.[1];
   if (hash === undefined)

@@ -1,9 +1,10 @@
 # Determines which of many paths need the safe walk of go.sh, with one stat(1) over all their ancestors. If each ancestor of a path
-# belongs to a trusted user and no other user can write to it, the path can be used by name. Needs go.sh.
+# belongs to a trusted user and no other user can write to it, the path can be used by name. Requires go.sh.
 
 c3x_nl='
 '
-# Both variables are lists of paths between newlines. A name that contains a newline can only add entries, which is safe.
+# Both variables are newline-delimited lists of paths. A name that contains a newline can only add entries, which is
+# safe.
 #   c3x_unsafe_dirs  Symbolic links, and directories whose entries other users can replace.
 #   c3x_sticky_dirs  Directories to which other users can only add entries.
 c3x_unsafe_dirs=$c3x_nl c3x_sticky_dirs=$c3x_nl

@@ -1,8 +1,10 @@
 /**
- * @module Which of many paths have to be looked at one by one: those that others can change, and links that are followed.
+ * @module Determines which paths must be inspected individually: paths that other users can modify, and links that are
+ * followed.
  *
- * One `stat` over all directories above all paths. Where each belongs to root or the acting user and nobody else can
- * write to it, nobody can change what is found there, and names are enough. `go.sh` has the rules for all others.
+ * One `stat` call covers the ancestors of all paths. If every ancestor of a path belongs to root or the effective user
+ * and is not writable by others, no other user can replace the object, so it can be accessed by name. All other paths
+ * use the safe walk in `go.sh`.
  */
 
 import { sentOnce } from "../../../host/shell/repeated-passages.ts";
@@ -13,17 +15,20 @@ import inspectPathLibrary from "./inspect-path.sh";
 import surveyLibrary from "./path-survey.sh";
 import type { PathSubject } from "./subject.ts";
 
-/** `y` or `n` for whether a link is followed, then the path: so both sorts share their processes. */
+/**
+ * Encodes a subject as one shell argument: `y` or `n` for whether to follow a link, and then the path. This lets both
+ * variants share a process.
+ */
 export const subjectWord = ([path, follow]: PathSubject): string => `${follow ? "y" : "n"}${plainPath(path)}`;
 
 /**
- * Defines `c3x_needs_walk WORD`, for paths in the directories above these. It splits a {@link subjectWord} into `c3x_follow`
- * and `p`.
+ * Returns a script that checks the ancestors of the paths and defines `c3x_needs_walk WORD`. That function splits a
+ * {@link subjectWord} into `c3x_follow` and `p`.
  */
 export const survey = (paths: readonly string[]): Script =>
   lines([raw(surveyLibrary), ...slices(directoriesAbove(paths)).map((some) => script`c3x_survey ${some}`)]);
 
-/** All directories above the paths, each after those above it. */
+/** Returns the ancestor directories of all paths, with each parent before its children. */
 function directoriesAbove(paths: readonly string[]): readonly string[] {
   const all = new Set(["/"]);
   for (const path of paths) {
@@ -36,7 +41,7 @@ function directoriesAbove(paths: readonly string[]): readonly string[] {
 /** Defines `c3x_inspect_path PATH`, whose output `inspect-path.sh` describes. It must follow `walk` and `held`. */
 export const lookAtOne: Script = sentOnce(lines([squattedTest, raw(inspectPathLibrary)]));
 
-/** The number of paths that one process gets. It keeps the arguments far below the kernel's limit. */
+/** The maximum number of paths per process, which keeps the argument list well below the kernel's limit. */
 export const pathsAtOnce = 100;
 
 /** Splits paths into lists of at most {@link pathsAtOnce}, and keeps their order. */

@@ -1,16 +1,18 @@
-/**
- * @module Removes a file, by its name in the directory that holds it.
- */
+/** @module Removes a file safely, by using a relative name from inside its parent directory. */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
 
 export interface Removal {
-  /** Whether a link at the path was written through: then what that leads to goes, and the link, whoever's made it, stays. */
+  /**
+   * Whether the file was written through a symbolic link at the path. If so, the target is removed and the link is
+   * kept.
+   */
   readonly follow: boolean;
-  /** Bytes that it must still have: with another size the script fails. Unset: any. */
+  /** The size in bytes that the file must still have, or else the script fails. If unset, the size is not checked. */
   readonly size?: number;
 }
 
+/** Returns a script that removes the file at `path`. */
 export const removeFileAt = (path: string, { follow, size }: Removal): Script => script`${walk}
 ${exitOnRefusal(path)}
 ${goTo(path, follow)}

@@ -1,5 +1,6 @@
 /**
- * @module Which steps of a series change what a later one has found at its path.
+ * @module Determines whether an earlier step in a step batch invalidates the facts that were read for a later step's
+ * path.
  */
 
 import type { Found } from "../reading.ts";
@@ -8,7 +9,10 @@ import type { OptionalSetting } from "./subject.ts";
 
 /** The settings that exclude a step from a batch. A kind need not have any of them. */
 export interface BatchSettings {
-  /** It has no effect. TypeScript rejects the settings of a kind that shares no member with this type. */
+  /**
+   * Unused. It is declared because TypeScript rejects an argument that has no property in common with an all-optional
+   * type.
+   */
   readonly on_remove?: unknown;
   readonly validate?: OptionalSetting<string>;
   readonly unsafe_write?: OptionalSetting<boolean>;
@@ -17,12 +21,15 @@ export interface BatchSettings {
   readonly kind?: OptionalSetting<string>;
 }
 
-/** Returns the batch of a step, or undefined if it runs a user's command or may change files under other names than its own. */
+/**
+ * Returns the batch name for a step, or undefined if the step runs a user's command or may change files other than its
+ * own path.
+ */
 function selectBatch({ validate, unsafe_write, recurse, purge, kind }: BatchSettings): string | undefined {
   return validate || unsafe_write || recurse || purge || kind === "hard" ? undefined : "files";
 }
 
-/** The hooks `execution.batch` of kinds that manage the whole object at a path. */
+/** The `execution.batch` hooks for kinds that manage the entire object at a path. */
 export const pathBatch = {
   group: ({ config }: { readonly config: BatchSettings }) => selectBatch(config),
   predict: <F>({
@@ -38,15 +45,18 @@ export const pathBatch = {
 export function affects(earlier: DecidedStep, later: ReadStep<unknown, unknown>): boolean {
   const [first, second] = [resolvedKey(earlier), resolvedKey(later)];
   if (first === second || first.startsWith(`${second}/`)) return true;
-  // The earlier step is verified after both, when its path may lead elsewhere.
+  // The earlier step is verified after both steps have run, and by then its path may resolve to a different object.
   if (later.type === "conn3x_link" && earlier.found.realNames !== undefined) return true;
-  // What was missing in a missing directory is still missing in the new one.
+  // A newly created directory is empty, so paths below it are still missing.
   if (earlier.type === "conn3x_directory" && earlier.found.state === "absent") return false;
-  // Only the end of a chain of links is known: any link or directory may be a part of it.
+  // Only the final target of a chain of links is known, so any link or directory could be part of the chain.
   return second.startsWith(`${first}/`) || (later.found.realNames !== undefined && mayRedirect(earlier));
 }
 
-/** Whether it does anything but write regular files, or writes one in the place of a link. */
+/**
+ * Checks whether a step could change how paths resolve, because it does more than write regular files or replaces a
+ * link with a file.
+ */
 const mayRedirect = ({ operations, found }: DecidedStep): boolean =>
   operations.some((operation) => operation.do !== "put") ||
   (found.state === "present" && (found.facts as { readonly link?: boolean }).link === true);

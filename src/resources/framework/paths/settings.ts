@@ -1,5 +1,6 @@
 /**
- * @module Settings that everything at a path has, their meaning, and the operations that set them.
+ * @module Declares the path, mode, owner and group settings, compares them with the host, and builds the operations
+ * that apply them.
  */
 
 import { keepingCapabilities } from "../../../host/shell/capabilities.ts";
@@ -28,7 +29,7 @@ export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
     check: (path, show) => {
       const problem = canonicalPath(path, show);
       if (problem !== undefined) return problem;
-      // The system has none but a directory there, whatever is to be made.
+      // A path with a trailing slash can only refer to a directory.
       const { what } = occupies(() => undefined) ?? {};
       if (path.length > 1 && path.endsWith("/") && what === "file")
         return `must not end with "/"${show(`, as "${path}" does`)}, because a trailing slash denotes a directory`;
@@ -36,21 +37,21 @@ export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
     },
   });
 
-/** Without what changes nothing of where a path leads. */
+/** Normalises a path by collapsing repeated slashes and removing a trailing slash. */
 export const simplePath = (path: string): string => path.replace(/\/+/g, "/").replace(/(.)\/$/, "$1");
 
 type PathRequest = { readonly settings: { readonly path: string } };
 
-/** The hook `occupies.lock` of kinds whose steps must not change one path at the same time. */
+/** The `occupies.lock` hook for kinds whose steps must not change the same path concurrently. */
 export const pathLock = ({ settings }: PathRequest): string => settings.path;
 
-/** The hooks `occupies.id` of kinds whose objects are identified by the setting `path`. */
+/** The `occupies.id` hooks for kinds whose objects are identified by the `path` setting. */
 export const pathId = {
   from: ["path"],
   format: pathLock,
 } as const;
 
-/** The hooks `import` of kinds whose import id is the path. */
+/** The `import` hooks for kinds whose import ID is the path. */
 export const pathImport = { parse: ({ id }: { readonly id: string }) => ({ path: id }) };
 
 /** Facts about a directory whose configured path may contain symbolic links. */
@@ -72,7 +73,11 @@ export function ambiguousModeProblem(mode: string, show: Show): string | undefin
   return `is ambiguous, because it may be a number that was converted to a string. Write it in quotes with a leading zero${show(readings)}`;
 }
 
-/** @param standard what a new object gets: `0644` */
+/**
+ * Declares the `mode` setting.
+ *
+ * @param defaultMode the mode of a new object if the setting is unset, such as `0644`
+ */
 export const fileMode = (standard: string) =>
   string({
     optional: true,
@@ -86,7 +91,10 @@ export const fileMode = (standard: string) =>
     equivalent: (a, b) => parseMode(a) === parseMode(b),
   });
 
-/** Number 0 has one name everywhere; what others are called only their host knows. */
+/**
+ * The options shared by `owner` and `group`. Only `root` and ID 0 are equivalent on every host, so other names must be
+ * resolved there.
+ */
 const principalSetting = {
   optional: true,
   computed: true,
@@ -95,6 +103,7 @@ const principalSetting = {
   fits: (name: string, exact: string) => name === exact,
 } as const;
 
+/** The declaration of the `owner` setting. */
 export const owner = string({
   ...principalSetting,
   description:
@@ -102,6 +111,7 @@ export const owner = string({
   check: (name) => badPrincipal(name),
 });
 
+/** The declaration of the `group` setting. */
 export const group = string({
   ...principalSetting,
   description:
@@ -112,22 +122,30 @@ export const group = string({
 const badPrincipal = (name: string): string | undefined =>
   name === "" || /[:\n\0]/.test(name) ? "must be a name or a numeric ID without a colon" : undefined;
 
-/** @throws RangeError for what is not octal; `check` lets no such mode through */
+/**
+ * Parses an octal mode such as `0644`.
+ *
+ * @throws RangeError if the string is not octal, which cannot happen for a validated `mode` setting
+ */
 export function parseMode(text: string): number {
   if (!/^[0-7]+$/.test(text)) throw new RangeError(`not an octal mode: ${text}`);
   return Number.parseInt(text, 8);
 }
 
+/** Formats permission bits as four octal digits, such as `0644`. */
 export const formatMode = (mode: number): string => mode.toString(8).padStart(4, "0");
 
-/** The settings `mode`, `owner` and `group`. Only those that are strings are managed. */
+/** The `mode`, `owner` and `group` settings. A setting is only managed if its value is a string. */
 export type MetadataSettings = {
   readonly mode?: OptionalSetting<string>;
   readonly owner?: OptionalSetting<string>;
   readonly group?: OptionalSetting<string>;
 };
 
-/** Mode, owner and group as the host has them, in the prior object's spelling where that means the same. */
+/**
+ * Returns the mode, owner and group on the host. Values that are equivalent to those in `prior` keep the spelling from
+ * `prior`.
+ */
 export function observeMetadata(
   facts: PathFacts,
   prior: MetadataSettings,
@@ -140,7 +158,10 @@ export function observeMetadata(
   };
 }
 
-/** The other name of an object's owner and group: the number of a name, the name of a number. */
+/**
+ * Returns the alternative form of an object's owner and group: the numeric ID if the setting is a name, and the name if
+ * it is an ID. The result is null for root and for an ID without a name.
+ */
 export function exactPrincipals(
   facts: PathFacts,
   observed: MetadataSettings,
@@ -160,7 +181,7 @@ function principal(prior: unknown, name: string, id: number): string {
   return name === "UNKNOWN" ? String(id) : name;
 }
 
-/** The user and the group that an object is to belong to. Number 0 is the same everywhere. */
+/** Returns the configured owner and group as requirements. ID 0 is omitted because it exists on every host. */
 export function namedOwners(settings: MetadataSettings): readonly NamedNeed[] {
   const need = (what: "user" | "group", attribute: "owner" | "group"): readonly NamedNeed[] => {
     const name = definite(settings[attribute]);
@@ -169,22 +190,26 @@ export function namedOwners(settings: MetadataSettings): readonly NamedNeed[] {
   return [...need("user", "owner"), ...need("group", "group")];
 }
 
-/** A name is looked for first; digits are a number otherwise (POSIX `chown`). */
+/**
+ * Checks whether a configured owner or group matches an account. As in POSIX `chown`, the value is tried as a name
+ * first and then as a numeric ID.
+ */
 export const isPrincipal = (wanted: string, name: string, id: number): boolean =>
   wanted === name || (/^\d+$/.test(wanted) && Number(wanted) === id);
 
-/** Sets what differs of mode, owner and group of an object. */
+/** A pending change to the mode, owner or group of an object. */
 export interface MetadataChange {
-  /** What that is to whoever may have moved the object to where it is. */
+  /** The effect of the change, as an OPERATION argument of `c3x_is_safe_to`. */
   readonly operation: string;
-  /** Shell text that does it, to what is at a path. */
+  /** Returns the script that applies the change to the object at a path. */
   readonly at: (path: string | Script) => Script;
 }
 
 /**
- * What it is to set these of an object, as `c3x_is_safe_to` on the host has it. Root gets nothing that it has not.
+ * Classifies a change of owner, group and mode as an OPERATION argument of `c3x_is_safe_to`. Giving an object to root
+ * does not count as a transfer, because root already has full access.
  *
- * @param mode octal
+ * @param mode the new mode in octal
  */
 export function classifyOperation(
   owner: string | undefined,
@@ -197,8 +222,9 @@ export function classifyOperation(
 }
 
 /**
- * What is to be set on an object that is there; undefined when nothing is. Owner first: `chown` takes set-id bits and
- * capabilities from a file, which are put back where nothing else is asked for.
+ * Returns the change that gives an existing object the desired mode, owner and group, or undefined if it is up to date.
+ * The owner is set first because `chown` clears a file's setuid and setgid bits and its capabilities. They are restored
+ * unless the settings specify otherwise.
  */
 export function metadataChange(
   settings: MetadataSettings,
@@ -229,7 +255,7 @@ export function metadataChange(
   return { operation: classifyOperation(newOwner, newGroup, nextMode), at };
 }
 
-/** Sets what differs of mode, owner and group on an object that is there. */
+/** Returns the operations that give an existing object the desired mode, owner and group. */
 export function adjustMetadata(
   path: string,
   settings: MetadataSettings,
@@ -242,11 +268,14 @@ export function adjustMetadata(
   ];
 }
 
-/** Five digits: with fewer, GNU `chmod` leaves a directory's set-id bits as they are. */
+/**
+ * Returns a `chmod` command. The mode is padded to five digits, because GNU `chmod` otherwise keeps a directory's
+ * setuid and setgid bits.
+ */
 export const changeMode = (path: string | Script, mode: string): Script =>
   script`chmod -- ${formatMode(parseMode(mode)).padStart(5, "0")} ${path}`;
 
-/** `chown` or `chgrp`, whichever is enough. */
+/** Returns a `chown` command, or a `chgrp` command if only the group is given. */
 export function changeOwner(
   path: string | Script,
   user: string | undefined,

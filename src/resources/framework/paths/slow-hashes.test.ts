@@ -8,7 +8,7 @@ import { askPaths, parsePaths } from "./path-facts.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-slow-"));
 afterAll(() => rmSync(directory, { recursive: true }));
-/** In a directory of root's or of one's own, and in one that others can write to, where each path is looked at by itself. */
+/** A private directory, and a world-writable one in which each path is inspected individually. */
 const places = [directory, mkdtempSync("/tmp/conn3x-slow-")];
 afterAll(() => rmSync(places[1]!, { recursive: true }));
 
@@ -18,9 +18,9 @@ const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter
 
 describe.each(shells)("with %s", (program, ...args) => {
   test.each([
-    ["a small file", 1_000_000, true, 0],
-    ["a large file", 12_000_000, true, 1],
-    ["a large file that is not hashed", 12_000_000, false, 0],
+    ["does not report a slow read for a small file", 1_000_000, true, 0],
+    ["reports a slow read for a large file", 12_000_000, true, 1],
+    ["does not report a slow read for a large file that is not hashed", 12_000_000, false, 0],
   ])("%s", (_, size, hash, times) => {
     for (const [i, place] of places.entries()) {
       spawnSync("chmod", [i === 0 ? "0755" : "1777", place]);
@@ -33,7 +33,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       expect(stderr.toString()).toBe("slow\n".repeat(times));
       const [found] = parsePaths(stdout, [[file, false]], hash);
       expect(found).toMatchObject({ state: "present", facts: { size } });
-      // A shell that does not know the word answers the same.
+      // The output is the same if the notification function is not defined.
       expect(said("").stdout.toString()).toBe(stdout.toString());
       expect(said("").stderr.toString()).toBe("");
     }

@@ -5,11 +5,11 @@ import { posix } from "node:path";
 import { quote } from "../../../host/shell/script.ts";
 
 /**
- * Exits with status 126 if the path leads through another user's entry in a directory such as `/tmp`: see `squatted.ts`.
- * Like `cd`, it removes `..` lexically and then follows links. It starts no program unless the path contains a link or a
- * directory with the sticky bit.
+ * Returns shell code that exits with status 126 if the path passes through another user's entry in a directory such as
+ * `/tmp` (see `squatted.ts`). Like `cd`, it removes `..` lexically and then follows links. It only starts a process if
+ * the path contains a link or a sticky directory.
  *
- * @param user the user whose entries are accepted besides root's. Default: the effective user.
+ * @param user the user whose entries are accepted in addition to root's. Defaults to the effective user.
  * @param onFailure the shell command that ends the script instead of `exit 126`
  */
 export const requireUnsquattedCwd = (

@@ -1,7 +1,8 @@
 /**
- * @module Refuses an object, or a parent directory, that another user owns in a world-writable sticky directory such as `/tmp`.
- * Any user can create it there in advance, and then controls its content and its ACL. A step accepts it only if it names that user
- * as the owner. The kernel applies a similar rule to files: `fs.protected_regular` in proc_sys_fs(5).
+ * @module Refuses a path if an untrusted user owns the object, or one of its ancestors, in a world-writable sticky
+ * directory such as `/tmp`. Any user can create an entry there in advance ("squatting") and then controls its content
+ * and ACL. A step only accepts such an entry if it names that user as the owner. The kernel applies a similar rule to
+ * files (`fs.protected_regular` in proc_sys_fs(5)).
  */
 
 import { type Script, script } from "../../../host/shell/script.ts";
@@ -11,24 +12,31 @@ import type { Sections } from "../sections.ts";
 import type { PathFacts } from "./path-facts.ts";
 import { isPrincipal, type MetadataSettings } from "./settings.ts";
 
-/** The owner of an object, and whether the object or one of its parents is squatted. */
+/**
+ * The owner of an object, and whether an untrusted user owns the object or one of its ancestors in a directory such as
+ * `/tmp`.
+ */
 export type Squatter = Pick<PathFacts, "squatted" | "parentSquatter" | "owner" | "uid">;
 
-/** After `walk`, in a query with sections: reports the owner of the working directory or a parent that is squatted. */
+/**
+ * A script fragment that prints a section with the untrusted owner of the working directory or one of its ancestors, if
+ * there is one. It must follow `walk` in a query with sections.
+ */
 export const reportSquatter: Script = script`${squattedTest}
 if c3x_is_squatted .. .; then c3x_section squatter "$(c3x_stat "%u:$c3x_f_names" .)"
 elif [ -n "$c3x_squatted_dir" ]; then c3x_section squatter "$(c3x_stat "%u:$c3x_f_names" "$c3x_squatted_dir")"; fi`;
 
-/** Returns the owner that {@link reportSquatter} reported, or undefined if the directory is not squatted. */
+/** Returns the owner that {@link reportSquatter} printed, or undefined if the directory has no untrusted owner. */
 export function parseSquatter(record: Sections): Squatter | undefined {
   const [uid, owner] = record.get("squatter")?.split(/[:\n]/) ?? [];
   return owner === undefined ? undefined : { squatted: true, uid: Number(uid), owner };
 }
 
 /**
- * Returns a description of the squatted entry on a path, such as `/tmp/app (owner eve, uid 1002)`, or undefined if there is none.
+ * Describes the entry on a path that an untrusted user owns, such as `/tmp/app (owner eve, uid 1002)`. Returns
+ * undefined if there is no such entry.
  *
- * @param owner the name or uid of a user whose entries are accepted
+ * @param owner the name or UID of a user whose entries are accepted
  */
 export function findSquatted(
   path: string,
@@ -43,9 +51,10 @@ export function findSquatted(
 }
 
 /**
- * Returns the refusal for a squatted object, or undefined if the step may use the object.
+ * Returns a refusal if an untrusted user owns the object or one of its ancestors, or undefined if the step may use the
+ * object.
  *
- * @param owner the user name or uid that the step sets
+ * @param owner the user name or UID that the step sets as the owner
  * @param ownerSetting the name of that setting, for the message
  */
 export function refuseSquatted(

@@ -1,14 +1,12 @@
-/**
- * @module What is asked about an object at a path.
- */
+/** @module Defines the subject of a path query and derives it from a step's settings. */
 
 import type { MaybeUnknown } from "../../../values/plain.ts";
 import type { Ignored } from "../typed-settings.ts";
 
-/** A setting in any phase. It is undefined if the kind does not have it. */
+/** The value of a setting in any phase, or undefined if the kind does not have the setting. */
 export type OptionalSetting<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
 
-/** A path, and whether a symbolic link there counts for what it leads to. */
+/** A path to query, and whether to follow a symbolic link at that path. */
 export type PathSubject = readonly [path: string, follow: boolean];
 
 /** The settings that locate an object. */
@@ -18,5 +16,5 @@ export const pathSubject = (settings: PathSettings): PathSubject => [settings.pa
 
 export const pathOf = ([path]: PathSubject): string => path;
 
-/** Whether a symbolic link at the path counts for what it leads to. */
+/** Returns whether the settings specify that a symbolic link at the path is followed. */
 export const follows = (settings: PathSettings): boolean => settings.follow === true;

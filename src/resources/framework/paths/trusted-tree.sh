@@ -79,7 +79,7 @@ c3x_scan_ancestor() { c3x_scan ancestor "$1"; }
 # Resolves PATH as the kernel does and sets $at to the result. It adds each directory and link on the way to $ancestors, a list
 # separated by $IFS. For a missing path it returns 1, and $at is the directory in which the path could be created.
 # Exits with 1 if the path cannot be resolved.
-# A user can replace their own entry in a sticky directory with a link of root's from their home. CHECK names a function that
+# A user can replace their own entry in a sticky directory with a root-owned link from their home. CHECK names a function that
 # checks each entry of a sticky directory before it is resolved.
 c3x_trace() {
   case $1 in /*) rest=$1/ ;; *) rest=$PWD/$1/ ;; esac
@@ -93,7 +93,7 @@ c3x_trace() {
     esac
     if ! [ -L "$at/$part" ] && ! [ -e "$at/$part" ]; then
       [ ! -d "$at/" ] || [ -x "$at/" ] || {
-        # This is a cause line: see diagnostics/failure-cause.ts.
+        # This line reports the machine-readable cause. See diagnostics/failure-cause.ts.
         printf '\036cause=search-denied\n' >&2
         c3x_fail_unverifiable "$1" "$(id -un) cannot access $at"
       }
@@ -114,7 +114,8 @@ c3x_trace() {
 }
 
 # c3x_check_paths EXTENT PATH...
-# Implements the next two functions. EXTENT is "entry" or "tree". Each round checks the links that the previous one found.
+# Implements c3x_require_trusted (EXTENT "entry") and c3x_require_trusted_tree (EXTENT "tree"). Each round checks the links that
+# the previous round found.
 # shellcheck disable=SC2046,SC2086 # The lists are split at newlines only, and pathname expansion is off.
 c3x_check_paths() (
   export LC_ALL=C

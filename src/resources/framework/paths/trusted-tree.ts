@@ -1,6 +1,6 @@
 /**
- * @module Checks that nobody but root and the effective user can modify a path or a directory tree, before a tool executes or
- * installs its content. The check runs as the same user as the tool.
+ * @module Verifies that only root and the effective user can modify a path or a directory tree, before a tool executes
+ * or installs its content. The check runs as the same user as the tool.
  */
 
 import { posix } from "node:path";
@@ -13,7 +13,10 @@ import trustedTreeLibrary from "./trusted-tree.sh";
  */
 export const trustChecks: Script = raw(trustedTreeLibrary);
 
-/** A self-contained check with {@link trustChecks} that ends the script if it fails. Empty without paths. */
+/**
+ * Returns a self-contained script that exits with an error if another user can modify anything in the given trees. The
+ * script is empty if there are no paths.
+ */
 export const requireTrustedTrees = (paths: readonly string[]): Script =>
   paths.length === 0
     ? raw("")
@@ -21,9 +24,10 @@ export const requireTrustedTrees = (paths: readonly string[]): Script =>
 c3x_require_trusted_tree ${paths}) || exit`;
 
 /**
- * A self-contained check that ends the script if another user can modify or replace the parent directory of one of the paths.
- * It is for tools that use predictable temporary names beside a path. For example, dpkg-divert(1) follows a symbolic link at
- * `PATH.dpkg-divert.tmp` and truncates its target. The sticky bit does not prevent that, so `/tmp` fails the check.
+ * Returns a self-contained script that exits with an error if another user can modify or replace the parent directory
+ * of any of the paths. Use it for tools that create predictable temporary names next to a path. For example,
+ * dpkg-divert(1) follows a symbolic link at `PATH.dpkg-divert.tmp` and truncates its target. The sticky bit does not
+ * prevent that, so `/tmp` fails the check.
  */
 export const requireTrustedParents = (paths: readonly string[]): Script => script`(${trustChecks}
 c3x_require_trusted ${[...new Set(paths.map((path) => posix.dirname(path)))]}) || exit`;

@@ -1,7 +1,7 @@
 /**
- * @module Refuses paths that others than root and the acting user can change, before a tool takes them by name.
- * Each check is a subshell that fails with the path and a reason. It covers one path and its parents. If the tool also uses the
- * files below a directory, use `trusted-tree.ts`.
+ * @module Refuses a path that users other than root and the effective user can modify, before a tool opens it by name.
+ * Each check runs in a subshell and fails with the path and a reason. It covers one path and its ancestors. If the tool
+ * also uses the files below a directory, use `trusted-tree.ts`.
  */
 import { type Script, script } from "../../../host/shell/script.ts";
 import { exitOnRefusal, goTo } from "../../../host/shell/walk/go.ts";
@@ -12,7 +12,10 @@ const checking = (path: string, check: Script): Script => script`(
   ${check}
 ) || exit`;
 
-/** After `walk`: ends the script unless the path exists, and nobody else can replace it or write to it (0x12: group and others). */
+/**
+ * Returns a script that exits with an error if the path is missing, or if another user can replace it or write to it.
+ * It must follow `walk`. The mask 0x12 selects the write bits of the group and others.
+ */
 export const requireTrustedContent = (path: string, reason: string): Script =>
   checking(
     path,
@@ -24,7 +27,10 @@ export const requireTrustedContent = (path: string, reason: string): Script =>
   [ -z "$c3x_shared" ] && c3x_is_trusted "$1" && [ $((0x$2 & 0x12)) -eq 0 ] || c3x_refuse ${reason}`,
   );
 
-/** After `walk`: ends the script if somebody else can replace the path. Of missing directories, the nearest that exists decides. */
+/**
+ * Returns a script that exits with an error if another user can replace the path. If its parent is missing, the nearest
+ * existing ancestor is checked. It must follow `walk`.
+ */
 export const requireTrustedLocation = (path: string, reason: string): Script =>
   checking(
     path,

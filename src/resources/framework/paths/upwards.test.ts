@@ -14,14 +14,14 @@ test.each([
   ["", ""],
   ["a/b", "a"],
   ["a", ""],
-])("from %j it goes to %j", (path, parent) => {
+])("the ancestor search moves from %j to %j", (path, parent) => {
   for (const library of [needsLibrary, pathFactsLibrary]) {
     const [goUp, name] = /case \$(\w+) in \*\/\*\).*?esac/.exec(library)!;
     expect(shell(`${name}='${path}'; ${goUp}; printf '<%s>' "$${name}"`).stdout).toBe(`<${parent}>`);
   }
 });
 
-test("questions about a path that is none end", () => {
+test("path queries terminate for a path that is not absolute", () => {
   for (const path of ["null", "a/b", ""]) {
     const asked = [
       askPaths([[path, true]], true),

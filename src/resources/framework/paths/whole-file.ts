@@ -44,16 +44,17 @@ export function hasDesiredHash(
   return sha256 === (secret === undefined ? settings.sha256 : hashOf(Buffer.from(secret, "utf8")));
 }
 
-/** Lower-case hexadecimal SHA-256. */
+/** Returns the SHA-256 of the bytes in lower-case hexadecimal. */
 export const hashOf = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
+/** Information about a file's content that a follow-up query has fetched. */
 export interface FetchedContent {
   readonly content?: Buffer;
-  /** Of content that stays on the host. */
+  /** The number of lines in the file, if its content was not downloaded. */
   readonly lineCount?: number;
 }
 
-/** Metadata and hash, and the bytes where they were looked at. */
+/** The metadata and hash of a file, plus its content if that was fetched. */
 export type FileFacts = (PathFacts & FetchedContent) | DanglingLink;
 
 const fileFacts: FactQuery<FileFacts, PathSubject, PathSettings> = {
@@ -64,24 +65,28 @@ const fileFacts: FactQuery<FileFacts, PathSubject, PathSettings> = {
   parse: (stdout, subjects) => parsePaths(stdout, subjects, true),
 };
 
-/** Whether the wanted file is there. Without `follow`, a link to one is another thing. */
+/** Checks whether the path is a regular file. A symbolic link to a file only counts if `follow` is set. */
 export const isFile = (facts: FileFacts, settings: PathSettings): boolean =>
   facts.kind === "file" && !(facts.link && !follows(settings));
 
-/** Describes the object at the path if it is not a regular file. A symbolic link is no obstacle without `follow`: it is replaced. */
+/**
+ * Describes the object at the path if it is not a regular file. Without `follow`, a symbolic link is not reported
+ * because it will be replaced.
+ */
 export function describeNonFile(path: string, settings: PathSettings, facts: FileFacts): string | undefined {
   if (facts.kind === "file" || facts.kind === "dangling") return undefined;
   if (facts.link && !follows(settings)) return undefined;
   return `${path} is ${facts.kind === "directory" ? "a directory" : "not a regular file"}`;
 }
 
-/** Returns the error for a problem with a path. `cause` is that of a failed read. */
+/** Builds the error for a problem with a path. `cause` is set if the problem is a failed read. */
 type RefusePath = (problem: string, cause?: FailureCause) => Refusal;
 
 /**
- * Returns the hooks `read` of a kind that manages a whole file, except for `values`. The facts of a missing file are null.
+ * Returns the `read` hooks, except `values`, for a kind that manages a whole file. The facts for a missing file are
+ * null.
  *
- * @param refuse returns the error of an apply, given a problem such as `/etc/motd is not readable`
+ * @param refuse builds the apply error from a problem such as `/etc/motd is not readable`
  */
 export const wholeFileRead = (refuse: RefusePath) => ({
   query: fileFacts,
@@ -122,7 +127,7 @@ const refuseRemoval = (problem: string): Refusal => ({
   detail: `On the host, ${problem}.`,
 });
 
-/** The hook `plan.check` of a kind that manages a whole file. */
+/** The `plan.check` hook for a kind that manages a whole file. */
 export function checkWholeFile({
   planned,
   facts,
@@ -142,7 +147,10 @@ export function checkWholeFile({
     : [...lockout, ...otherNames(planned, facts.names), ...noWritingInPlace(planned, facts)];
 }
 
-/** The hook `delete` of a kind that manages a whole file. It keeps any other object that has replaced the file. */
+/**
+ * The `delete` hook for a kind that manages a whole file. If another type of object has replaced the file, that object
+ * is kept.
+ */
 export function deleteWholeFile({
   prior,
   facts,

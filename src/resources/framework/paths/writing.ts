@@ -1,6 +1,6 @@
 /**
- * @module Settings of every kind that writes whole files: what must hold before the old file is replaced, and what is
- * kept of the one before.
+ * @module Settings and plan checks for kinds that write files, covering validation, backups, symbolic links and
+ * in-place writes.
  */
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -23,7 +23,11 @@ export const validate = string({
   },
 });
 
-/** @param then what that means */
+/**
+ * Declares the `follow` setting.
+ *
+ * @param effect the rest of the sentence "If true, …" in the setting's description
+ */
 export const follow = (then: string) =>
   bool({
     optional: true,
@@ -47,7 +51,7 @@ export const unsafeWrite = bool({
 
 type InPlaceSettings = { readonly path: string; readonly unsafe_write?: OptionalSetting<boolean> };
 
-/** What a plan says of a file with other hard links: a new file replaces one name only. */
+/** Returns a warning if a file has other hard links, because replacing the file only updates one of its names. */
 export function otherNames(settings: InPlaceSettings, names: number): readonly Diagnostic[] {
   if (names < 2 || settings.unsafe_write === true) return [];
   return [
@@ -60,7 +64,10 @@ export function otherNames(settings: InPlaceSettings, names: number): readonly D
   ];
 }
 
-/** What is written over is not replaced at once: where others can change names, that can be turned against another file. */
+/**
+ * Returns an error if `unsafe_write` is set and other users can modify an ancestor of the path. They could redirect an
+ * in-place write to another file.
+ */
 export function noWritingInPlace(
   settings: InPlaceSettings,
   { shared }: Pick<PathFacts, "shared">,

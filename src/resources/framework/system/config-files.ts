@@ -1,24 +1,25 @@
-/**
- * @module Configuration files of the system, in which a step owns one line or everything.
- */
+/** @module Helpers for system configuration files in which a step manages either one line or the whole content. */
 import type { Occupies } from "../../../values/schema/schema.ts";
 import { insertLine, joinLines, replaceLine, splitLines } from "../text/lines.ts";
 import { type TextFile, textOf } from "../text/text-file.ts";
 import type { WriteOptions } from "../text/write.ts";
 
+/** Returns the write options for a system file, which follow trusted links and create missing parent directories. */
 export const systemFile = (path: string): WriteOptions => ({ path, follow: true, parents: true });
 
-/** How a kind occupies a file, for a schema's `paths`: it owns all of it, or shares it with others. */
+/** Declares in `occupies.paths` that a kind manages the entire content of a file. */
 export const wholeFile: Occupies<never> = () => ({ what: "file", followsLinks: true, whole: {} });
+/** Declares in `occupies.paths` that a kind manages only a part of a file. */
 export const sharedFile: Occupies<never> = () => ({ what: "file", followsLinks: true });
 
 type LineTest = (line: string) => boolean;
 
 /**
- * The content with exactly one line for an entry, where its first one was. Other lines keep their bytes.
+ * Returns the file's content with exactly one line for an entry. The first matching line is replaced and later matches
+ * are removed. All other lines are preserved byte for byte.
  *
- * @param line undefined removes the entry
- * @param comesLater lines that a new entry must precede; by default it is appended
+ * @param line the new line, or undefined to remove the entry
+ * @param comesLater matches the lines that a new entry must precede. By default, a new entry is appended.
  */
 export function withEntry(
   { content = Buffer.alloc(0) }: TextFile,
@@ -37,11 +38,17 @@ export function withEntry(
 
 const assignment = (name: string): RegExp => new RegExp(`^\\s*(?:export\\s+)?${name}=["']?([^"'\\s#]*)`);
 
-/** The value, one word, of the last `NAME=value` in a file of shell variables. */
+/**
+ * Returns the value of the last `NAME=value` assignment in a file of shell variables. Only the first word of the value
+ * is read.
+ */
 export const variableIn = (file: TextFile, name: string): string | undefined =>
   [...textOf(file).matchAll(new RegExp(assignment(name), "gm"))].at(-1)?.[1];
 
-/** @param value one word; undefined removes the variable */
+/**
+ * Returns the file's content with a shell variable set to a single word, or with the variable removed if `value` is
+ * undefined.
+ */
 export const withVariable = (file: TextFile, name: string, value: string | undefined): Buffer =>
   withEntry(
     file,

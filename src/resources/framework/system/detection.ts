@@ -12,7 +12,10 @@ export const detectInitSystem = raw(initSystemLibrary);
 /** Defines `c3x_manager`, which prints the name of the package manager and keeps it in `$c3x_manager`. */
 export const detectPackageManager = raw(packageManagerLibrary);
 
-/** Prints `required` or `unneeded`: by the file that Debian's packages make, or the tool of RPM hosts. */
+/**
+ * A script that prints `required` if the host needs a reboot, and `unneeded` otherwise. It checks Debian's
+ * `reboot-required` file and the `needs-restarting` tool of RPM-based hosts.
+ */
 export const rebootRequired =
   raw(`if [ -e /run/reboot-required ] || [ -e /var/run/reboot-required ]; then echo required
 elif command -v needs-restarting >/dev/null 2>&1 && ! needs-restarting -r >/dev/null 2>&1; then echo required

@@ -1,6 +1,4 @@
-/**
- * @module Facts that consist of configuration files and the state of the running system, read in one round trip.
- */
+/** @module Builds queries that read configuration files and the state of the running system in one round trip. */
 
 import { type Script, tidy } from "../../../host/shell/script.ts";
 import type { Plain } from "../../../values/plain.ts";
@@ -9,18 +7,22 @@ import { askSections, parseSections, type Sections } from "../sections.ts";
 import { textFacts } from "../text/read.ts";
 import type { TextFile } from "../text/text-file.ts";
 
+/** The definition that is passed to {@link systemFacts}. */
 export interface SystemQuery<F, S extends Plain, O = unknown> {
   readonly subject: (settings: O) => S;
-  /** Paths of the files that the kind writes. Links of root are followed. */
+  /** Returns the paths of the files that the kind writes. Symbolic links owned by root are followed. */
   readonly files: (subject: S) => readonly string[];
-  /** Prints sections about all subjects: see {@link askSections}. */
+  /** Returns a script that prints sections about the running system for all subjects. See {@link askSections}. */
   readonly ask: (subjects: readonly S[]) => Script;
-  /** Whether that script is {@link tidy}. Default false. */
+  /** Whether the script can be marked with {@link tidy}. Defaults to false. */
   readonly isTidy?: true;
-  /** @param files in the order of {@link files} */
+  /**
+   * Builds the facts for one subject. The files are passed in the order in which {@link files} returned their paths.
+   */
   readonly facts: (files: readonly TextFile[], sections: Sections, subject: S) => F;
 }
 
+/** Returns a query that reads a kind's configuration files together with the state of the running system. */
 export const systemFacts = <F, S extends Plain, O = unknown>(
   query: SystemQuery<F, S, O>,
 ): FactQuery<F, S, O> =>
@@ -43,7 +45,7 @@ export const systemFacts = <F, S extends Plain, O = unknown>(
     }),
   });
 
-/** The same parser, run once for an answer that many objects share. */
+/** Wraps a parser so that it runs only once for a response that several objects share. */
 export function parsedOnce<K extends object, T>(parse: (answer: K) => T): (answer: K) => T {
   const results = new WeakMap<K, T>();
   return (answer) => {

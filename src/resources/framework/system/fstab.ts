@@ -15,12 +15,16 @@ export interface FstabEntry {
   readonly pass: number;
 }
 
+/** Decodes the octal escapes in an fstab field, such as `\040` for a space. */
 export const unescapeField = (field: string): string =>
   field.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
 
-/** Commas in quotes, as in an SELinux context, separate nothing. */
+/**
+ * Splits a comma-separated list of mount options. Commas inside quotes, as in an SELinux context, are not separators.
+ */
 export const splitOptions = (text: string): readonly string[] => text.match(/(?:"[^"]*"|[^,])+/g) ?? [];
 
+/** Parses one line of fstab. Returns undefined for a comment or a line with fewer than three fields. */
 export function parseFstabEntry(line: string): FstabEntry | undefined {
   const [source, path, type, options = "", dump, pass] = wordsOf(line).map(unescapeField);
   if (/^\s*#/.test(line) || source === undefined || path === undefined || type === undefined)
@@ -38,7 +42,10 @@ export function parseFstabEntry(line: string): FstabEntry | undefined {
 export const parseFstab = (text: string): readonly FstabEntry[] =>
   text.split("\n").flatMap((line) => parseFstabEntry(line) ?? []);
 
-/** systemd mounts these for `remote-fs.target`, whose failure does not stop the boot. */
+/**
+ * Matches network file system types. systemd mounts them under `remote-fs.target`, whose failure does not stop the
+ * boot.
+ */
 const networkType =
   /^(?:fuse\.)?(?:nfs4?|cifs|smb3|smbfs|sshfs|ceph|glusterfs|davfs|lustre|gfs2?|ocfs2|afs)$/;
 
@@ -56,7 +63,7 @@ export const overlayLayers = (options: readonly string[]): readonly string[] =>
     .flatMap((list) => list.replaceAll('"', "").match(/(?:\\.|[^:\\])+/g) ?? [])
     .map((layer) => layer.replace(/\\(.)/g, "$1"));
 
-/** Returns the absolute paths that overlayfs and mount.cifs(8) take from the options. */
+/** Returns the absolute paths in mount options: overlayfs layers and the credentials file of mount.cifs(8). */
 export const pathsInOptions = (options: readonly string[]): readonly string[] =>
   [
     ...overlayLayers(options),

@@ -1,8 +1,8 @@
 # Detects the init system of a host.
 
 # c3x_init
-# Prints systemd, openrc, sysv or none, and keeps that word in $c3x_init. Always succeeds.
-# systemctl may be installed where it manages nothing, such as in a container. It then reports "offline".
+# Prints systemd, openrc, sysv or none, and stores the result in $c3x_init. Always succeeds.
+# systemctl may be installed even though systemd is not running, such as in a container. It then reports "offline".
 c3x_init() {
   if [ -d /run/systemd/system ]; then c3x_init=systemd
   elif [ -d /run/openrc ]; then c3x_init=openrc

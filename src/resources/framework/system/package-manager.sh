@@ -1,7 +1,7 @@
 # Detects the package manager of a host.
 
 # c3x_manager
-# Prints apt, zypper, dnf, yum, apk, pacman or none, and keeps that word in $c3x_manager. Always succeeds.
+# Prints apt, zypper, dnf, yum, apk, pacman or none, and stores the result in $c3x_manager. Always succeeds.
 # The order matters, because a Debian host may have dnf installed to build images of other distributions.
 c3x_manager() {
   if command -v dpkg-query >/dev/null 2>&1 && command -v apt-get >/dev/null 2>&1; then c3x_manager=apt

@@ -1,6 +1,4 @@
-/**
- * @module Checks that the settings of system kinds share.
- */
+/** @module Setting checks and declarations that are shared by the system and storage kinds. */
 import { string } from "../../../values/schema/schema.ts";
 import { entries, matching } from "../checks.ts";
 
@@ -19,7 +17,7 @@ export const recordedIdentity = {
   hostEffect: false,
 } as const;
 
-/** The `uuid` attribute of a swap area or mount: see `uuidToRecord`. */
+/** The declaration of the `uuid` attribute of a swap area or mount. See `uuidToRecord`. */
 export const deviceUuid = string({
   ...recordedIdentity,
   description:

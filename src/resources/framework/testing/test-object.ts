@@ -1,15 +1,13 @@
-/**
- * @module Builds the arguments with which the core calls a kind, for the unit tests beside the kinds.
- */
+/** @module Builds the arguments that the core passes to a kind, for use in the kinds' unit tests. */
 import type { PlainObject } from "../../../values/plain.ts";
 import type { Kind } from "../kind.ts";
 import type { Operation } from "../operation.ts";
 import type { Found } from "../reading.ts";
 
 /**
- * Returns an object of a kind in which every other attribute is null.
+ * Returns an object of a kind with the given values, and null for all other attributes.
  *
- * @throws Error if the kind has no attribute or block of one of the names
+ * @throws Error if a key of `values` is not an attribute or block of the kind
  */
 export function testObject(
   { name, schema }: Pick<Kind, "name" | "schema">,

@@ -1,6 +1,4 @@
-/**
- * @module Where `insert_before` and `insert_after` put new lines.
- */
+/** @module Determines the position of new lines from the `insert_before` and `insert_after` settings. */
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { at } from "../../../values/path.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
@@ -13,7 +11,10 @@ export type Anchors = {
   readonly insert_after?: MaybeUnknown<string> | null;
 };
 
-/** Returns the name of the anchor that is set and matches no line. */
+/**
+ * Returns the name of the anchor setting whose regular expression matches no line, or undefined if there is no such
+ * setting.
+ */
 export const missedAnchor = (lines: readonly TextLine[], anchors: Anchors) =>
   (["insert_before", "insert_after"] as const).find((name) => {
     const regexp = anchors[name];
@@ -21,7 +22,7 @@ export const missedAnchor = (lines: readonly TextLine[], anchors: Anchors) =>
     return !lines.some(({ text }) => compile(regexp).test(text));
   });
 
-/** Returns the index of a new line. It is the end of the file if the anchor matches no line. */
+/** Returns the index at which to insert a new line. If the anchor matches no line, the index is the end of the file. */
 export function insertionIndex(lines: readonly TextLine[], anchors: Anchors): number {
   const { insert_before: before, insert_after: after } = anchors;
   if (typeof before === "string") {
@@ -38,6 +39,7 @@ export function insertionIndex(lines: readonly TextLine[], anchors: Anchors): nu
   return lines.length;
 }
 
+/** Returns a warning that an anchor setting matches no line, so that the new content will be appended. */
 export const nothingMatches = (path: string, setting: keyof Anchors, what: "line" | "block"): Diagnostic =>
   warningDiagnostic(
     "insertion-anchor-not-found",

@@ -1,6 +1,4 @@
-/**
- * @module Settings that the kinds share which edit a part of a file.
- */
+/** @module Settings that are shared by the kinds that edit part of a file. */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
@@ -12,7 +10,10 @@ import { backup, follow, unsafeWrite, validate } from "../paths/writing.ts";
 import { badRegexp } from "../regexp.ts";
 import { presence } from "../settings.ts";
 
-/** Declares `state` for a part of a file. If it is externally managed, an apply gets the host's value. */
+/**
+ * Declares the `state` setting for part of a file. If the setting is externally managed, `apply` receives the host's
+ * value.
+ */
 export const partPresence = (absent?: string) => ({ ...presence(absent), inheritsHostValue: true }) as const;
 
 export const writeSettings = {
@@ -63,7 +64,7 @@ export const anchorSettings = (what: "line" | "block") => ({
   ),
 });
 
-/** A `check` of a name that has to be found again in a line of a file. */
+/** Validates a name that must be recognisable when a line of the file is parsed again. */
 export const badName = (name: string): string | undefined =>
   name === "" || name !== name.trim() || hasLineBreak(name)
     ? "must be a single non-empty line without leading or trailing white space"

@@ -57,7 +57,10 @@ export interface FilePart<L, V> {
   readonly file?: string;
 }
 
-/** The settings that all such kinds share. Only a kind with {@link FilePart.file} lacks `path`. */
+/**
+ * The settings shared by all kinds that manage part of a file. `path` is only missing if the kind sets
+ * {@link FilePart.file}.
+ */
 type FileSettings = Partial<WriteSettings> &
   Anchors & {
     readonly state: MaybeUnknown<"present" | "absent">;
@@ -73,7 +76,10 @@ type PlannedPart<L, V> = { readonly [K in keyof (L & V)]: MaybeUnknown<(L & V)[K
 
 type WithFile<R> = R & { readonly facts: TextFile };
 
-/** Returns the groups of a step definition that such kinds share. A kind adds at least its `occupies.id`. */
+/**
+ * Returns the step hooks that are common to all kinds that manage part of a file. Each kind must add at least
+ * `occupies.id`.
+ */
 export function filePartHooks<L, V>(part: FilePart<L, V>) {
   return {
     occupies: {
@@ -112,7 +118,10 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
 
 const empty = Buffer.alloc(0);
 
-/** The needs are optional, because only a missing file gets these owners. */
+/**
+ * Returns the owner and group of a new file as requirements. They are optional because they only apply if the file is
+ * missing.
+ */
 const ownersOfNewFile = ({ create_owner: owner = null, create_group: group = null }: FileSettings) =>
   namedOwners({ owner, group }).map((need) => asOptional({ ...need, attribute: `create_${need.attribute}` }));
 
@@ -129,7 +138,10 @@ function isKnown<L, V>(
   return ![...locatedBy, ...holds].some((name) => hasUnknown(settings[name] as Plain));
 }
 
-/** A damaged file may still contain the part. Dropping the object would lose the record of whether Conn3x created it. */
+/**
+ * Checks whether the part may exist in the file. A malformed file counts as containing it, because dropping the object
+ * from the state would lose the record of whether Conn3x created it.
+ */
 function mayExist<L, V>(
   part: FilePart<L, V>,
   settings: PlannedPart<L, V>,
@@ -150,7 +162,7 @@ function readValues<L, V>(
   const values: Partial<V> = {};
   if (found === undefined) return values;
   if (settings.state === "absent") return { ...values, state: "present" };
-  // Nothing in a damaged file is in effect. That is drift, and the plan to repair it reports the damage.
+  // A malformed file has no effective entries, so report drift. The plan for the repair then reports the parse error.
   if (found instanceof EditError) return { ...values, state: "absent" };
   for (const name of part.holds) if (isImport || settings[name] !== null) values[name] = found[name];
   return values;
@@ -163,7 +175,11 @@ function isUpToDate<L, V>(part: FilePart<L, V>, content: Buffer, desired: KnownP
   return managed.every((name) => isDeepStrictEqual(found?.[name], desired[name]));
 }
 
-/** @throws EditError also if the edit would have to be repeated in every run */
+/**
+ * Returns the content with the part set or removed.
+ *
+ * @throws EditError if the content cannot be edited, or if the edit is not idempotent
+ */
 function editContent<L, V>(part: FilePart<L, V>, content: Buffer, desired: KnownPart<L, V>): Buffer {
   const result = desired.state === "absent" ? part.unset(content, desired) : part.set(content, desired);
   if (isUpToDate(part, result, desired)) return result;
@@ -191,6 +207,7 @@ function writePart<L, V>(
   return writeText(facts, result, { ...target, mode, owner, group, parents: true });
 }
 
+/** Converts an `EditError` into a refusal for the file at `path`. */
 export const refuseEdit = (path: string, { message }: EditError): Refusal =>
   cannotEdit(path, { state: "unreadable", why: message });
 
@@ -233,7 +250,7 @@ export function checkWrite(
       obstacle("path", first.code, first.summary, first.detail),
       first.failureCause,
     );
-    // Earlier steps often make a missing file, but seldom repair one.
+    // An earlier step often creates a missing file, but rarely repairs an existing one.
     return [file === undefined ? error : lasting(error)];
   }
   if (first?.do !== "put" || file === undefined) return [];
@@ -247,7 +264,7 @@ function deletePart<L, V>(
   createdFile: boolean,
 ): readonly Operation[] {
   if (prior.state === "absent") return [];
-  // The program that validates may have been removed already.
+  // Skip validation, because the validating program may already have been uninstalled.
   const target = { ...writeOptions(part, prior), validate: undefined };
   const { content = empty } = facts;
   const rest = attempt(() =>
@@ -259,7 +276,10 @@ function deletePart<L, V>(
 
 type PartSettingName<L, V> = (keyof L & string) | (keyof V & string) | "state";
 
-/** Returns the `occupies` of {@link FilePart.file}. A step that writes the whole file with other content contradicts the part. */
+/**
+ * Returns the `occupies` function for the fixed path in {@link FilePart.file}. It lets a plan detect a conflict with a
+ * step that writes the whole file with different content.
+ */
 export const systemFileOfPart =
   <L, V>(part: FilePart<L, V>) =>
   (known: SettingReader<PartSettingName<L, V>>): Occupant<never> => {
@@ -289,13 +309,13 @@ export function checkPresence<C extends Pick<FileSettings, "state">>(
   return [errorDiagnostic("missing-argument", `Missing ${names[0]}`, detail, { attribute: at(names[0]!) })];
 }
 
-/** `PATH:NAME` of an import; the name is empty where there is none. */
+/** Splits an import ID of the form `PATH:NAME`. The name is empty if the ID has no colon. */
 export function splitImportId(identity: string): readonly [path: string, name: string] {
   const [path = "", ...name] = identity.split(":");
   return [path, name.join(":")];
 }
 
-/** The `import` group of kinds whose import id is `PATH:REGEXP`. */
+/** The `import` hooks for kinds whose import ID has the form `PATH:REGEXP`. */
 export const importByRegexp = {
   format: "PATH:REGEXP",
   parse({ id }: { readonly id: string }) {

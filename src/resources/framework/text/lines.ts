@@ -1,11 +1,14 @@
 /**
- * @module The bytes of a text file as lines, and back: what is not touched keeps its bytes and its line end.
+ * @module Splits the content of a text file into lines and joins them again. Unchanged lines keep their exact bytes and
+ * line endings.
  */
 export interface TextLine {
-  /** Without its end; bytes that are no UTF-8 are replaced here, and kept in {@link bytes}. */
+  /**
+   * The decoded line without its line ending. Invalid UTF-8 is replaced in this string but preserved in {@link bytes}.
+   */
   readonly text: string;
   readonly bytes: Buffer;
-  /** Empty for a last line that has none. */
+  /** The line ending, which is empty for a final line without a newline. */
   readonly end: "\n" | "\r\n" | "";
 }
 
@@ -25,12 +28,15 @@ export function splitLines(content: Buffer): readonly TextLine[] {
 export const joinLines = (lines: readonly TextLine[]): Buffer =>
   Buffer.concat(lines.flatMap(({ bytes, end }) => [bytes, Buffer.from(end)]));
 
-/** A new line that ends as those of its file do. */
+/** Creates a line that uses the same line ending as the first line of the file. */
 export function newLine(text: string, neighbours: readonly TextLine[]): TextLine {
   return { text, bytes: Buffer.from(text, "utf8"), end: neighbours[0]?.end === "\r\n" ? "\r\n" : "\n" };
 }
 
-/** Puts new lines in the place of `count` old ones. A last line without an end gets one, so that two do not become one. */
+/**
+ * Replaces `count` lines at `index` with new lines. If a preceding line has no line ending, one is added so that the
+ * lines are not merged.
+ */
 export function spliceLines(
   lines: readonly TextLine[],
   index: number,
@@ -50,7 +56,10 @@ export const insertLine = (lines: readonly TextLine[], index: number, text: stri
 export const replaceLine = (lines: readonly TextLine[], index: number, text: string): readonly TextLine[] =>
   lines.map((line, i) => (i === index ? { ...line, text, bytes: Buffer.from(text, "utf8") } : line));
 
-/** A text whose lines all end with CR LF is edited with LF alone, and gets its line ends back afterwards. */
+/**
+ * Converts text that uses only CRLF line endings to LF for editing. Returns the converted text and a function that
+ * restores the original line endings.
+ */
 export function withPlainEnds(text: string): readonly [plain: string, restore: (edited: string) => string] {
   if (!text.includes("\r\n") || /(?<!\r)\n/.test(text)) return [text, (edited) => edited];
   return [text.replaceAll("\r\n", "\n"), (edited) => edited.replace(/\r?\n/g, "\r\n")];

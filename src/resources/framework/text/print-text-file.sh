@@ -1,4 +1,4 @@
-# Reads a file whose path is only known on the host. Needs the section functions and c3x_inspect_path.
+# Reads a file whose path is only known on the host. Requires the section functions and c3x_inspect_path.
 
 # c3x_print_text_file PATH FOLLOW [SECTION]
 # Prints the metadata of the file at the absolute PATH, and its content if it has at most $c3x_text_limit bytes. FOLLOW is y or n,

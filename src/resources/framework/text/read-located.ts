@@ -1,8 +1,9 @@
 /**
- * @module Reads a file whose path a script works out on the host, such as `$home/.ssh/authorized_keys`. It is safe in the
- * directories of hostile users, and costs up to four processes a file: where the path is known, use `read.ts`.
+ * @module Reads a file whose path is computed on the host, such as `$home/.ssh/authorized_keys`. This is safe in the
+ * directories of untrusted users, but starts up to four processes per file. If the path is known in advance, use
+ * `read.ts` instead.
  *
- * Facts that use it set `hidesAnswer: true` and `most: mostOfContents`.
+ * Queries that use this module should set `hidesResponse: true` and `maxResponseBytes: mostOfContents`.
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
@@ -17,8 +18,8 @@ import printTextFileLibrary from "./print-text-file.sh";
 import { asTextFile, type TextFile } from "./text-file.ts";
 
 /**
- * Defines `c3x_print_text_file PATH FOLLOW [SECTION]`, which prints the section for {@link parseTextFile}. PATH is absolute; FOLLOW is `y` or `n`, for
- * a symbolic link at it.
+ * Defines `c3x_print_text_file PATH FOLLOW [SECTION]`, which prints a section for {@link parseTextFile}. PATH must be
+ * absolute. FOLLOW is `y` to follow a symbolic link at PATH, and `n` otherwise.
  */
 export const textFunction: Script = lines([
   walk,
@@ -29,16 +30,18 @@ export const textFunction: Script = lines([
 ]);
 
 /**
- * @param record in which `c3x_print_text_file` was called once for the section
- * @param path that it was called with
- * @throws AnswerError when it is something else, or the file changed while it was read
+ * Parses the section that one call of `c3x_print_text_file` printed.
+ *
+ * @param path the path that was passed to the shell function
+ * @param name the name of the section
+ * @throws AnswerError if the section is malformed or the file changed while it was being read
  */
 export function parseTextFile(record: Sections, path: string, name = "text"): Found<TextFile> {
   const section = record.bytes(name) ?? Buffer.alloc(0);
   const { found, rest: printed } = takePaths(section, [[path, false]], false);
   const one = found[0]!;
   if (one.state !== "present" || one.facts.kind !== "file" || printed.length === 0) return asTextFile(one);
-  // After the empty line that announces it.
+  // Skip the empty line that precedes the content.
   const content = printed.subarray(1);
   if (content.length !== one.facts.size) throw new AnswerError("changed while it was being read");
   return asTextFile({ ...one, facts: { ...one.facts, content } });

@@ -22,7 +22,7 @@ const shells = [["/bin/sh"], ["busybox", "sh"]].filter(
 describe.each(shells)("with %s", (program, ...args) => {
   const run = ({ text }: Script) => spawnSync(program!, args, { input: text }).stdout;
 
-  test("files and a further question are answered together", () => {
+  test("reads files and runs an extra query in one script", () => {
     const facts = textFacts({
       subject: ({ name }: { readonly name: string }) => name,
       files: (name) => [
@@ -43,7 +43,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     ]);
   });
 
-  test("files that the host locates are read one after another", () => {
+  test("reads several files whose paths are computed on the host", () => {
     const paths = ["text", "empty", "no/such", "fifo", "link"].map((name) => join(root, name));
     const output = run(
       askRecords(

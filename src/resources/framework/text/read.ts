@@ -1,12 +1,13 @@
 /**
- * @module The `facts` of kinds that read small files: one round trip, a number of processes that does not grow with the
- * files, and safe where other users can change a directory (see `script/walk`).
+ * @module Builds queries for kinds that read small files. A query takes one round trip, and the number of processes
+ * does not grow with the number of files. It is safe in directories that other users can modify (see
+ * `src/host/shell/walk`).
  *
  * ```ts
- * facts: textFacts({
+ * query: textFacts({
  *   subject: ({ name }) => name,
  *   files: () => [["/etc/fstab", true]],
- *   also: { ask: (names) => script`…`, parse: (stdout, names) => names.map(…) },
+ *   extraQuery: { buildScript: (names) => script`…`, parse: (stdout, names) => names.map(…) },
  *   combine: ([fstab], live, name) => ({ state: "present", facts: { fstab: fstab!, live } }),
  * })
  * ```
@@ -31,10 +32,10 @@ import { askSections, takeRecords } from "../sections.ts";
 import { asTextFile, type TextFile } from "./text-file.ts";
 
 /**
- * Facts of a kind whose objects are each in one file.
+ * Returns the query for a kind that reads one file per object.
  *
- * @param subject the file's path, and whether a symbolic link there is followed; only links that nobody but root and the
- *   acting user can change ever are, so `true` suits files of the system
+ * @param subject returns the file's path and whether to follow a symbolic link at that path. A link is never followed
+ *   if users other than root and the effective user can change it, so `true` is safe for system files.
  */
 export const textFileFacts = <O>(
   subject: (settings: O) => PathSubject,
@@ -53,28 +54,38 @@ const filesQuery: Query<TextFile, PathSubject> = {
   parse: parseFiles,
 };
 
-/** `F` are the facts about one object, `S` its subject, `A` its answer to the further question. */
+/**
+ * The definition that is passed to {@link textFacts}. `F` is the type of one object's facts, `S` its subject, and `A`
+ * its result from the extra query.
+ */
 export interface TextQuery<F, S extends Plain, A, O> {
   readonly subject: (settings: O) => S;
-  /** The files of one object, none or several; one that many objects name is read once. */
+  /** Returns the files to read for one object. A file that several objects share is only read once. */
   readonly files: (subject: S) => readonly PathSubject[];
-  /** A further question in the same round trip, such as live values. It must stand by itself, and gets its own output only. */
+  /**
+   * An extra query to run in the same round trip, for example to read live values. Its script must be self-contained,
+   * and its parser only receives that script's output.
+   */
   readonly also?: {
     readonly ask: (subjects: readonly S[], acts?: boolean) => Script;
-    /** @returns one for each subject @throws AnswerError */
+    /** Returns one result per subject, or throws a `AnswerError` if the output is malformed. */
     readonly parse: (stdout: Buffer, subjects: readonly S[]) => readonly A[];
   };
-  /** What to do about a file that cannot be read: a sentence without its stop. */
+  /** Returns advice for the error about an unreadable file, as a sentence without the final full stop. */
   readonly advice?: (subject: S) => string;
   /**
-   * Not called for an object with a file that cannot be read: that is `unreadable`.
+   * Builds the read result for one object. It is not called if any of the object's files is unreadable, because the
+   * object is then unreadable too.
    *
-   * @param files in the order of {@link files}
+   * @param files the contents, in the order in which {@link files} returned their paths
    */
   readonly combine: (files: readonly TextFile[], also: A, subject: S) => Found<F>;
 }
 
-/** Facts of a kind that reads several files for an object, or asks more than what is in them. */
+/**
+ * Returns the query for a kind that reads several files per object, or that needs other information in addition to the
+ * files.
+ */
 export function textFacts<F, S extends Plain, A = undefined, O = unknown>(
   query: TextQuery<F, S, A, O>,
 ): FactQuery<F, S, O> {

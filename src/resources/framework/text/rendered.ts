@@ -1,6 +1,6 @@
 /**
- * @module A whole small file that is rendered from a step's settings. Its text is the computed attribute `rendered`, so that a
- * plan shows both edits and drift as a diff of the file.
+ * @module Helpers for kinds that render a whole small file from their settings. The text is stored in the computed attribute
+ * `rendered`, so that a plan shows both edits and drift as a diff of the file.
  *
  * ```ts
  * const settings = { name, rules, rendered: renderedText(["rules"]), on_remove: onRemove };
@@ -27,7 +27,11 @@ import { textFileFacts } from "./read.ts";
 import { type TextFile, textOf, withheldText } from "./text-file.ts";
 import { refuseUnreadableFile, removeText, type WriteOptions, writeText } from "./write.ts";
 
-/** The attribute `rendered`. @param from the settings that it is rendered from: it is as sensitive as they are */
+/**
+ * Declares the computed `rendered` attribute.
+ *
+ * @param from the settings that the text is rendered from. The attribute inherits their sensitivity.
+ */
 export const renderedText = <N extends string>(from: readonly N[]) =>
   string({
     computed: true,
@@ -36,7 +40,7 @@ export const renderedText = <N extends string>(from: readonly N[]) =>
     description: "The content of the file on the host.",
   });
 
-/** Describes how the text follows from the settings `K` of the declarations `S`. */
+/** Describes how a file's text is rendered from the settings `K` of the declarations `S`. */
 export interface TextRendering<S, K extends SettingName<S>> {
   readonly settings: S;
   readonly from: readonly K[];

@@ -1,13 +1,11 @@
-/**
- * @module Several steps of a series that edit one file: each edits what the one before it writes.
- */
+/** @module Batches several steps that edit the same file. Each step edits the content that the previous step writes. */
 
 import { affects, pathBatch } from "../paths/series.ts";
 import type { Found } from "../reading.ts";
 import { type DecidedStep, type ReadStep, resolvedKey } from "../series.ts";
 import type { TextFile } from "./text-file.ts";
 
-/** The hooks `execution.batch` of kinds that edit a file and keep its mode and owner. */
+/** The `execution.batch` hooks for kinds that edit a file and keep its mode and owner. */
 export const editBatch = {
   group: pathBatch.group,
   predict({ step, earlier }: EditPredictRequest): Found<TextFile> | undefined {
@@ -23,7 +21,10 @@ export interface EditPredictRequest {
   readonly earlier: readonly DecidedStep[];
 }
 
-/** The step's file after the earlier steps, without metadata if one of them writes it; undefined where that is not known. */
+/**
+ * Predicts a step's file after the earlier steps of the batch have run, or returns undefined if that is not possible.
+ * The result has no metadata if an earlier step writes the file.
+ */
 export function fileAfter(
   file: TextFile,
   step: ReadStep,

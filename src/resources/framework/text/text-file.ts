@@ -1,15 +1,16 @@
 /**
- * @module A small file of a host with its content, as kinds see it that edit or render one.
+ * @module Represents a small file on a host together with its content, for kinds that edit or render files.
  *
- * | to | use |
+ * | Task | Module |
  * |---|---|
- * | read files whose paths follow from the settings, and ask more along with them | `read.ts` |
- * | read a file whose path only the host knows, such as one in a home directory | `read-located.ts` |
- * | split content into lines and join them, keeping untouched bytes | `lines.ts` |
- * | write, edit or remove a file | `write.ts` |
- * | own a whole file that is rendered from the settings | `rendered.ts` |
+ * | Read files whose paths are derived from the settings, optionally with an extra query | `read.ts` |
+ * | Read a file whose path is only known on the host, such as a file in a home directory | `read-located.ts` |
+ * | Split content into lines and join them, preserving unchanged bytes | `lines.ts` |
+ * | Write, edit or remove a file | `write.ts` |
+ * | Manage a whole file that is rendered from the settings | `rendered.ts` |
  *
- * A kind that writes sets `occupies.lock` to the file's path, and declares the path in its schema (`occupies` or `paths`).
+ * A kind that writes a file must set `occupies.lock` to the file's path, and declare the path in its schema (`occupies`
+ * or `paths`).
  */
 
 import { isUtf8 } from "node:buffer";
@@ -20,22 +21,29 @@ import { notReadOn, type PathFacts } from "../paths/path-facts.ts";
 import { type Found, foundAs, unreadable } from "../reading.ts";
 import { isPrivate } from "../shown.ts";
 
-/** A missing file is a fact like any other, not an absent object: it has no entries, which may be as wanted. */
+/**
+ * A small file on a host. A missing file is represented by undefined content rather than as an absent object, because a
+ * file without entries may be the desired state.
+ */
 export interface TextFile {
-  /** Up to 4 MiB; undefined when there is no file. */
+  /** The content of at most 4 MiB, or undefined if the file does not exist. */
   readonly content: Buffer | undefined;
-  /** Mode, owner and so on; set whenever `content` was read from the host. */
+  /** The file's metadata, such as its mode and owner. It is set whenever `content` was read from the host. */
   readonly file?: PathFacts;
 }
 
-/** The content as UTF-8; empty for a missing file. To keep bytes that are not UTF-8, edit with `lines.ts`. */
+/**
+ * Decodes a file as UTF-8, and returns an empty string for a missing file. To preserve invalid UTF-8 in an edit, use
+ * `lines.ts`.
+ */
 export const textOf = ({ content }: TextFile): string => content?.toString("utf8") ?? "";
 
 /**
- * For `observe`: what stands for the text of a file that only its owner may read, so that no plan shows it.
+ * Returns a placeholder for the drifted content of a file that only its owner can read, so that plans do not reveal it.
+ * Use it in `read.values`.
  *
- * @param known the text as it was applied or is wanted; null in an import
- * @returns undefined where the text itself may be shown
+ * @param known the applied or desired text, or null during an import
+ * @returns undefined if the actual content may be shown
  */
 export function withheldText(found: TextFile, known: Plain | undefined): string | undefined {
   const { content, file } = found;
@@ -43,7 +51,10 @@ export function withheldText(found: TextFile, known: Plain | undefined): string 
   return typeof known === "string" && known !== textOf(found) ? standInFor(content) : undefined;
 }
 
-/** Never `absent`; `unreadable` for anything but a regular file that may be read. */
+/**
+ * Converts the result of a content query into a {@link TextFile}. The result is never `absent`, and it is `unreadable`
+ * if the path exists but is not a readable regular file.
+ */
 export const asTextFile = (found: Found<ContentFacts>): Found<TextFile> =>
   foundAs(classify(found), found.realNames);
 
@@ -65,12 +76,15 @@ function classify(found: Found<ContentFacts>): Found<TextFile> {
   return unreadable("is not readable by the effective user");
 }
 
-/** An edit that must not be made to the content. Its message continues a sentence that begins with the file's path, and quotes nothing of the content. */
+/**
+ * Thrown if a file's content cannot be edited safely. The message must be worded to follow the file's path in a
+ * sentence, and must not quote the content.
+ */
 export class EditError extends Error {
   override readonly name = "EditError";
 }
 
-/** The result of an edit, or why it is impossible. */
+/** Runs an edit and returns its result. An {@link EditError} is returned instead of thrown. */
 export function attempt<T>(edit: () => T): T | EditError {
   try {
     return edit();
@@ -80,7 +94,11 @@ export function attempt<T>(edit: () => T): T | EditError {
   }
 }
 
-/** @throws EditError for bytes that would not survive being decoded */
+/**
+ * Decodes file content as UTF-8.
+ *
+ * @throws EditError if the content is not valid UTF-8, because decoding would corrupt it
+ */
 export function decodeUtf8(content: Buffer): string {
   if (!isUtf8(content))
     throw new EditError("is not valid UTF-8, so editing it would corrupt it. Convert it to UTF-8 first");

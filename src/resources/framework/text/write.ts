@@ -1,6 +1,6 @@
 /**
- * @module The operations that write, edit and remove a {@link TextFile}: atomic, validated first, and none where the file is as
- * wanted already.
+ * @module Builds the operations that write, edit and remove a {@link TextFile}. Writes are atomic and validated first,
+ * and are skipped if the file is up to date.
  */
 
 import type { PutRequest } from "../../../host/shell/put-request.ts";
@@ -13,18 +13,21 @@ import type { ReadFailureRequest } from "../step-definition.ts";
 import { definite, type Ignored } from "../typed-settings.ts";
 import type { TextFile } from "./text-file.ts";
 
-/** Where and how a file is written; `PutRequest` has the details. */
+/** The path of a file and the options for writing it. See `PutRequest` for details. */
 export interface WriteOptions {
   readonly path: string;
-  /** As the file was read. */
+  /** Whether to follow a symbolic link at the path. Use the same value as for reading the file. */
   readonly follow: boolean;
-  /** Octal: `0440`. Like `owner` and `group` it is enforced on an existing file too; unset keeps what that has. */
+  /**
+   * The mode in octal, such as `0440`. Like `owner` and `group`, it also applies to an existing file. If unset, an
+   * existing file keeps its mode.
+   */
   readonly mode?: string | undefined;
   readonly owner?: string | undefined;
   readonly group?: string | undefined;
   /** See {@link PutRequest.directoryOwner}. */
   readonly directoryOwner?: string | undefined;
-  /** A command that must accept the new file, `%s`, before it replaces the old one. */
+  /** A command that validates the new file before it replaces the old one. `%s` stands for the new file's path. */
   readonly validate?: string | undefined;
   /** See {@link PutRequest.isValidationBuiltIn}. */
   readonly isValidationBuiltIn?: boolean;
@@ -62,14 +65,14 @@ export const toWriteOptions = (settings: WriteSettings): WriteOptions => ({
   inPlace: settings.unsafe_write === true,
 });
 
-/** Writes the content, whatever is there. */
+/** Returns an operation that writes the content unconditionally. */
 export const putContent = (content: PutOperation["content"], options: WriteOptions): PutOperation => ({
   do: "put",
   content,
   ...putRequest(options),
 });
 
-/** The options as the script that writes a file takes them. */
+/** Converts write options into the request for the script that writes the file. */
 export function putRequest(options: WriteOptions): PutRequest {
   const { path, follow, mode, owner, group, directoryOwner, validate, parents, backup, inPlace } = options;
   return {
@@ -87,7 +90,10 @@ export function putRequest(options: WriteOptions): PutRequest {
   };
 }
 
-/** Gives the file this content, mode and owner, and creates it if it is missing. Empty where nothing differs. */
+/**
+ * Returns the operations that create or update a file with the given content, mode and owner, or an empty list if it is
+ * up to date.
+ */
 export function writeText(
   old: TextFile,
   content: Buffer | string,
@@ -98,11 +104,11 @@ export function writeText(
   const { path, mode = null, owner = null, group = null } = options;
   if (old.file === undefined) return (mode ?? owner ?? group) === null ? [] : [putContent(bytes, options)];
   const adjust = adjustMetadata(path, { mode, owner, group }, old.file);
-  // Where others can turn the name to another file meanwhile, only a new file is given to somebody.
+  // If other users can swap the file, changing its metadata could affect a different file, so write a new file instead.
   return adjust.length > 0 && old.file.shared ? [putContent(bytes, options)] : adjust;
 }
 
-/** Removes the whole file. Empty where there is none. */
+/** Returns the operations that remove a file, or an empty list if it does not exist. */
 export const removeText = (
   old: TextFile,
   options: Pick<WriteOptions, "path" | "follow">,
@@ -119,9 +125,10 @@ export const removeText = (
       ];
 
 /**
- * Writes what is left after an entry was taken out of the file.
+ * Returns the operations that write the remaining content after an entry has been removed from a file.
  *
- * @param fileMade whether the file was created for the entry (`holderMade`): it is then removed if nothing is left
+ * @param createdFile whether Conn3x created the file for this entry. If so, the file is deleted when no content
+ *   remains.
  */
 export function writeRemainder(
   old: TextFile,
@@ -133,7 +140,8 @@ export function writeRemainder(
   const write = writeText(old, remainder, options);
   if (!fileMade || remainder.length > 0) return write;
   const { path, follow, backup } = options;
-  // In one operation, or a kill leaves an empty file that no step has an entry in. Only a write makes a backup.
+  // Delete the file in one operation, so that a killed run cannot leave an unmanaged empty file. A backup still
+  // requires a write first.
   const script = removeFileAt(path, { follow, size: backup ? 0 : old.content.length });
   return [
     ...(backup ? write : []),
@@ -141,7 +149,7 @@ export function writeRemainder(
   ];
 }
 
-/** The hook `occupies.createsContainer` of kinds that edit a part of a file. */
+/** The `occupies.createsContainer` hook for kinds that edit part of a file. */
 export const createsFile = ({ facts }: { readonly facts: TextFile | undefined }): boolean =>
   facts !== undefined && facts.content === undefined;
 

@@ -1,6 +1,4 @@
-/**
- * @module What a kind makes of a file's content, for tests.
- */
+/** @module Test helpers that apply a kind's edits to file content in memory. */
 import { expect } from "vitest";
 import type { Plain, PlainObject } from "../../../../values/plain.ts";
 import type { StepKind } from "../../kind.ts";
@@ -11,14 +9,17 @@ export function editsOf(kind: StepKind<unknown, Plain>, standard: PlainObject = 
   const want = (settings: PlainObject) => ({ ...unset, id: "id", path: "/f", ...standard, ...settings });
   const found = (text: string) => ({ state: "present", facts: textFile(text) }) as const;
   return {
-    /** The new content, which a second run must leave alone; `unchanged`; or why it is refused. */
+    /**
+     * Returns the edited content, `unchanged`, or the detail of the refusal. It also asserts that the edit is
+     * idempotent.
+     */
     edit(text: string, settings: PlainObject = {}): string {
       const [operation] = kind.operate(want(settings), found(text));
       if (operation?.do !== "put") return operation?.do === "refuse" ? operation.detail : "unchanged";
       expect(kind.operate(want(settings), found(String(operation.content)))).toEqual([]);
       return String(operation.content);
     },
-    /** Summaries of what a plan reports. */
+    /** Returns the summaries of the diagnostics from the plan check. */
     planned: (text: string, settings: PlainObject = {}) =>
       kind.planCheck!(want(settings), found(text)).map(({ summary }) => summary),
     imported: (text: string, identity: string) =>

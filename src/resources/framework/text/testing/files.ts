@@ -1,6 +1,4 @@
-/**
- * @module Files as a read finds them, for tests of kinds.
- */
+/** @module Builds the facts about files for the kinds' unit tests. */
 import type { PathFacts } from "../../paths/path-facts.ts";
 import type { TextFile } from "../text-file.ts";
 
@@ -16,7 +14,7 @@ export const regularFile: PathFacts = {
   group: "root",
 };
 
-/** @param content undefined: the file is missing */
+/** Returns the facts for a regular file with the given content, or for a missing file if `content` is undefined. */
 export const textFile = (content: string | undefined, file: Partial<PathFacts> = {}): TextFile =>
   content === undefined
     ? { content }
