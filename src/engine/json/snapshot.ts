@@ -16,43 +16,43 @@ export type JsonObject = tree.JsonObject<number>;
 export interface Snapshot {
   readonly resource_changes: readonly ResourceChange[];
   readonly conn3x: {
-    /** In `lint` no host or state was read, and every instance is a `create`. */
+    /** The planning mode. In `lint` mode, neither hosts nor the state are read, and every instance is a `create`. */
     readonly mode: "normal" | "destroy" | "refresh-only" | "lint";
-    /** Number of all hosts, also of those that the run is not about. */
+    /** The total number of hosts, including those that are not selected. */
     readonly hosts: number;
-    /** The circuits that change in several batches, with the hosts of each. */
+    /** The circuits that are applied in several batches, with the hosts in each batch. */
     readonly rollouts: readonly {
       readonly circuit: string;
       readonly batches: readonly (readonly string[])[];
     }[];
-    /** Stored instances that `-limit`, `-step` and the like leave as they are. */
+    /** The instances in the state that options such as `-limit` and `-step` exclude from the run. */
     readonly left_out: readonly ResourceChange[];
-    /** The provider's `ssh` block: defaults for every login. Without secrets, lists and maps. */
+    /** The login defaults from the provider's `ssh` block. Secrets, lists and maps are omitted. */
     readonly ssh: JsonObject;
   };
-  /** `prior_state`, `planned_values`, `variables`, `configuration` and the other members of a plan. */
+  /** The remaining plan fields, such as `prior_state`, `planned_values`, `variables` and `configuration`. */
   readonly [member: string]: unknown;
 }
 
 export interface ResourceChange {
-  /** `conn3x_file.web__config["web1"]` */
+  /** The instance address, such as `conn3x_file.web__config["web1"]`. */
   readonly address: string;
-  /** `conn3x_file` */
+  /** The resource type, such as `conn3x_file`. */
   readonly type: string;
   readonly change: {
-    /** `no-op`, `create`, `update`, `delete` or `forget`; two for a replacement. */
+    /** The planned actions: `no-op`, `create`, `update`, `delete` or `forget`. A replacement has two actions. */
     readonly actions: readonly string[];
-    /** Null for a create. */
+    /** The object before the change, or null for a create. */
     readonly before: JsonObject | null;
-    /** Null for a delete. What is not known yet is missing. */
+    /** The object after the change, or null for a delete. Unknown values are omitted. */
     readonly after: JsonObject | null;
-    /** In the shape of `after`: true where a value is not known yet. */
+    /** A mask with the structure of `after` that is true for each value that is not known yet. */
     readonly after_unknown: Json;
-    /** Likewise: true where a value is sensitive. */
+    /** A mask with the structure of `after` that is true for each sensitive value. */
     readonly after_sensitive: Json;
   };
   readonly conn3x: {
-    /** These three are null outside of circuits. */
+    /** The name of the host. `host`, `circuit` and `step` are null for resources outside circuits. */
     readonly host: string | null;
     readonly circuit: string | null;
     readonly step: string | null;
@@ -61,22 +61,33 @@ export interface ResourceChange {
      * host. The values `adopted`, `kept`, `forgotten`, `recorded`, `left_out` and `none` do not.
      */
     readonly effect: string;
-    /** Whether it applies after this plan: it is not removed, and its `when` is not false. */
+    /**
+     * Whether the instance is in effect after the apply, meaning that it is not removed and its `when` is not false.
+     */
     readonly active: boolean;
-    /** The settings that the configuration sets: the others in `after` come from the host. Null: the text is not at hand. */
+    /**
+     * The settings that appear in the configuration, or null if the source is unavailable. Other values in `after` come
+     * from the host.
+     */
     readonly written: Readonly<Record<string, WrittenSetting>> | null;
-    /** Names of the handlers and steps that its changes trigger. */
+    /** The names of the handlers and steps that a change to this instance triggers. */
     readonly notifies: readonly string[];
-    /** The rules that `allow_findings` names for it. Only a rule that counts instances has to look at this. */
+    /**
+     * The rules that `allow_findings` lists for this instance. Only rules that count instances need to check this
+     * field.
+     */
     readonly allowed: readonly string[];
-    /** The object on the host that a create takes over. */
+    /** The existing object on the host that a create adopts, if any. */
     readonly existing: JsonObject | null;
   };
 }
 
 export interface WrittenSetting {
-  /** Whether it is a text that is written out and not empty. */
+  /** Whether the setting is a non-empty string literal. */
   readonly literal: boolean;
-  /** Of a text with interpolations, with `…` for each: there even when the value is unknown or sensitive. */
+  /**
+   * The string template, with `…` in place of each interpolation. It is available even if the value is unknown or
+   * sensitive.
+   */
   readonly template?: string;
 }
