@@ -1,5 +1,5 @@
 /**
- * `npm run release [-- DIRECTORY]`: makes the files of docs/install.md from `dist/`, for the platform of the Node.js that runs it.
+ * `npm run release [-- DIRECTORY]`: makes the files of docs/guides/install.md from `dist/`, for the platform of the Node.js that runs it.
  * Publishes nothing.
  */
 import { execFileSync } from "node:child_process";

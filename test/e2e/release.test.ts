@@ -1,4 +1,4 @@
-/** The files of a release, installed as docs/install.md says on a host that has no Node.js, which then is the controller. */
+/** The files of a release, installed as docs/guides/install.md says on a host that has no Node.js, which then is the controller. */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

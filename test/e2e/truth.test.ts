@@ -1,5 +1,5 @@
 /**
- * What commands say and exit with (docs/plan.md) about real hosts that were configured by hand, changed by hand, or cannot
+ * What commands say and exit with (docs/concepts/plans.md) about real hosts that were configured by hand, changed by hand, or cannot
  * be read; with every engine.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

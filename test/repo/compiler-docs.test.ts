@@ -10,7 +10,7 @@ import { SourceFile } from "../../src/diagnostics/source.ts";
 import { formatText } from "../../src/lang/hcl/format/format.ts";
 import { kinds } from "../../src/resources/index.ts";
 
-const text = readFileSync(join(import.meta.dirname, "../../docs/language.md"), "utf8");
+const text = readFileSync(join(import.meta.dirname, "../../docs/reference/language.md"), "utf8");
 const examples = [...text.matchAll(/^```hcl\n([\s\S]*?)^```$/gm)].map(([, example]) => example!);
 
 const hosts = `hosts = { web1 = "10.0.1.5" }\n`;
@@ -22,7 +22,7 @@ function configurationWith(example: string): string {
   return /^(step|handler)/.test(example) ? `circuit "web" {\n${hosts}${example}}\n` : example;
 }
 
-describe("examples of docs/language.md", () => {
+describe("examples of docs/reference/language.md", () => {
   it("are found", () => {
     expect(examples.length).toBeGreaterThan(8);
   });
@@ -39,7 +39,7 @@ describe("examples of docs/language.md", () => {
   });
 });
 
-describe("names in docs/language.md", () => {
+describe("names in docs/reference/language.md", () => {
   /** First column of the table under a heading. */
   const namesUnder = (heading: string): readonly string[] => {
     const section = text.split(`### ${heading}\n`)[1]!.split("\n### ")[0]!;

@@ -1,5 +1,5 @@
 /**
- * Checks that the explanations of `conn3x explain` and docs/troubleshooting.md refer only to things that exist.
+ * Checks that the explanations of `conn3x explain` and docs/guides/troubleshooting.md refer only to things that exist.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";

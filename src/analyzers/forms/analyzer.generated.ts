@@ -2,7 +2,7 @@
  * @module Generated from `proto/analyzer.proto` by `npm run protobuf`. Do not edit.
  */
 // The service of a program conn3x-analyzer-NAME, which checks plans. Version 1.
-// docs/plugins.md describes how the program is started, docs/analyzers.md what it is given.
+// docs/guides/write-a-plugin.md describes how the program is started, docs/guides/analyzers.md what it is given.
 //
 // Any status but OK fails the run. Calls overlap. A snapshot of a fleet is larger than the 4 MiB that gRPC servers accept by default.
 

@@ -2,7 +2,7 @@
  * @module Generated from `proto/resource.proto` by `npm run protobuf`. Do not edit.
  */
 // The service of a program conn3x-resource-NAME, which provides the step kind NAME. Version 1.
-// docs/plugins.md describes how the program is started, and the rules that its answers are held to.
+// docs/guides/write-a-plugin.md describes how the program is started, and the rules that its answers are held to.
 //
 // Every method is a pure function: equal requests get equal answers. A plug-in never connects to a host.
 

@@ -1,5 +1,5 @@
 /**
- * @module `conformance.json`: the objects that a plug-in is tested with (docs/plugins.md).
+ * @module `conformance.json`: the objects that a plug-in is tested with (docs/guides/write-a-plugin.md).
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";

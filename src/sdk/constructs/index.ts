@@ -1,6 +1,6 @@
 /**
  * @module `conn3x/constructs`: circuits in TypeScript, in a stack of CDK Terrain or CDKTF or in an {@link App} of their own.
- * See docs/typescript.md.
+ * See docs/guides/typescript.md.
  */
 
 export { App, type AppProps, type Aspect } from "./app.ts";

@@ -1,5 +1,5 @@
 /**
- * @module The members of a circuit: steps, handlers and modules. Options have the names and meanings of docs/language.md.
+ * @module The members of a circuit: steps, handlers and modules. Options have the names and meanings of docs/reference/language.md.
  */
 import { isAbsolute, resolve } from "node:path";
 import type { Construct, IConstruct } from "constructs";

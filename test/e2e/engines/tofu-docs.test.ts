@@ -1,5 +1,5 @@
 /**
- * Every command of `docs/opentofu.md`, as it stands there and in its order, for each engine that is here.
+ * Every command of `docs/guides/opentofu.md`, as it stands there and in its order, for each engine that is here.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,7 +10,7 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { run } from "../../support/lab/run.ts";
 
 const root = join(import.meta.dirname, "../../..");
-const page = readFileSync(join(root, "docs/opentofu.md"), "utf8");
+const page = readFileSync(join(root, "docs/guides/opentofu.md"), "utf8");
 const blocks = [...page.matchAll(/^```sh\n(?<text>.*?)^```$/gms)].map(({ groups }) => groups?.text ?? "");
 
 /** `$HOME` with Conn3x's directory in it, a directory with a circuit, and the commands on the PATH. */
@@ -39,7 +39,7 @@ function script(engine: Engine): string {
   return `set -eu\n${engine.name === "tofu" ? text : text.replace(/\btofu\b/g, engine.name)}`;
 }
 
-describeLab("docs/opentofu.md", () => {
+describeLab("docs/guides/opentofu.md", () => {
   const lab = labHosts(1);
 
   test("has commands", () => expect(blocks.length).toBeGreaterThan(4));

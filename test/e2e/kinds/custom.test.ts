@@ -8,7 +8,7 @@ import { circuitStage } from "../circuit-stage.ts";
 import { kindStage } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
-const page = readFileSync(join(import.meta.dirname, "../../../docs/custom.md"), "utf8");
+const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/custom-steps.md"), "utf8");
 const workedCases = [...page.matchAll(/```hcl\n(.*?)```/gs)].map(([, text]) => text!);
 
 const api = `server {

@@ -72,7 +72,7 @@ describeLab("PostgreSQL", () => {
 
   test("the examples: later tables are covered or seen, and a destroy keeps the data", async () => {
     // The worked case of `custom`. Its role will own a table, and has to stay.
-    const page = readFileSync(join(import.meta.dirname, "../../../docs/custom.md"), "utf8");
+    const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/custom-steps.md"), "utf8");
     const reporting = /^step "reporting".*?^}/ms
       .exec(page)![0]
       .replace("custom {", 'custom {\non_remove = "keep"');

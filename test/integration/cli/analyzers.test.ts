@@ -83,7 +83,7 @@ test("lint warns about blocks that an enforced analyzer cannot check", slow, asy
 });
 
 test("the documentation's analyzers run; code only where it is trusted", slow, async () => {
-  const page = readFileSync(join(import.meta.dirname, "../../../docs/analyzers.md"), "utf8");
+  const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/analyzers.md"), "utf8");
   const block = (language: string): string => page.split(`\`\`\`${language}\n`)[1]!.split("```")[0]!;
   write(".git/HEAD", "");
   write("my infra/house.yaml", block("yaml"));

@@ -1,5 +1,5 @@
 /**
- * Exit statuses are a promise (docs/plan.md): each command, with a host that cannot be read for one reason or another, beside one
+ * Exit statuses are a promise (docs/concepts/plans.md): each command, with a host that cannot be read for one reason or another, beside one
  * that can, alone, and left out.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -62,7 +62,7 @@ test("refresh exits with 1 where a host was not read", { timeout: 60_000 }, asyn
 });
 
 test("the documentation promises the same", () => {
-  const documentation = readFileSync(join(import.meta.dirname, "../../../docs/plan.md"), "utf8");
+  const documentation = readFileSync(join(import.meta.dirname, "../../../docs/concepts/plans.md"), "utf8");
   for (const [command] of rows) {
     const words = command.filter((word) => !/^-(?:auto|var|-)|^true$/.test(word));
     expect(documentation).toContain(`| \`${words.join(" ")}\``);

@@ -1,5 +1,5 @@
 /**
- * Compares the table in docs/opentofu-settings.md with OpenTofu's variables, with our source and with the program's behaviour.
+ * Compares the table in docs/reference/opentofu-settings.md with OpenTofu's variables, with our source and with the program's behaviour.
  */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,7 +11,7 @@ import { bundleProgram, type Program } from "../../support/program.ts";
 const root = join(import.meta.dirname, "../../..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
-const table = [...read("docs/opentofu-settings.md").matchAll(/^\| (`.*?) \| (\w+) \|/gm)].flatMap(
+const table = [...read("docs/reference/opentofu-settings.md").matchAll(/^\| (`.*?) \| (\w+) \|/gm)].flatMap(
   ([, names, status]) => names!.split(", ").map((name) => ({ name: name.replaceAll("`", ""), status })),
 );
 const documentedStatus = (variable: string): string | undefined =>

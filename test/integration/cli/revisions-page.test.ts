@@ -1,4 +1,4 @@
-/** The table "One change, followed through" of docs/how-it-works.md is what the state and the handler show. */
+/** The table "One change, followed through" of docs/concepts/how-it-works.md is what the state and the handler show. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -58,7 +58,7 @@ test("one change, followed through", { tags: ["exhaustive"], timeout: 120_000 },
     return [...on("web1"), ...new Set(on("web2")), read("reloaded").trim().split("\n").sort().join(", ")];
   }
 
-  const page = readFileSync(join(import.meta.dirname, "../../../docs/how-it-works.md"), "utf8");
+  const page = readFileSync(join(import.meta.dirname, "../../../docs/concepts/how-it-works.md"), "utf8");
   const table = page
     .match(/(?<=^\| [^|]+\| )[A-E] \|.*(?=\|$)/gm)
     ?.map((line) => line.split("|").map((cell) => cell.trim()));

@@ -243,8 +243,8 @@ describe("on a host", () => {
   });
 });
 
-test("the CI example of docs/pull-requests.md plans a change", async () => {
-  const page = readFileSync(join(import.meta.dirname, "../../../docs/pull-requests.md"), "utf8");
+test("the CI example of docs/guides/pull-requests.md plans a change", async () => {
+  const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/pull-requests.md"), "utf8");
   const [, script] = /^```sh\n([\s\S]*?)^```$/m.exec(page)!;
   add({ "base/main.circuit.hcl": circuit(motd("before")), "pr/main.circuit.hcl": circuit(motd("after")) });
   await run(["fmt", "pr"]);

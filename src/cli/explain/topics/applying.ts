@@ -78,7 +78,7 @@ export const applying: Topic = {
       ],
       fix: ["Find the command that the message names, stop it on the host, and apply again:"],
       example: shell("conn3x run -limit=web1 -- ps -ef"),
-      guide: "troubleshooting.md",
+      guide: "guides/troubleshooting.md",
     },
     {
       codes: ["service-not-found"],

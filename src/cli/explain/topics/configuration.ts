@@ -56,7 +56,7 @@ export const configuration: Topic = {
     keep  = ["monitoring.conf", "local-*"]
   }
 }`),
-      guide: "language.md",
+      guide: "reference/language.md",
     },
     {
       codes: ["dependency-cycle"],
@@ -84,7 +84,7 @@ export const configuration: Topic = {
         "Remove the rollout or `order` setting, or move the steps that must finish on all hosts into a separate circuit. If the value from the same host is sufficient, refer to the step by its name, which selects the instance on the current host:",
       ],
       example: hcl("content = step.version.stdout"),
-      guide: "language.md",
+      guide: "reference/language.md",
     },
     {
       codes: ["handler-notified-too-late"],
@@ -109,7 +109,7 @@ step "ready" {
   }
   depends_on = [handler.restart]
 }`),
-      guide: "language.md",
+      guide: "reference/language.md",
     },
     {
       codes: ["handler-would-miss-removal"],
@@ -148,7 +148,7 @@ step "ready" {
         "No action is required. To review an exact plan for the host, first apply the resource that provides the value:",
       ],
       example: shell("tofu apply -target=aws_instance.web", "tofu plan"),
-      guide: "opentofu.md",
+      guide: "guides/opentofu.md",
     },
     {
       codes: ["ephemeral-value-not-allowed"],
@@ -189,7 +189,7 @@ moved {
       ],
       fix: ["Install OpenTofu or Terraform, and select it with `-engine`:"],
       example: shell("conn3x init -engine=tofu", "conn3x plan -engine=tofu"),
-      guide: "opentofu.md",
+      guide: "guides/opentofu.md",
     },
   ],
 };

@@ -137,7 +137,7 @@ export const connections: Topic = {
       example: hcl(`ssh {
   command_timeout = 900
 }`),
-      guide: "language.md",
+      guide: "reference/language.md",
     },
     {
       codes: ["host-output-too-large"],

@@ -342,7 +342,7 @@ test("a long text begins with its first lines, and -expand shows all of it", () 
 });
 
 test("the documentation shows one of them", () => {
-  const documentation = readFileSync(join(import.meta.dirname, "../../../../docs/plan.md"), "utf8");
+  const documentation = readFileSync(join(import.meta.dirname, "../../../../docs/concepts/plans.md"), "utf8");
   expect(documentation).toContain(readFileSync(join(screens, "everything/120.txt"), "utf8").trim());
 });
 
