@@ -8,22 +8,22 @@ import { literalString } from "./hosts/literal.ts";
 import type { Address } from "./model.ts";
 
 /** One name in an address, with the key in brackets after it. */
-interface Part {
+interface AddressSegment {
   readonly name: string;
   readonly key: InstanceKey;
 }
 
 /**
- * @param keyOf gives the key for the expression in brackets; default: only string and number literals are keys
+ * @param toKey gives the key for the expression in brackets; default: only string and number literals are keys
  * @returns undefined for an expression that is not an address
  */
-export function readAddress(
+export function parseAddress(
   expression: Expression,
-  keyOf: (key: Expression) => InstanceKey = literalKey,
+  toKey: (key: Expression) => InstanceKey = literalInstanceKey,
 ): Address | undefined {
-  const parts = partsOf(expression, keyOf);
+  const parts = parseSegments(expression, toKey);
   if (parts === undefined) return undefined;
-  const modules: Part[] = [];
+  const modules: AddressSegment[] = [];
   let at = 0;
   while (parts[at]?.name === "module" && parts[at + 1] !== undefined) {
     if (parts[at]!.key !== undefined) return undefined;
@@ -36,20 +36,20 @@ export function readAddress(
   return { modules, resource: { type: type.name, ...name } };
 }
 
-function partsOf(
+function parseSegments(
   expression: Expression,
-  keyOf: (key: Expression) => InstanceKey,
-): readonly Part[] | undefined {
+  toKey: (key: Expression) => InstanceKey,
+): readonly AddressSegment[] | undefined {
   switch (expression.kind) {
     case "variable":
       return [{ name: expression.name, key: undefined }];
     case "attributeAccess": {
-      const before = partsOf(expression.object, keyOf);
+      const before = parseSegments(expression.object, toKey);
       return before && [...before, { name: expression.name, key: undefined }];
     }
     case "index": {
-      const before = partsOf(expression.collection, keyOf);
-      const key = keyOf(expression.key);
+      const before = parseSegments(expression.collection, toKey);
+      const key = toKey(expression.key);
       const last = before?.at(-1);
       return before === undefined || last === undefined || last.key !== undefined || key === undefined
         ? undefined
@@ -60,5 +60,5 @@ function partsOf(
   }
 }
 
-const literalKey = (key: Expression): InstanceKey =>
+const literalInstanceKey = (key: Expression): InstanceKey =>
   key.kind === "number" ? Number(key.text) : literalString(key);

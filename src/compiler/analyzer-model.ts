@@ -15,7 +15,7 @@ export interface AnalyzerBlock {
 }
 
 /** What only analyzers need to know of a circuit or a member. */
-export interface Annotated {
+export interface AnalyzerAnnotations {
   readonly allowances?: readonly Allowance[] | undefined;
   /** The settings of its own `ssh` block, as written. */
   readonly writtenLogin?: ReadonlyMap<string, Expression> | undefined;

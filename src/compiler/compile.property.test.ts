@@ -13,7 +13,7 @@ import { testKinds } from "./testing/kinds.ts";
 const compile = (text: string, name = "main.circuit.hcl"): Configuration =>
   compileFiles([new SourceFile(name, text)], { directory: ".", kinds: testKinds });
 
-const letters = fc.stringMatching(/^[a-z][a-z0-9]{0,5}$/);
+const identifier = fc.stringMatching(/^[a-z][a-z0-9]{0,5}$/);
 const text = fc
   .string({ maxLength: 12, unit: "grapheme" })
   .map((value) => JSON.stringify(value).replace(/[$%]\{/g, "x"));
@@ -50,7 +50,7 @@ interface Step {
   readonly runOnce: boolean;
 }
 
-interface Draw {
+interface CircuitSpec {
   readonly hosts: readonly string[];
   readonly steps: readonly (Step & {
     readonly notify: readonly number[];
@@ -60,11 +60,11 @@ interface Draw {
   readonly handlers: readonly string[];
 }
 
-const draw: fc.Arbitrary<Draw> = fc.record({
-  hosts: fc.uniqueArray(letters, { minLength: 1, maxLength: 3 }),
+const circuitSpec: fc.Arbitrary<CircuitSpec> = fc.record({
+  hosts: fc.uniqueArray(identifier, { minLength: 1, maxLength: 3 }),
   steps: fc.uniqueArray(
     fc.record({
-      name: letters,
+      name: identifier,
       forEach: fc.boolean(),
       notify: fc.uniqueArray(fc.nat(2), { maxLength: 2 }),
       ssh: fc.boolean(),
@@ -79,35 +79,36 @@ const draw: fc.Arbitrary<Draw> = fc.record({
     }),
     { selector: (step) => step.name, maxLength: 5 },
   ),
-  handlers: fc.uniqueArray(letters, { minLength: 3, maxLength: 3 }),
+  handlers: fc.uniqueArray(identifier, { minLength: 3, maxLength: 3 }),
 });
 
 /** A circuit's text without anything wrong in it. */
-const circuit: fc.Arbitrary<{ readonly text: string; readonly drawn: Draw }> = draw.chain((drawn) =>
-  fc.tuple(...drawn.steps.map((_, index) => expression(drawn.steps.slice(0, index)))).map((contents) => {
-    const hosts = drawn.hosts.map((host) => `${host} = "10.0.0.1"`).join(", ");
-    const steps = drawn.steps.map(
-      ({ name, forEach, notify, ssh, runOnce, more }, index) => `  step "${name}" {
+const circuit: fc.Arbitrary<{ readonly text: string; readonly drawn: CircuitSpec }> = circuitSpec.chain(
+  (drawn) =>
+    fc.tuple(...drawn.steps.map((_, index) => expression(drawn.steps.slice(0, index)))).map((contents) => {
+      const hosts = drawn.hosts.map((host) => `${host} = "10.0.0.1"`).join(", ");
+      const steps = drawn.steps.map(
+        ({ name, forEach, notify, ssh, runOnce, more }, index) => `  step "${name}" {
 ${runOnce ? "    run_once = true\n" : ""}${more}${forEach ? '    for_each = toset(["k", "l"])\n' : ""}    file {
       path    = "/x"
       content = ${contents[index]}
     }
 ${ssh ? "    ssh {\n      user = host.name\n    }\n" : ""}    notify = [${notify.map((at) => `handler.${drawn.handlers[at]}`).join(", ")}]
   }`,
-    );
-    const handlers = drawn.handlers.map(
-      (name) =>
-        `  handler "${name}" {\n    service {\n      name   = "x"\n      action = "reload"\n    }\n  }`,
-    );
-    return {
-      drawn,
-      text: `circuit "c" {\n  hosts = { ${hosts} }\n${[...steps, ...handlers].join("\n")}\n}\n`,
-    };
-  }),
+      );
+      const handlers = drawn.handlers.map(
+        (name) =>
+          `  handler "${name}" {\n    service {\n      name   = "x"\n      action = "reload"\n    }\n  }`,
+      );
+      return {
+        drawn,
+        text: `circuit "c" {\n  hosts = { ${hosts} }\n${[...steps, ...handlers].join("\n")}\n}\n`,
+      };
+    }),
 );
 
 /** Root names in all expressions, `for` variables apart. */
-function rootNames(configuration: Configuration): ReadonlySet<string> {
+function collectRootNames(configuration: Configuration): ReadonlySet<string> {
   const names = new Set<string>();
   const visit = (items: Configuration["resources"][number]["body"]["items"]): void => {
     for (const item of items) {
@@ -123,7 +124,7 @@ function rootNames(configuration: Configuration): ReadonlySet<string> {
 }
 
 describe("any circuit without mistakes", () => {
-  const check = (property: (drawn: Draw, source: string) => void): void =>
+  const check = (property: (drawn: CircuitSpec, source: string) => void): void =>
     fc.assert(
       fc.property(circuit, ({ drawn, text: source }) => property(drawn, source)),
       { numRuns: 50 },
@@ -141,7 +142,7 @@ describe("any circuit without mistakes", () => {
   it("leaves no name that OpenTofu does not know", () => {
     check((_, source) => {
       const allowed = new Set(["each", "local", "conn3x_file"]);
-      expect([...rootNames(compile(source))].filter((name) => !allowed.has(name))).toEqual([]);
+      expect([...collectRootNames(compile(source))].filter((name) => !allowed.has(name))).toEqual([]);
     });
   });
 
@@ -169,7 +170,7 @@ describe("any circuit without mistakes", () => {
   it("C6: makes of a handler a resource on every host, with its arguments and the login that a step has", () => {
     check(({ handlers }, source) => {
       const output = emitHcl(compile(source)).get("main.circuit.tf")!;
-      const blockOf = (name: string): readonly string[] => {
+      const getBlockLines = (name: string): readonly string[] => {
         const [, body = ""] = output.split(`resource "conn3x_service_action" "c__${name}" {\n`);
         return body
           .split("\n}\n", 1)[0]!
@@ -177,7 +178,7 @@ describe("any circuit without mistakes", () => {
           .map((line) => line.trim().replace(/\s+/g, " "));
       };
       for (const handler of handlers) {
-        const lines = blockOf(handler);
+        const lines = getBlockLines(handler);
         for (const line of ["for_each = local.conn3x_c_hosts", 'name = "x"', 'action = "reload"'])
           expect(lines).toContain(line);
         const ssh = lines.indexOf("ssh {");

@@ -8,23 +8,28 @@ import { type Diagnostic, errorDiagnostic, hasErrors, inFileOrder } from "../dia
 import { quoted } from "../diagnostics/quoted.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { touching } from "../diagnostics/touching.ts";
-import { calledSide } from "./calls/called-side.ts";
-import { checkTopLevelCalls, warnOfUncalled } from "./calls/check-calls.ts";
-import { withoutCycles } from "./check/circuit-cycles.ts";
+import { generateModuleInterface } from "./calls/called-side.ts";
+import { checkTopLevelCalls, warnAboutUncalledCircuits } from "./calls/check-calls.ts";
+import { removeCircuitCycles } from "./check/circuit-cycles.ts";
 import { type Cycles, findCycles } from "./check/cycles.ts";
-import { findMistakenReferences } from "./check/instance-references.ts";
+import { findInvalidInstanceReferences } from "./check/instance-references.ts";
 import { findMissingOutputs } from "./check/module-references.ts";
 import { checkMoved } from "./check/moved.ts";
-import { allExpressions, type Declared, findUndeclared, findUndeclaredWaits } from "./check/references.ts";
+import {
+  collectAllExpressions,
+  type DeclaredObjects,
+  findUndeclared,
+  findUndeclaredDependencies,
+} from "./check/references.ts";
 import { type Declarations, declareAll } from "./declare/all.ts";
-import { warnOfAnalyzersInModule } from "./declare/analyzer.ts";
+import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
 import type { KindRegistry } from "./declare/declaration.ts";
-import { fileAndLine, withoutRepeats } from "./declare/labels.ts";
+import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { buildAt } from "./lower/build.ts";
 import { type LoweredCircuit, lowerCircuit } from "./lower/circuit.ts";
-import { circuitLogins, withCircuitLogins } from "./lower/provider-logins.ts";
-import type { Backend, Configuration, Lost, NamedExpression } from "./model.ts";
-import { gapsIn } from "./source/gaps.ts";
+import { mergeCircuitLogins, withCircuitLogins } from "./lower/provider-logins.ts";
+import type { Backend, Configuration, NamedExpression, SkippedDeclarations } from "./model.ts";
+import { findGaps } from "./source/gaps.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
 
 export interface CompileOptions {
@@ -42,7 +47,7 @@ export interface CompileOptions {
 }
 
 /** The one backend block: a second one is an error, as in OpenTofu. */
-function onlyBackend([first, second]: readonly Backend[], report: Report): Backend | undefined {
+function selectBackend([first, second]: readonly Backend[], report: Report): Backend | undefined {
   if (second !== undefined)
     report(
       errorDiagnostic(
@@ -65,17 +70,18 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   const incomplete = options.incomplete === true || parsed.unclear.size > 0;
   const modules = options.modules ?? new Map();
   const gaps = [
-    ...sources.flatMap(({ body }) => gapsIn(body)),
+    ...sources.flatMap(({ body }) => findGaps(body)),
     ...[...modules.values()].flatMap((module) => module.gaps ?? []),
   ];
   const add: Report = (diagnostic) => void diagnostics.push(diagnostic);
-  const report = incomplete || hasErrors(parsed.diagnostics) ? ofUnderstood(parsed, gaps, add) : add;
+  const report =
+    incomplete || hasErrors(parsed.diagnostics) ? suppressFollowUpErrors(parsed, gaps, add) : add;
   const found = declareAll(sources, { kinds: options.kinds, modules, report });
   const { lost } = found;
   if (incomplete) lost.blocks.add("anything");
   const circuits = compileCircuits(found, options, report);
-  const logins = circuitLogins(circuits.flatMap((lowered) => lowered.logins));
-  const declared = namedOnce(found, circuits, files, report);
+  const logins = mergeCircuitLogins(circuits.flatMap((lowered) => lowered.logins));
+  const declared = mergeDeclarations(found, circuits, files, report);
   const reported = new Set(diagnostics.map(positionKey));
   const reportNew: Report = (problem) => {
     if (!reported.has(positionKey(problem))) report(problem);
@@ -85,8 +91,8 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   checkMoved(moved, report);
   const compiled = circuits.map((lowered) => lowered.circuit);
   checkTopLevelCalls([...declared.modules.values()], report);
-  if (options.isModule) warnOfAnalyzersInModule(declared.analyzers, report);
-  else warnOfUncalled({ circuits: compiled, modules: declared.modules }, report);
+  if (options.isModule) warnAboutAnalyzersInModule(declared.analyzers, report);
+  else warnAboutUncalledCircuits({ circuits: compiled, modules: declared.modules }, report);
   const providers = withCircuitLogins(found.providers, logins, report);
   for (const module of modules.values()) diagnostics.push(...module.diagnostics);
   return {
@@ -98,10 +104,10 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     moved,
     removed: found.removed,
     imports: found.imports,
-    backend: onlyBackend(found.backends, report),
+    backend: selectBackend(found.backends, report),
     providers,
     circuitLogins: logins,
-    diagnostics: inFileOrder(withoutRepetitions(diagnostics), files),
+    diagnostics: inFileOrder(deduplicateDiagnostics(diagnostics), files),
     incomplete: incomplete || [...modules.values()].some((module) => module.incomplete),
     ...(gaps.length > 0 ? { gaps } : {}),
     ...(lost.blocks.size + lost.members.size > 0 ? { lost } : {}),
@@ -109,55 +115,59 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
 }
 
 /** What the files declare and what circuits become: of each name the first, in the order of the files. */
-function namedOnce(
+function mergeDeclarations(
   found: Declarations,
   circuits: readonly LoweredCircuit[],
   files: readonly SourceFile[],
   report: Report,
-): Declared {
+): DeclaredObjects {
   const all = [...circuits.flatMap((lowered) => lowered.resources), ...found.resources];
-  const inOrder = inSourceOrder(all, files);
-  const resources = [...byName(inOrder, (resource) => resource.address, "resource", report).values()];
-  const generated = calledSide(found.circuits);
+  const inOrder = sortBySourceOrder(all, files);
+  const resources = [...indexByName(inOrder, (resource) => resource.address, "resource", report).values()];
+  const generated = generateModuleInterface(found.circuits);
   const calls = [...circuits.flatMap((lowered) => lowered.calls), ...found.modules];
   const allLocals = [...generated.locals, ...circuits.map((lowered) => lowered.hosts), ...found.locals];
-  const locals = byName(allLocals, (local) => local.name, "local value", report);
+  const locals = indexByName(allLocals, (local) => local.name, "local value", report);
   const cycles = findCycles(resources, locals.values());
   cycles.diagnostics.forEach(report);
   return {
     resources,
-    variables: byName(
+    variables: indexByName(
       [...generated.variables, ...found.variables],
       (variable) => variable.name,
       "variable",
       report,
     ),
-    locals: new Map([...locals].map(([name, local]) => [name, withoutCycle(local, cycles)])),
-    outputs: byName([...generated.outputs, ...found.outputs], (output) => output.name, "output", report),
-    modules: byName(calls, (call) => call.name, "module", report),
-    checks: [...byName(found.checks, (check) => check.name, "check", report).values()],
-    analyzers: [...byName(found.analyzers, ({ name }) => name, "analyzer", report).values()],
+    locals: new Map([...locals].map(([name, local]) => [name, breakLocalCycle(local, cycles)])),
+    outputs: indexByName([...generated.outputs, ...found.outputs], (output) => output.name, "output", report),
+    modules: indexByName(calls, (call) => call.name, "module", report),
+    checks: [...indexByName(found.checks, (check) => check.name, "check", report).values()],
+    analyzers: [...indexByName(found.analyzers, ({ name }) => name, "analyzer", report).values()],
     foreign: found.foreign,
   };
 }
 
 /** Reports references that lead nowhere. `reportNew` drops a problem where another one was reported before. */
 function checkReferences(
-  declared: Declared,
-  lost: Lost,
+  declared: DeclaredObjects,
+  lost: SkippedDeclarations,
   kinds: KindRegistry,
   { report, reportNew }: { readonly report: Report; readonly reportNew: Report },
 ): void {
-  const expressions = allExpressions(declared);
+  const expressions = collectAllExpressions(declared);
   findUndeclared(declared, expressions, lost).forEach(reportNew);
-  findUndeclaredWaits(declared, lost).forEach(report);
-  const understood = declared.resources.filter(({ name }) => !lost.members.has(name));
-  findMistakenReferences(expressions, understood, kinds).forEach(report);
+  findUndeclaredDependencies(declared, lost).forEach(report);
+  const completeResources = declared.resources.filter(({ name }) => !lost.members.has(name));
+  findInvalidInstanceReferences(expressions, completeResources, kinds).forEach(report);
   findMissingOutputs(expressions, declared.modules).forEach(report);
 }
 
 /** Drops what is reported close to text that was not understood: it would be an error that follows from the first. */
-function ofUnderstood({ unclear }: ParsedSources, gaps: readonly SourceRange[], report: Report): Report {
+function suppressFollowUpErrors(
+  { unclear }: ParsedSources,
+  gaps: readonly SourceRange[],
+  report: Report,
+): Report {
   const isNearGap = touching(gaps);
   return (diagnostic) => {
     const { range } = diagnostic;
@@ -166,14 +176,14 @@ function ofUnderstood({ unclear }: ParsedSources, gaps: readonly SourceRange[], 
 }
 
 /** Drops errors about unknown circuits: such a circuit may be one that was not understood. */
-const ofKnownCircuits =
+const suppressUnknownCircuits =
   (report: Report): Report =>
   (diagnostic) => {
     if (diagnostic.code !== "unknown-circuit") report(diagnostic);
   };
 
 /** A local value that needs itself has no value. */
-const withoutCycle = (local: NamedExpression, { members }: Cycles): NamedExpression =>
+const breakLocalCycle = (local: NamedExpression, { members }: Cycles): NamedExpression =>
   members.has(`local.${local.name}`) ? { ...local, expression: buildAt(local.range).broken() } : local;
 
 function compileCircuits(
@@ -181,9 +191,9 @@ function compileCircuits(
   { kinds, isModule = false }: CompileOptions,
   reportAll: Report,
 ): readonly LoweredCircuit[] {
-  const report = lost.blocks.size === 0 ? reportAll : ofKnownCircuits(reportAll);
-  const unique = withoutRepeats(declared, "circuit", report);
-  const circuits = withoutCycles(new Map(unique.map((circuit) => [circuit.name, circuit])), report);
+  const report = lost.blocks.size === 0 ? reportAll : suppressUnknownCircuits(reportAll);
+  const unique = removeDuplicateNames(declared, "circuit", report);
+  const circuits = removeCircuitCycles(new Map(unique.map((circuit) => [circuit.name, circuit])), report);
   const values = {
     variables: new Map(variables.map((variable) => [variable.name, variable])),
     locals: new Map(locals.map(({ name, expression }) => [name, expression])),
@@ -194,23 +204,23 @@ function compileCircuits(
 }
 
 /** The first of each name; the others are reported. */
-function byName<T extends { readonly range: SourceRange }>(
+function indexByName<T extends { readonly range: SourceRange }>(
   items: readonly T[],
-  nameOf: (item: T) => string,
-  what: string,
+  getName: (item: T) => string,
+  category: string,
   report: Report,
 ): ReadonlyMap<string, T> {
   const found = new Map<string, T>();
   for (const item of items) {
-    const name = nameOf(item);
+    const name = getName(item);
     const first = found.get(name);
     if (first === undefined) found.set(name, item);
     else {
       report(
         errorDiagnostic(
           "duplicate-declaration",
-          `Duplicate ${what} ${quoted(name)}`,
-          `This name is already declared at ${fileAndLine(first.range)}. Names must be unique within a module, so rename one of the two.`,
+          `Duplicate ${category} ${quoted(name)}`,
+          `This name is already declared at ${formatFileAndLine(first.range)}. Names must be unique within a module, so rename one of the two.`,
           { range: item.range },
         ),
       );
@@ -220,19 +230,19 @@ function byName<T extends { readonly range: SourceRange }>(
 }
 
 /** Sorted by file and position, so that the members of a circuit keep their order. */
-const inSourceOrder = <T extends { readonly range: SourceRange }>(
+const sortBySourceOrder = <T extends { readonly range: SourceRange }>(
   items: readonly T[],
   files: readonly SourceFile[],
 ): readonly T[] => {
   const order = new Map(files.map((file, index) => [file, index]));
-  const fileOf = (item: T) => order.get(item.range.file) ?? files.length;
-  return [...items].sort((a, b) => fileOf(a) - fileOf(b) || a.range.start - b.range.start);
+  const getFileIndex = (item: T) => order.get(item.range.file) ?? files.length;
+  return [...items].sort((a, b) => getFileIndex(a) - getFileIndex(b) || a.range.start - b.range.start);
 };
 
 const positionKey = ({ range }: Diagnostic): string => `${range?.file.name}:${range?.start}`;
 
 /** What a circuit sets for all of its members is checked with each of them: the same error is reported once. */
-function withoutRepetitions(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+function deduplicateDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const seen = new Map<string, Diagnostic>();
   for (const diagnostic of diagnostics) {
     const { summary, range } = diagnostic;

@@ -2,12 +2,12 @@
  * What is wrong with blocks that declare something, and with how they are named.
  */
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
-import { goodStep, inCircuit } from "./testing/marked.ts";
+import { inCircuit, validStep } from "./testing/marked.ts";
 
 const variable = (body: string, name = '"x"') => `variable ${name} {\n  ${body}\n}\n`;
 const step = (body: string) =>
   inCircuit(`  step "a" {\n    file {\n      path = "/a"\n    }\n    ${body}\n  }`);
-const noName = (type: string): Pick<ErrorCase, "summary" | "detail"> => ({
+const unexpectedLabel = (type: string): Pick<ErrorCase, "summary" | "detail"> => ({
   summary: `Unexpected label on "${type}" block`,
   detail: `Blocks of this type have no labels. Use ${type} { … }.`,
 });
@@ -35,7 +35,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a condition with a name": {
     text: variable('validation «"n"» {\n    condition     = var.x == 1\n    error_message = "x"\n  }'),
-    ...noName("validation"),
+    ...unexpectedLabel("validation"),
   },
   "a precondition without a condition": {
     text: step('lifecycle {\n      «precondition» {\n        error_message = "x"\n      }\n    }'),
@@ -54,12 +54,15 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     summary: "Invalid constant condition",
     detail: "must refer to at least one object",
   },
-  "lifecycle with a name": { text: step('lifecycle «"n"» {}'), ...noName("lifecycle") },
-  "drift with a name": { text: step('drift «"n"» {}'), ...noName("drift") },
-  "retries with a name": { text: step('retries «"n"» {}'), ...noName("retries") },
-  "ssh of a step with a name": { text: step('ssh «"n"» {}'), ...noName("ssh") },
-  "rollout with a name": { text: inCircuit(`  ${goodStep("a")}\n  rollout «"n"» {}`), ...noName("rollout") },
-  "terraform with a name": { text: 'terraform «"n"» {}\n', ...noName("terraform") },
+  "lifecycle with a name": { text: step('lifecycle «"n"» {}'), ...unexpectedLabel("lifecycle") },
+  "drift with a name": { text: step('drift «"n"» {}'), ...unexpectedLabel("drift") },
+  "retries with a name": { text: step('retries «"n"» {}'), ...unexpectedLabel("retries") },
+  "ssh of a step with a name": { text: step('ssh «"n"» {}'), ...unexpectedLabel("ssh") },
+  "rollout with a name": {
+    text: inCircuit(`  ${validStep("a")}\n  rollout «"n"» {}`),
+    ...unexpectedLabel("rollout"),
+  },
+  "terraform with a name": { text: 'terraform «"n"» {}\n', ...unexpectedLabel("terraform") },
   "a provider without a name": {
     text: "«provider» {}\n",
     summary: "Invalid provider block labels",
@@ -76,7 +79,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: "file { … }",
   },
   "hosts that are written as a block": {
-    text: `circuit "web" {\n  «hosts» {}\n  ${goodStep("a")}\n}\n`,
+    text: `circuit "web" {\n  «hosts» {}\n  ${validStep("a")}\n}\n`,
     summary: '"hosts" must be an argument',
     detail: "hosts = …",
   },
@@ -92,7 +95,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: "The source is empty.",
   },
   "a negative number of failures": {
-    text: inCircuit(`  ${goodStep("a")}\n  rollout {\n    max_failures = «-1»\n  }`),
+    text: inCircuit(`  ${validStep("a")}\n  rollout {\n    max_failures = «-1»\n  }`),
     summary: "Invalid rollout setting",
     detail: "a whole number of hosts (at least 0) or a percentage",
   },

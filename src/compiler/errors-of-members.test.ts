@@ -2,14 +2,14 @@
  * What is wrong with the settings that a step, handler or circuit has beside what it does.
  */
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
-import { goodStep, inCircuit } from "./testing/marked.ts";
+import { inCircuit, validStep } from "./testing/marked.ts";
 
 const reload = 'handler "reload" {\n    service {\n      name = "nginx"\n      action = "reload"\n    }\n  }';
 const step = (content: string) =>
   inCircuit(`  step "a" {\n    file {\n      path = "/a"\n    }\n${content}\n  }`);
 const handler = (content: string) =>
   inCircuit(
-    `  ${goodStep("a", "notify = [handler.reload]")}\n  ${reload.replace("service {", `${content}\n    service {`)}`,
+    `  ${validStep("a", "notify = [handler.reload]")}\n  ${reload.replace("service {", `${content}\n    service {`)}`,
   );
 
 const cases: Readonly<Record<string, ErrorCase>> = {
@@ -99,18 +99,18 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: "The address of this host is null,",
   },
   "a handler that is not there, named twice": {
-    text: inCircuit(`  ${goodStep("a", "notify = [«handler.nope», handler.nope]")}`),
+    text: inCircuit(`  ${validStep("a", "notify = [«handler.nope», handler.nope]")}`),
     summary: 'Unknown handler "nope"',
     detail: "no handler with this name",
   },
   "a handler named twice": {
-    text: inCircuit(`  ${goodStep("a", "notify = [handler.reload, «handler.reload»]")}\n  ${reload}`),
+    text: inCircuit(`  ${validStep("a", "notify = [handler.reload, «handler.reload»]")}\n  ${reload}`),
     summary: 'Duplicate notification of handler "reload"',
     detail: "Remove the duplicate entry",
     severity: "warning",
   },
   "a handler with a name that is no line": {
-    text: inCircuit(`  ${goodStep("a", 'notify = [«"a\\nb"»]')}`),
+    text: inCircuit(`  ${validStep("a", 'notify = [«"a\\nb"»]')}`),
     summary: 'Unknown handler "a\\nb"',
     detail: "no handler with this name",
   },
@@ -190,7 +190,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: 'Did you mean "web__a"?',
   },
   "a circuit that waits for its own step": {
-    text: `circuit "web" {\n  hosts = { web1 = "10.0.0.1" }\n  depends_on = [«conn3x_file.web__a»]\n  ${goodStep("a", "when = host.facts.os != null")}\n}\n`,
+    text: `circuit "web" {\n  hosts = { web1 = "10.0.0.1" }\n  depends_on = [«conn3x_file.web__a»]\n  ${validStep("a", "when = host.facts.os != null")}\n}\n`,
     summary: "Dependency cycle",
     detail: "conn3x_file.web__a",
   },
@@ -245,7 +245,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: "Merge the blocks",
   },
   "facts in the login of a circuit": {
-    text: inCircuit(`  ssh {\n    user = «host.facts».os\n  }\n  ${goodStep("a")}`),
+    text: inCircuit(`  ssh {\n    user = «host.facts».os\n  }\n  ${validStep("a")}`),
     summary: '"host.facts" cannot be used to log in',
     detail: "after the login",
   },
@@ -261,7 +261,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "an attribute that an earlier step does not have, which runs once": {
     text: inCircuit(
-      `  ${goodStep("a", "    run_once = true")}\n  step "b" {\n    file {\n      path = step.a.«pth»\n    }\n  }`,
+      `  ${validStep("a", "    run_once = true")}\n  step "b" {\n    file {\n      path = step.a.«pth»\n    }\n  }`,
     ),
     summary: 'Unknown attribute "pth" of conn3x_file.web__a',
     detail: 'Did you mean "path"?',
@@ -282,46 +282,46 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: 'Did you mean "attempts"?',
   },
   "moved without where to": {
-    text: inCircuit(`  ${goodStep("a")}\n  «moved» {\n    from = step.b\n  }`),
+    text: inCircuit(`  ${validStep("a")}\n  «moved» {\n    from = step.b\n  }`),
     summary: 'Missing required argument "to" in "moved"',
     detail: "to = step.NAME",
   },
   "moved to a step that there is not": {
-    text: inCircuit(`  ${goodStep("config")}\n  moved {\n    from = step.b\n    to = «step.cnofig»\n  }`),
+    text: inCircuit(`  ${validStep("config")}\n  moved {\n    from = step.b\n    to = «step.cnofig»\n  }`),
     summary: 'Unknown step "cnofig"',
     detail: 'Did you mean "config"?',
   },
   "moved from a step that is still there": {
     text: inCircuit(
-      `  ${goodStep("a")}\n  ${goodStep("b")}\n  moved {\n    from = «step.a»\n    to = step.b\n  }`,
+      `  ${validStep("a")}\n  ${validStep("b")}\n  moved {\n    from = «step.a»\n    to = step.b\n  }`,
     ),
     summary: 'Step "a" is still declared',
     detail: "Remove either the moved block",
   },
   "moved from a step to a handler": {
     text: inCircuit(
-      `  ${goodStep("a", "notify = [handler.reload]")}\n  ${reload}\n  moved {\n    from = step.b\n    to = «handler.reload»\n  }`,
+      `  ${validStep("a", "notify = [handler.reload]")}\n  ${reload}\n  moved {\n    from = step.b\n    to = «handler.reload»\n  }`,
     ),
     summary: "Cannot move a step to a handler",
     detail: "two steps, handlers, modules, hosts or circuits",
   },
   "moved to another circuit": {
-    text: inCircuit(`  ${goodStep("a")}\n  moved {\n    from = circuit.old\n    to = «circuit.other»\n  }`),
+    text: inCircuit(`  ${validStep("a")}\n  moved {\n    from = circuit.old\n    to = «circuit.other»\n  }`),
     summary: 'Cannot move to another circuit "other"',
     detail: "to = circuit.web",
   },
   "moved from a circuit that is still there": {
-    text: `${inCircuit(`  ${goodStep("a")}\n  moved {\n    from = «circuit.old»\n    to = circuit.web\n  }`)}circuit "old" {\n  hosts = {}\n}\n`,
+    text: `${inCircuit(`  ${validStep("a")}\n  moved {\n    from = «circuit.old»\n    to = circuit.web\n  }`)}circuit "old" {\n  hosts = {}\n}\n`,
     summary: 'Circuit "old" is still declared',
     detail: "Remove either the moved block",
   },
   "moved from a host to a circuit": {
-    text: inCircuit(`  ${goodStep("a")}\n  moved {\n    from = host.web1\n    to = «circuit.web»\n  }`),
+    text: inCircuit(`  ${validStep("a")}\n  moved {\n    from = host.web1\n    to = «circuit.web»\n  }`),
     summary: "Cannot move a host to a circuit",
     detail: "two steps, handlers, modules, hosts or circuits",
   },
   "moved from another address": {
-    text: inCircuit(`  ${goodStep("a")}\n  moved {\n    from = «conn3x_file.web__b»\n    to = step.a\n  }`),
+    text: inCircuit(`  ${validStep("a")}\n  moved {\n    from = «conn3x_file.web__b»\n    to = step.a\n  }`),
     summary: 'Invalid "from" address',
     detail: "outside the circuit",
   },

@@ -2,10 +2,10 @@
  * What is wrong with `moved` blocks beside each other.
  */
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
-import { goodStep, inCircuit } from "./testing/marked.ts";
+import { inCircuit, validStep } from "./testing/marked.ts";
 
 const move = (from: string, to: string, word = "moved") => `${word} {\n  from = ${from}\n  to   = ${to}\n}\n`;
-const inWeb = (...moves: readonly string[]) => inCircuit([`  ${goodStep("a")}`, ...moves].join("\n  "));
+const inWeb = (...moves: readonly string[]) => inCircuit([`  ${validStep("a")}`, ...moves].join("\n  "));
 
 const cases: Readonly<Record<string, ErrorCase>> = {
   "the same twice": {

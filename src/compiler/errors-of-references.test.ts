@@ -4,13 +4,13 @@
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "./emit/hcl.ts";
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
-import { compileText, goodStep, inCircuit } from "./testing/marked.ts";
+import { compileText, inCircuit, validStep } from "./testing/marked.ts";
 
 /** A step with keys, one without, and one that refers to them. */
-const referring = (content: string, forEach = '{ a = 1, "b c" = 2 }') =>
+const circuitWithReference = (content: string, forEach = '{ a = 1, "b c" = 2 }') =>
   inCircuit(
-    `  ${goodStep("many", `    for_each = ${forEach}`)}
-  ${goodStep("one")}
+    `  ${validStep("many", `    for_each = ${forEach}`)}
+  ${validStep("one")}
   step "note" {
     file {
       path    = "/note"
@@ -21,17 +21,17 @@ const referring = (content: string, forEach = '{ a = 1, "b c" = 2 }') =>
 
 const cases: Readonly<Record<string, ErrorCase>> = {
   "a name that nothing has": {
-    text: referring("«hosts».web1"),
+    text: circuitWithReference("«hosts».web1"),
     summary: "Unknown variable",
     detail: 'There is no variable named "hosts". Did you mean "host"?',
   },
   "a text without quotes": {
-    text: referring("«debian»"),
+    text: circuitWithReference("«debian»"),
     summary: "Unknown variable",
     detail: 'If you meant a string, put it in quotes: "debian".',
   },
   "a misspelt type of resource": {
-    text: `${referring('"x"')}locals {\n  x = «conn3x_fil.web__one»["web1"].path\n}\n`,
+    text: `${circuitWithReference('"x"')}locals {\n  x = «conn3x_fil.web__one»["web1"].path\n}\n`,
     summary: 'Undeclared conn3x_fil "web__one"',
     detail: "Did you mean conn3x_file.web__one?",
   },
@@ -41,27 +41,27 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: "only in the steps and handlers of a circuit",
   },
   "an attribute of a step with keys, without a key": {
-    text: referring("step.many.«path»"),
+    text: circuitWithReference("step.many.«path»"),
     summary: 'Step "many" has no key "path"',
     detail: 'Use step.many["a"].path',
   },
   "a misspelt key": {
-    text: referring('step.many[«"b d"»].path'),
+    text: circuitWithReference('step.many[«"b d"»].path'),
     summary: 'Step "many" has no key "b d"',
     detail: 'Did you mean "b c"?',
   },
   "a number as a key of a list's elements": {
-    text: referring("step.many[«0»].path", 'toset(["a"])'),
+    text: circuitWithReference("step.many[«0»].path", 'toset(["a"])'),
     summary: 'Step "many" has no key "0"',
     detail: "Valid choices are: a.",
   },
   "a key of a step without keys": {
-    text: referring('step.one[«"a"»].path'),
+    text: circuitWithReference('step.one[«"a"»].path'),
     summary: 'Unexpected instance key for step "one"',
     detail: "a single instance on each host. Use step.one.NAME",
   },
   "the first of a step without keys": {
-    text: referring("step.one[«0»]"),
+    text: circuitWithReference("step.one[«0»]"),
     summary: 'Unexpected instance key for step "one"',
     detail: "a single instance on each host. Use step.one.NAME",
   },
@@ -78,23 +78,23 @@ describe("what is no mistake", () => {
     ["a for variable with any name", '[for hosts in ["x"] : hosts][0]'],
     ["a key with the name of something", "{ hosts = 1 }.hosts"],
   ])("is not reported: %s", (_, content) => {
-    expect(compileText(referring(content)).diagnostics).toEqual([]);
+    expect(compileText(circuitWithReference(content)).diagnostics).toEqual([]);
   });
 
   it("is not reported: any key where keys are not written out", () => {
-    const text = `${referring("step.many.path.path", "var.keys")}variable "keys" {\n}\n`;
+    const text = `${circuitWithReference("step.many.path.path", "var.keys")}variable "keys" {\n}\n`;
     expect(compileText(text).diagnostics).toEqual([]);
   });
 
   it("is not reported: settings that are named to be ignored", () => {
     const text = inCircuit(
-      `  ${goodStep("a", "    lifecycle {\n      ignore_changes = [mode, content]\n    }")}`,
+      `  ${validStep("a", "    lifecycle {\n      ignore_changes = [mode, content]\n    }")}`,
     );
     expect(compileText(text).diagnostics).toEqual([]);
   });
 
   it("is not reported: what dynamic blocks call their elements", () => {
-    const text = inCircuit(`  ssh = var.login\n  ${goodStep("a")}`);
+    const text = inCircuit(`  ssh = var.login\n  ${validStep("a")}`);
     const output = emitHcl(compileText(`${text}variable "login" {\n}\n`)).get("main.circuit.tf")!;
     expect(output).toContain('dynamic "bastion"');
     expect(compileText(output).diagnostics).toEqual([]);

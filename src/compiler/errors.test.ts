@@ -3,7 +3,7 @@ import { SourceFile } from "../diagnostics/source.ts";
 import { compileFiles } from "./testing/compile-files.ts";
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
 import { testKinds } from "./testing/kinds.ts";
-import { compileText, diagnose, goodStep, inCircuit } from "./testing/marked.ts";
+import { compileText, diagnose, inCircuit, validStep } from "./testing/marked.ts";
 
 const reload = 'handler "reload" {\n    service {\n      name = "nginx"\n      action = "reload"\n    }\n  }';
 const step = (content: string) => inCircuit(`  step "a" {\n${content}\n  }`);
@@ -47,13 +47,13 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: "main.circuit.hcl:1",
   },
   "two steps of one name": {
-    text: inCircuit(`  ${goodStep("a")}\n  ${goodStep("a").replace('"a"', '«"a"»')}`),
+    text: inCircuit(`  ${validStep("a")}\n  ${validStep("a").replace('"a"', '«"a"»')}`),
     summary: 'Duplicate step "a"',
     detail: "main.circuit.hcl:3",
   },
   "two handlers of one name": {
     text: inCircuit(
-      `  ${goodStep("a", "notify = [handler.reload]")}\n  ${reload}\n  ${reload.replace('"reload"', '«"reload"»')}`,
+      `  ${validStep("a", "notify = [handler.reload]")}\n  ${reload}\n  ${reload.replace('"reload"', '«"reload"»')}`,
     ),
     summary: 'Duplicate handler "reload"',
     detail: "main.circuit.hcl:9",
@@ -185,21 +185,21 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "an unknown kind of handler": {
     text: inCircuit(
-      `  ${goodStep("a", "notify = [handler.h]")}\n  handler "h" {\n    «servce» {\n    }\n  }`,
+      `  ${validStep("a", "notify = [handler.h]")}\n  handler "h" {\n    «servce» {\n    }\n  }`,
     ),
     summary: 'Unknown handler kind "servce"',
     detail: 'Did you mean "service"?',
   },
   "depends_on in a handler": {
     text: inCircuit(
-      `  ${goodStep("a", "notify = [handler.reload]")}\n  ${reload.replace("service {", "«depends_on» = []\n    service {")}`,
+      `  ${validStep("a", "notify = [handler.reload]")}\n  ${reload.replace("service {", "«depends_on» = []\n    service {")}`,
     ),
     summary: 'Unknown argument "depends_on"',
     detail: "runs after all steps",
   },
   "triggers in a handler": {
     text: inCircuit(
-      `  ${goodStep("a", "notify = [handler.reload]")}\n  ${reload.replace("name =", "«triggers» = []\n      name =")}`,
+      `  ${validStep("a", "notify = [handler.reload]")}\n  ${reload.replace("name =", "«triggers» = []\n      name =")}`,
     ),
     summary: 'Misplaced setting "triggers"',
     detail: "triggered by the steps that notify it",
@@ -287,35 +287,35 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: 'Use "host" to refer to the current host',
   },
   "notify that is no list": {
-    text: inCircuit(`  ${goodStep("a", "notify = «handler.reload»")}\n  ${reload}`),
+    text: inCircuit(`  ${validStep("a", "notify = «handler.reload»")}\n  ${reload}`),
     summary: '"notify" must be a list',
     detail: "notify = [handler.reload]",
   },
   "notify of something else": {
     text: inCircuit(
-      `  ${goodStep("a", "notify = [handler.reload, «var.x»]")}\n  ${reload}\n}\nvariable "x" {`,
+      `  ${validStep("a", "notify = [handler.reload, «var.x»]")}\n  ${reload}\n}\nvariable "x" {`,
     ),
     summary: 'Invalid handler reference in "notify"',
     detail: "handler.reload",
   },
   "an unknown handler": {
-    text: inCircuit(`  ${goodStep("a", "notify = [«handler.relaod»]")}\n  ${reload}`),
+    text: inCircuit(`  ${validStep("a", "notify = [«handler.relaod»]")}\n  ${reload}`),
     summary: 'Unknown handler "relaod"',
     detail: 'Did you mean "reload"?',
   },
   "an unknown handler as a string": {
-    text: inCircuit(`  ${goodStep("a", 'notify = [«"x"»]')}`),
+    text: inCircuit(`  ${validStep("a", 'notify = [«"x"»]')}`),
     summary: 'Unknown handler "x"',
     detail: "None are available.",
   },
   "a handler notified twice": {
-    text: inCircuit(`  ${goodStep("a", 'notify = [handler.reload, «"reload"»]')}\n  ${reload}`),
+    text: inCircuit(`  ${validStep("a", 'notify = [handler.reload, «"reload"»]')}\n  ${reload}`),
     summary: 'Duplicate notification of handler "reload"',
     detail: "runs once",
     severity: "warning",
   },
   "a handler that nothing notifies": {
-    text: inCircuit(`  ${goodStep("a")}\n  ${reload.replace('"reload"', '«"reload"»')}`),
+    text: inCircuit(`  ${validStep("a")}\n  ${reload.replace('"reload"', '«"reload"»')}`),
     summary: 'Unused handler "reload"',
     detail: "The handler never runs, because no step or module notifies it. Add notify = [handler.reload]",
     severity: "warning",
@@ -332,14 +332,14 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "an unknown step": {
     text: inCircuit(
-      `  ${goodStep("config")}\n  step "b" {\n    file {\n      path = step.«cnofig».path\n    }\n  }`,
+      `  ${validStep("config")}\n  step "b" {\n    file {\n      path = step.«cnofig».path\n    }\n  }`,
     ),
     summary: 'Unknown step "cnofig"',
     detail: 'Did you mean "config"?',
   },
   "a later step": {
     text: inCircuit(
-      `  step "b" {\n    file {\n      path = step.«config».path\n    }\n  }\n  ${goodStep("config")}`,
+      `  step "b" {\n    file {\n      path = step.«config».path\n    }\n  }\n  ${validStep("config")}`,
     ),
     summary: 'Reference to later step "config"',
     detail: 'Step "b" may refer to earlier steps only',
@@ -436,13 +436,13 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "depends_on of a handler": {
     text: inCircuit(
-      `  ${goodStep("a", "notify = [«handler.reload»]\ndepends_on = [handler.reload]")}\n  ${reload}`,
+      `  ${validStep("a", "notify = [«handler.reload»]\ndepends_on = [handler.reload]")}\n  ${reload}`,
     ),
     summary: 'Dependency cycle between "a" and handler "reload"',
     detail: "second handler",
   },
   "depends_on of a later step": {
-    text: inCircuit(`  ${goodStep("a", "depends_on = [«step.b»]")}\n  ${goodStep("b")}`),
+    text: inCircuit(`  ${validStep("a", "depends_on = [«step.b»]")}\n  ${validStep("b")}`),
     summary: 'Invalid dependency on "step.b"',
     detail: "Only later steps",
   },
@@ -458,7 +458,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "a reference to a later step by its compiled name": {
     text: inCircuit(
-      `  step "a" {\n    file {\n      path = «conn3x_file.web__b»[host.name].path\n    }\n  }\n  ${goodStep("b")}`,
+      `  step "a" {\n    file {\n      path = «conn3x_file.web__b»[host.name].path\n    }\n  }\n  ${validStep("b")}`,
     ),
     summary: "Dependency cycle",
     detail: "conn3x_file.web__a depends on conn3x_file.web__b depends on conn3x_file.web__a",
@@ -474,7 +474,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: "main.circuit.hcl:2",
   },
   "a resource with the name of a step's": {
-    text: `${inCircuit(`  ${goodStep("a")}`)}«resource "conn3x_file" "web__a"» {\n  path = "/x"\n}\n`,
+    text: `${inCircuit(`  ${validStep("a")}`)}«resource "conn3x_file" "web__a"» {\n  path = "/x"\n}\n`,
     summary: 'Duplicate resource "conn3x_file.web__a"',
     detail: "main.circuit.hcl:3",
   },
@@ -489,7 +489,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: 'Did you mean "path"?',
   },
   "a local value that is not declared, in the login of all steps": {
-    text: inCircuit(`  ssh {\n    user = «local.user»\n  }\n  ${goodStep("a")}\n  ${goodStep("b")}`),
+    text: inCircuit(`  ssh {\n    user = «local.user»\n  }\n  ${validStep("a")}\n  ${validStep("b")}`),
     summary: 'Undeclared local value "user"',
     detail: "None are available.",
   },
@@ -500,20 +500,20 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   },
   "an attribute that the kind of an earlier step does not have": {
     text: inCircuit(
-      `  ${goodStep("a")}\n  step "b" {\n    file {\n      path = step.a.«revison»\n    }\n  }`,
+      `  ${validStep("a")}\n  step "b" {\n    file {\n      path = step.a.«revison»\n    }\n  }`,
     ),
     summary: 'Unknown attribute "revison" of conn3x_file.web__a',
     detail: 'Did you mean "revision"?',
   },
   "an attribute that an earlier step with keys does not have": {
     text: inCircuit(
-      `  ${goodStep("a", '    for_each = toset(["x"])')}\n  step "b" {\n    file {\n      path = step.a["x"].«pth»\n    }\n  }`,
+      `  ${validStep("a", '    for_each = toset(["x"])')}\n  step "b" {\n    file {\n      path = step.a["x"].«pth»\n    }\n  }`,
     ),
     summary: 'Unknown attribute "pth" of conn3x_file.web__a',
     detail: 'Did you mean "path"?',
   },
   "a compiled name without a host": {
-    text: `${inCircuit(`  ${goodStep("a")}`)}output "x" {\n  value = «conn3x_file.web__a.path»\n}\n`,
+    text: `${inCircuit(`  ${validStep("a")}`)}output "x" {\n  value = «conn3x_file.web__a.path»\n}\n`,
     summary: "Missing instance key for conn3x_file.web__a",
     detail: "conn3x_file.web__a[host.name].path",
   },
@@ -576,7 +576,7 @@ describe("several errors at once", () => {
 
   it("but not where what was not understood may declare them", () => {
     const uses = inCircuit(
-      `  ${goodStep("a", "when = var.x && conn3x_file.web__b[host.name].path != null")}`,
+      `  ${validStep("a", "when = var.x && conn3x_file.web__b[host.name].path != null")}`,
     );
     expect(summaries(`varible "x" {\n}\n${uses}`)).toEqual(['Unknown block "varible"']);
     const text = `variable "x" {\n}\n${uses.replace(/\}\n$/, '  step "b" {\n    fil {\n    }\n  }\n}\n')}`;
@@ -584,7 +584,7 @@ describe("several errors at once", () => {
   });
 
   it("a file that cannot be understood does not hide what is wrong in the others", () => {
-    const other = `circuit "two" {\n  hosts = { a = "b" }\n  depends_on = [circuit.three]\n  ${goodStep("a", "when = var.y")}\n  nonsense = 1\n}\n`;
+    const other = `circuit "two" {\n  hosts = { a = "b" }\n  depends_on = [circuit.three]\n  ${validStep("a", "when = var.y")}\n  nonsense = 1\n}\n`;
     expect(summaries('variable "y" {\n', other)).toEqual([
       expect.stringContaining("brace"),
       'Unknown argument "nonsense"',

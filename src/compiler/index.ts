@@ -13,7 +13,7 @@ export type {
   Condition,
   Configuration,
   Import,
-  Lost,
+  SkippedDeclarations,
   ModuleCall,
   Moved,
   NamedExpression,
@@ -28,35 +28,35 @@ export { checkReadyMade, readyMadeDirectory, readyMadeNames } from "./source/mod
 // Output for OpenTofu and Terraform, as HCL or JSON files.
 export { emitHcl, providerSource } from "./emit/hcl.ts";
 export { emitJson } from "./emit/json.ts";
-export { allDirectories, type DirectoryOutputs, emitTree } from "./emit/tree.ts";
-export { readHeader, withSourceIn } from "./outputs/generated.ts";
-export { removeLeftOutputs } from "./outputs/left-outputs.ts";
+export { collectConfigurations, type DirectoryOutputs, emitTree } from "./emit/tree.ts";
+export { readHeader, relocateHeaderSource } from "./outputs/generated.ts";
+export { removeOrphanedOutputs } from "./outputs/left-outputs.ts";
 export { type FileAction, type OutputPlan, planOutputs } from "./outputs/outputs.ts";
 export { checkOutputs, writeOutputs } from "./outputs/write-outputs.ts";
-export { embeddedOnly, noEffectWithEngines } from "./source/embedded-only.ts";
+export { findEmbeddedOnlyFeatures, findSettingsIgnoredByExternalEngines } from "./source/embedded-only.ts";
 
 // Helpers over the model that the engine needs to evaluate it.
-export { readAddress } from "./address.ts";
-export { failedWhenText, isGenerated, whenVariable } from "./calls/interface.ts";
-export { isLost } from "./check/references.ts";
-export { readDynamic, typeOfBlocks } from "./declare/dynamic-block.ts";
-export { fileAndLine } from "./declare/labels.ts";
+export { parseAddress } from "./address.ts";
+export { failedWhenPlaceholder, isGeneratedName, whenVariable } from "./calls/interface.ts";
+export { mayBeSkippedDeclaration } from "./check/references.ts";
+export { readDynamicBlock, getEffectiveBlockType } from "./declare/dynamic-block.ts";
+export { formatFileAndLine } from "./declare/labels.ts";
 export { literalKey, literalString } from "./hosts/literal.ts";
-export { expressionsOf } from "./lower/expressions.ts";
-export { expressionsIn } from "./lower/expressions.ts";
+export { collectResourceExpressions } from "./lower/expressions.ts";
+export { collectBodyExpressions } from "./lower/expressions.ts";
 export { rewriteBody, rewriteExpression, visitExpression } from "./lower/rewrite.ts";
-export { byOwnKeyRoot, onHostRoot } from "./lower/step-instances.ts";
-export { hostsLocalName, givenHostsLocalName, isHostsLocalName, splitResourceName } from "./names.ts";
+export { runOnceInstancesRoot, instancesOnHostRoot } from "./lower/step-instances.ts";
+export { hostsLocalName, inheritedHostsLocalName, isHostsLocalName, splitResourceName } from "./names.ts";
 
 // The JSON syntax, for programs that write configurations.
 export { BlockTree } from "./emit/json-body.ts";
-export { expressionJson, sourceJson } from "./emit/json-expression.ts";
-export { attributeForm } from "./json/forms.ts";
+export { expressionToJson, referenceToJson } from "./emit/json-expression.ts";
+export { getAttributeForm } from "./json/forms.ts";
 export { resourceName } from "./names.ts";
 
 // JSON with positions, for files with values.
-export { setTwice } from "./json/body.ts";
-export { nativeText } from "./json/tree.ts";
+export { duplicateAttributeError } from "./json/body.ts";
+export { toNativeSyntax } from "./json/tree.ts";
 export { parseJson } from "./json/parse.ts";
-export { requiredVersionProblem } from "./source/required-version.ts";
+export { checkRequiredVersion } from "./source/required-version.ts";
 export { isOverride } from "./source/source-set.ts";

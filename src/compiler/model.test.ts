@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { compileText, goodStep, inCircuit } from "./testing/marked.ts";
+import { compileText, inCircuit, validStep } from "./testing/marked.ts";
 
 const reload = 'handler "reload" {\n    service {\n      name = "nginx"\n      action = "reload"\n    }\n  }';
 
@@ -74,7 +74,7 @@ removed {
 
   it("has the moves of a circuit's members among the others", () => {
     const { moved, circuits } = compileText(
-      inCircuit(`  ${goodStep("a")}\n  moved {\n    from = step.b\n    to = step.a\n  }`),
+      inCircuit(`  ${validStep("a")}\n  moved {\n    from = step.b\n    to = step.a\n  }`),
     );
     expect(moved).toMatchObject([
       { from: { resource: { name: "web__b" } }, to: { resource: resource("conn3x_file", "web__a") } },
@@ -100,7 +100,7 @@ describe("what a configuration says of circuits", () => {
   });
 
   it("has the usual ways where nothing is said", () => {
-    const { circuits } = compileText(inCircuit(`  ${goodStep("a")}`));
+    const { circuits } = compileText(inCircuit(`  ${validStep("a")}`));
     expect(circuits[0]).toMatchObject({
       order: "step",
       onFailure: "host",
@@ -112,7 +112,7 @@ describe("what a configuration says of circuits", () => {
 
   it("names the resource of a circuit's facts, which is where they are asked for", () => {
     const { circuits, resources } = compileText(
-      inCircuit(`  ${goodStep("a", "    when = host.facts.os == 1")}`),
+      inCircuit(`  ${validStep("a", "    when = host.facts.os == 1")}`),
     );
     expect(circuits[0]!.facts).toBe("conn3x_facts.web__facts");
     expect(resources.map(({ address, dependsOn }) => [address, dependsOn])).toEqual([
@@ -124,7 +124,7 @@ describe("what a configuration says of circuits", () => {
   it("says of a resource what its step does differently", () => {
     const { resources } = compileText(
       inCircuit(
-        `  ${goodStep("a", "    run_once = true\n    ignore_errors = host.vars.x\n    retries {\n      attempts = 3\n    }\n    notify = [handler.reload]")}\n  ${reload}`,
+        `  ${validStep("a", "    run_once = true\n    ignore_errors = host.vars.x\n    retries {\n      attempts = 3\n    }\n    notify = [handler.reload]")}\n  ${reload}`,
       ),
     );
     expect(resources.map(({ origin }) => origin)).toMatchObject([

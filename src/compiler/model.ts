@@ -6,9 +6,9 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import type { Comment } from "../lang/hcl/parse/parse.ts";
 import type { Attribute, Block, Body, Expression } from "../lang/hcl/tree.ts";
-import type { Allowance, AnalyzerBlock, Annotated } from "./analyzer-model.ts";
+import type { Allowance, AnalyzerAnnotations, AnalyzerBlock } from "./analyzer-model.ts";
 
-export type { Allowance, AnalyzerBlock, Annotated };
+export type { Allowance, AnalyzerAnnotations, AnalyzerBlock };
 
 export interface Configuration {
   /** The directory as the user named it; `path.module` of the root module. */
@@ -44,18 +44,18 @@ export interface Configuration {
   /** Ranges, also in its modules, that were not understood after syntax errors: nothing more is reported about them. */
   readonly gaps?: readonly SourceRange[];
   /** Declarations that were not understood, which was reported. Absent: none. */
-  readonly lost?: Lost;
+  readonly lost?: SkippedDeclarations;
 }
 
-export interface Lost {
+export interface SkippedDeclarations {
   /** What blocks with unknown names would declare. */
-  readonly blocks: ReadonlySet<LostBlock>;
+  readonly blocks: ReadonlySet<SkippedBlockCategory>;
   /** Names of resources, of any type, that members of circuits would become, or that may lack something. */
   readonly members: ReadonlySet<string>;
 }
 
 /** `anything` for a block of an unknown type. */
-export type LostBlock = "variable" | "local" | "module" | "resource" | "anything";
+export type SkippedBlockCategory = "variable" | "local" | "module" | "resource" | "anything";
 
 export interface ParsedFile {
   readonly file: SourceFile;
@@ -63,7 +63,7 @@ export interface ParsedFile {
   readonly comments: readonly Comment[];
 }
 
-export interface Circuit extends Annotated {
+export interface Circuit extends AnalyzerAnnotations {
   readonly name: string;
   readonly range: SourceRange;
   /** As written: addresses, or objects with settings. The local value has them in a uniform form. */
@@ -146,7 +146,7 @@ export interface Resource {
   readonly range: SourceRange;
 }
 
-export interface ResourceOrigin extends Annotated {
+export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly circuit: string;
   readonly member: string;
   readonly role: "step" | "handler";
@@ -197,7 +197,7 @@ export interface ModuleCall {
 }
 
 /** The `module` block in a circuit that a call was compiled from. */
-export interface CallOrigin extends Pick<Annotated, "allowances"> {
+export interface CallOrigin extends Pick<AnalyzerAnnotations, "allowances"> {
   readonly circuit: string;
   /** As written: `nginx`. */
   readonly name: string;

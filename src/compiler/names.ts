@@ -25,7 +25,7 @@ export const factsType = "conn3x_facts";
 export const hostsLocalName = (circuit: string): string => `conn3x_${circuit}_hosts`;
 
 /** Name of the local value with all hosts that a module is given by the circuit that calls it. */
-export const givenHostsLocalName = "conn3x_hosts";
+export const inheritedHostsLocalName = "conn3x_hosts";
 
 /** Whether a local value's name is one of these two. */
 export const isHostsLocalName = (name: string): boolean => /^conn3x_(.+_)?hosts$/.test(name);
@@ -36,7 +36,7 @@ export const isHostsLocalName = (name: string): boolean => /^conn3x_(.+_)?hosts$
  * `CIRCUIT__MEMBER` must be unambiguous to split: so no name contains a double underscore, and that of a circuit does not
  * end with one.
  */
-export function nameProblem(
+export function validateName(
   role: "circuit" | "step" | "handler" | "module",
   name: string,
   range: SourceRange,

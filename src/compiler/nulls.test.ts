@@ -3,7 +3,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "./emit/hcl.ts";
-import { compileText, goodStep, inCircuit } from "./testing/marked.ts";
+import { compileText, inCircuit, validStep } from "./testing/marked.ts";
 
 const body = (text: string): string | undefined => {
   const configuration = compileText(text);
@@ -21,8 +21,8 @@ describe("null is as if it was not written", () => {
   it.each(["when", "on_remove", "run_once", "run_on", "notify", "ignore_errors", "depends_on", "ssh"])(
     "%s of a step",
     (name) => {
-      expect(body(inCircuit(`  ${goodStep("a", `    ${name} = (null)`)}`))).toBe(
-        body(inCircuit(`  ${goodStep("a")}`)),
+      expect(body(inCircuit(`  ${validStep("a", `    ${name} = (null)`)}`))).toBe(
+        body(inCircuit(`  ${validStep("a")}`)),
       );
     },
   );
@@ -30,14 +30,14 @@ describe("null is as if it was not written", () => {
   it.each(["ssh", "depends_on", "order", "on_failure", "on_host_gone", "on_unreachable"])(
     "%s of a circuit",
     (name) => {
-      expect(body(inCircuit(`  ${goodStep("a")}\n  ${name} = null`))).toBe(
-        body(inCircuit(`  ${goodStep("a")}`)),
+      expect(body(inCircuit(`  ${validStep("a")}\n  ${name} = null`))).toBe(
+        body(inCircuit(`  ${validStep("a")}`)),
       );
     },
   );
 
   it("ssh of a handler", () => {
-    const step = goodStep("a", "    notify = [handler.reload]");
+    const step = validStep("a", "    notify = [handler.reload]");
     const without = inCircuit(`  ${step}\n  ${handler}`);
     expect(body(without.replace("service {", "ssh = null\n    service {"))).toBe(body(without));
   });
@@ -54,7 +54,7 @@ describe("null is as if it was not written", () => {
 
   it("in retries", () => {
     const text = inCircuit(
-      `  ${goodStep("a", "    retries {\n      attempts = null\n      interval = null\n    }")}`,
+      `  ${validStep("a", "    retries {\n      attempts = null\n      interval = null\n    }")}`,
     );
     expect(compileText(text).diagnostics).toEqual([]);
     expect(compileText(text).resources[0]!.origin!.retries).toEqual({

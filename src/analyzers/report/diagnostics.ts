@@ -1,7 +1,7 @@
 /**
  * @module Findings as the warnings and errors of a run.
  */
-import { fileAndLine } from "../../compiler/index.ts";
+import { formatFileAndLine } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { sameOn } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
@@ -38,4 +38,5 @@ function diagnosticOf({
   };
 }
 
-const withoutExcerpt = (range: SourceRange, message: string): string => `${fileAndLine(range)}: ${message}`;
+const withoutExcerpt = (range: SourceRange, message: string): string =>
+  `${formatFileAndLine(range)}: ${message}`;

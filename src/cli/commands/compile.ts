@@ -5,20 +5,20 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import {
-  allDirectories,
   type Configuration,
   checkOutputs,
+  collectConfigurations,
   type DirectoryOutputs,
-  embeddedOnly,
   emitHcl,
   emitJson,
   emitTree,
   type FileAction,
+  findEmbeddedOnlyFeatures,
   loadConfiguration,
   type OutputPlan,
   planOutputs,
-  removeLeftOutputs,
-  withSourceIn,
+  relocateHeaderSource,
+  removeOrphanedOutputs,
   writeOutputs,
 } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
@@ -41,7 +41,7 @@ export async function runCompile({ terminal, options }: Context<CompileOption>):
   const ofHosts = problemsWithHosts(configuration);
   terminal.report(ofHosts);
   if (hasErrors(ofHosts)) return 1;
-  terminal.report(allDirectories(configuration).flatMap(embeddedOnly));
+  terminal.report(collectConfigurations(configuration).flatMap(findEmbeddedOnlyFeatures));
 
   const check = options.flag("check");
   const base = options.value("out") ?? ".";
@@ -59,7 +59,7 @@ export async function runCompile({ terminal, options }: Context<CompileOption>):
   const compiled = new Set(outputs.map(({ directory }) => directory));
   // A directory without a configuration may be anything: a home.
   const left =
-    base === "." && configuration.files.length > 0 ? await removeLeftOutputs(base, compiled, check) : [];
+    base === "." && configuration.files.length > 0 ? await removeOrphanedOutputs(base, compiled, check) : [];
   for (const one of left) report(one, one.directory);
   if (!failed && !changed) terminal.out(upToDate(outputs.reduce((sum, one) => sum + one.outputs.size, 0)));
   return failed || (check && changed) ? 1 : 0;
@@ -67,7 +67,7 @@ export async function runCompile({ terminal, options }: Context<CompileOption>):
 
 /** As far as the text says what they are: what variables will be is not known when compiling, but for their defaults. */
 function problemsWithHosts(configuration: Configuration): readonly Diagnostic[] {
-  if (allDirectories(configuration).every(({ circuits }) => circuits.length === 0)) return [];
+  if (collectConfigurations(configuration).every(({ circuits }) => circuits.length === 0)) return [];
   // Sessions that nobody asks anything open no connection.
   const provider = createProvider({ sessions: createSessionPool() });
   return validateHosts({ configuration, provider, variables: [] });
@@ -99,7 +99,7 @@ async function putOutputs(
   const written = new Map(
     [...outputs].map(([name, text]) => [
       name,
-      base === "." ? text : withSourceIn(relative(target, directory), text),
+      base === "." ? text : relocateHeaderSource(relative(target, directory), text),
     ]),
   );
   const obstacle = base !== "." && directory.startsWith("..") ? outside(directory, base) : undefined;

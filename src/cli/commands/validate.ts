@@ -2,7 +2,7 @@
  * @module `conn3x validate`
  */
 
-import { allDirectories, loadConfiguration } from "../../compiler/index.ts";
+import { collectConfigurations, loadConfiguration } from "../../compiler/index.ts";
 import { hasErrors, inFileOrder } from "../../diagnostics/diagnostic.ts";
 import { validateJson } from "../../diagnostics/json.ts";
 import { kinds } from "../../resources/index.ts";
@@ -22,7 +22,7 @@ export async function runValidate({ terminal, options, engine }: Context<Validat
   // Warnings about SSH settings are dropped, because the output may have to be a single JSON document.
   const connect = connector(terminal, () => undefined);
   const found = await engine.validate({ configuration, variables, connect });
-  const files = allDirectories(configuration).flatMap((one) => one.files);
+  const files = collectConfigurations(configuration).flatMap((one) => one.files);
   const diagnostics = inFileOrder([...configuration.diagnostics, ...variables.diagnostics, ...found], files);
   const valid = !hasErrors(diagnostics);
   if (options.flag("json")) {

@@ -2,7 +2,7 @@
  * @module A file with values of variables, in its native form (`terraform.tfvars`) or in JSON.
  * Source: https://opentofu.org/docs/language/values/variables/#variable-definitions-tfvars-files
  */
-import { nativeText, parseJson, setTwice } from "../../compiler/index.ts";
+import { duplicateAttributeError, parseJson, toNativeSyntax } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { sourceFrom, unreadable } from "../../diagnostics/source-bytes.ts";
@@ -81,10 +81,10 @@ function fromJson(file: SourceFile): ReadVariables {
     const name = key.value;
     // As everywhere in HCL's JSON: a comment.
     if (name === "//") continue;
-    if (inputs.has(name)) diagnostics.push(setTwice(key));
+    if (inputs.has(name)) diagnostics.push(duplicateAttributeError(key));
     inputs.set(name, {
       name,
-      text: nativeText(value),
+      text: toNativeSyntax(value),
       form: "expression",
       source: file.name,
       range: { file, start: value.start, end: value.end },

@@ -1,7 +1,7 @@
 /**
  * @module Ready-made circuits as text for a terminal.
  */
-import { type Configuration, isGenerated, type Variable } from "../../compiler/index.ts";
+import { type Configuration, isGeneratedName, type Variable } from "../../compiler/index.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { entry, summaryList } from "./kind-text.ts";
 
@@ -15,7 +15,7 @@ export const circuitList = (pages: readonly (readonly [string, string])[], width
 /** Its page, then its variables and outputs. */
 export function circuitText(page: string, { variables, outputs }: Configuration, width: number): string {
   const own = <T extends { readonly name: string }>(all: ReadonlyMap<string, T>) =>
-    [...all.values()].filter(({ name }) => !isGenerated(name));
+    [...all.values()].filter(({ name }) => !isGeneratedName(name));
   return [
     page,
     "\n## Variables\n\n",

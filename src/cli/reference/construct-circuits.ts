@@ -2,7 +2,7 @@
  * @module The ready-made circuits for `conn3x/constructs` in TypeScript, made from their variables and outputs.
  */
 import {
-  isGenerated,
+  isGeneratedName,
   loadConfiguration,
   readyMadeDirectory,
   readyMadeNames,
@@ -24,7 +24,7 @@ export async function constructCircuits(form: Form): Promise<string> {
 /** Outputs declare no types. */
 async function circuitProperty(name: string): Promise<string> {
   const { variables, outputs } = await loadConfiguration(readyMadeDirectory(name), { kinds });
-  const isOwn = (one: { readonly name: string }) => !isGenerated(one.name);
+  const isOwn = (one: { readonly name: string }) => !isGeneratedName(one.name);
   const given = [...variables.values()].filter(isOwn).map(variableProperty);
   const returned = [...outputs.values()]
     .filter(isOwn)

@@ -10,20 +10,24 @@ import type { CallDeclaration, CircuitDeclaration } from "../declare/declaration
 import { type Builder, buildAt } from "../lower/build.ts";
 import { resolveExpression } from "../lower/resolve.ts";
 import { rewriteExpression } from "../lower/rewrite.ts";
-import { foreignHost, membersBefore, type Scope } from "../lower/scope.ts";
+import { findMembersBefore, generatedHostVariable, type Scope } from "../lower/scope.ts";
 import { resourceName } from "../names.ts";
 import { hostNameVariable } from "./interface.ts";
 
 /** For an expression inside a generated `for` over the hosts. */
-export function callScope(call: CallDeclaration, circuit: CircuitDeclaration, facts: Scope["facts"]): Scope {
-  const host = (build: Builder) => build.path(foreignHost);
+export function createCallScope(
+  call: CallDeclaration,
+  circuit: CircuitDeclaration,
+  facts: Scope["facts"],
+): Scope {
+  const host = (build: Builder) => build.path(generatedHostVariable);
   const hostName = (build: Builder) => build.path(hostNameVariable);
   return {
     circuit,
     where: `module "${call.name}"`,
-    ...membersBefore(call, circuit),
+    ...findMembersBefore(call, circuit),
     facts,
-    carrier: foreignHost,
+    carrier: generatedHostVariable,
     host,
     hostName,
     each:
@@ -45,13 +49,15 @@ export function resolveForAllHosts(
   circuit: CircuitDeclaration,
   report: Report,
 ): Expression {
-  const scope = callScope(call, circuit, (build) => build.broken());
+  const scope = createCallScope(call, circuit, (build) => build.broken());
   const hasEach = call.forEach !== undefined && argument !== "for_each";
   const checked = rewriteExpression(expression, (node, hidden) => {
     const root = node.kind === "attributeAccess" ? node.object : node;
     if (root.kind !== "variable" || hidden.has(root.name)) return undefined;
     const problem =
-      root.name === "each" && !hasEach ? noEach(node) : differsByHost(root.name, node, argument, scope);
+      root.name === "each" && !hasEach
+        ? eachUnavailableError(node)
+        : checkPerHostReference(root.name, node, argument, scope);
     if (problem === undefined) return undefined;
     report(problem);
     return buildAt(node).broken();
@@ -59,7 +65,7 @@ export function resolveForAllHosts(
   return resolveExpression(checked, scope, report);
 }
 
-const noEach = (range: Expression): Diagnostic =>
+const eachUnavailableError = (range: Expression): Diagnostic =>
   errorDiagnostic(
     "reference-not-allowed",
     '"each" cannot be used here',
@@ -69,30 +75,30 @@ const noEach = (range: Expression): Diagnostic =>
     },
   );
 
-function differsByHost(
+function checkPerHostReference(
   root: string,
   node: Expression,
   argument: string,
   { circuit, steps }: Scope,
 ): Diagnostic | undefined {
-  const problem = (what: string, advice: string) =>
+  const problem = (reference: string, advice: string) =>
     errorDiagnostic(
       "reference-not-allowed",
-      `"${what}" cannot be used in ${argument === "for_each" ? "the for_each" : "a variable"} of a module`,
+      `"${reference}" cannot be used in ${argument === "for_each" ? "the for_each" : "a variable"} of a module`,
       `A module is called once for all hosts, so this value cannot differ between hosts. ${argument === "for_each" ? 'List the keys for all hosts in for_each, and filter them with "when", which can refer to both host and each.' : advice}`,
       { range: node },
     );
-  const lookUp = `var.${argument}[host.name]`;
+  const lookupExample = `var.${argument}[host.name]`;
   if (root === "host")
     return problem(
       "host",
-      `Refer to host in the steps of the module, or pass a map keyed by host name and use ${lookUp} in the module.`,
+      `Refer to host in the steps of the module, or pass a map keyed by host name and use ${lookupExample} in the module.`,
     );
   const step = root === "step" && node.kind === "attributeAccess" ? steps.get(node.name) : undefined;
   if (step?.kind === undefined || step.runOnce) return undefined;
   const resource = `${step.kind.type}.${resourceName(circuit.name, step.name)}`;
   return problem(
     `step.${step.name}`,
-    `Pass a map keyed by host name, such as { for name, one in ${resource} : name => one.revision }, and use ${lookUp} in the module.`,
+    `Pass a map keyed by host name, such as { for name, one in ${resource} : name => one.revision }, and use ${lookupExample} in the module.`,
   );
 }

@@ -9,30 +9,30 @@ import type { CircuitDeclaration } from "../declare/declaration.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import type { NamedExpression, Output, Variable } from "../model.ts";
-import { givenHostsLocalName } from "../names.ts";
-import { changesOn } from "./changes.ts";
+import { inheritedHostsLocalName } from "../names.ts";
+import { buildCircuitChanges } from "./changes.ts";
 import { callVariable, changesOutput, hostNameVariable, whenVariable } from "./interface.ts";
 
-export interface CalledSide {
+export interface ModuleInterface {
   readonly variables: readonly Variable[];
   readonly locals: readonly NamedExpression[];
   readonly outputs: readonly Output[];
 }
 
 /** The generated declarations of a directory; none where all of its circuits have hosts. */
-export function calledSide(circuits: readonly CircuitDeclaration[]): CalledSide {
+export function generateModuleInterface(circuits: readonly CircuitDeclaration[]): ModuleInterface {
   const called = circuits.filter(({ isCalled }) => isCalled);
   const [first] = called;
   if (first === undefined) return { variables: [], locals: [], outputs: [] };
   const range = first.block.header;
   const build = buildAt(range);
   const plain = { sensitive: false, ephemeral: false, range };
-  const variable = (name: string, description: string, uncalled: Expression): Variable => ({
+  const variable = (name: string, description: string, defaultValue: Expression): Variable => ({
     ...plain,
     name,
     description,
     type: undefined,
-    default: uncalled,
+    default: defaultValue,
     nullable: true,
     validations: [],
   });
@@ -57,15 +57,15 @@ export function calledSide(circuits: readonly CircuitDeclaration[]): CalledSide 
         build.object({}),
       ),
     ],
-    locals: [{ name: givenHostsLocalName, expression: givenHosts(build), range }],
-    outputs: [{ ...plain, name: changesOutput, description, expression: changesByHost(called, build) }],
+    locals: [{ name: inheritedHostsLocalName, expression: buildInheritedHosts(build), range }],
+    outputs: [{ ...plain, name: changesOutput, description, expression: buildChangesByHost(called, build) }],
   };
 }
 
 /** The given hosts with every setting in their logins: null where no caller sets it. */
-function givenHosts(build: Builder): Expression {
+function buildInheritedHosts(build: Builder): Expression {
   const unset = build.object({
-    ...Object.fromEntries([...plainSettings, "login"].map((name) => [name, build.nothing()])),
+    ...Object.fromEntries([...plainSettings, "login"].map((name) => [name, build.nullValue()])),
     bastion: build.tuple([]),
   });
   const ssh = build.call("merge", unset, build.path("host", "ssh"));
@@ -79,13 +79,13 @@ function givenHosts(build: Builder): Expression {
 }
 
 /** Circuits that are not chosen have no instances, and so add nothing. */
-const changesByHost = (circuits: readonly CircuitDeclaration[], build: Builder): Expression =>
+const buildChangesByHost = (circuits: readonly CircuitDeclaration[], build: Builder): Expression =>
   build.forObject({
     keyName: hostNameVariable,
     valueName: "host",
-    collection: build.path("local", givenHostsLocalName),
+    collection: build.path("local", inheritedHostsLocalName),
     key: build.path(hostNameVariable),
-    value: build.object(changesOn(build.path(hostNameVariable), circuits, build)),
+    value: build.object(buildCircuitChanges(build.path(hostNameVariable), circuits, build)),
     condition: build.path("var", callVariable, "notifies"),
   });
 
@@ -94,7 +94,7 @@ const changesByHost = (circuits: readonly CircuitDeclaration[], build: Builder):
  *
  * @param circuits all of its directory
  */
-export function calledHosts(
+export function buildCalledCircuitHosts(
   circuit: CircuitDeclaration,
   circuits: Iterable<CircuitDeclaration>,
 ): NormalisedHosts {
@@ -113,7 +113,7 @@ export function calledHosts(
       valueName: "name",
       collection: build.path("var", callVariable, "names"),
       key: build.path("name"),
-      value: build.index(build.path("local", givenHostsLocalName), build.path("name")),
+      value: build.index(build.path("local", inheritedHostsLocalName), build.path("name")),
       ...(choices.length > 1 && { condition: isChosen }),
     }),
     areGiven: true,

@@ -5,25 +5,26 @@
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CallDeclaration, CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import type { Builder } from "../lower/build.ts";
-import { instancesOnHost } from "../lower/step-instances.ts";
+import { buildInstancesOnHost } from "../lower/step-instances.ts";
 import { resourceName } from "../names.ts";
 import { resolveForAllHosts } from "./call-scope.ts";
 import { changesOutput } from "./interface.ts";
 
 /** `revisions`: a list of strings. `applied`: whether any of the steps is in effect, or was until its `when` turned false. */
-type Changes = Readonly<Record<"revisions" | "applied", Expression>>;
+type ChangeExpressions = Readonly<Record<"revisions" | "applied", Expression>>;
 
 /** Of the steps and modules of circuits. @param host its name */
-export function changesOn(
+export function buildCircuitChanges(
   host: Expression,
   circuits: readonly CircuitDeclaration[],
   build: Builder,
-): Changes {
+): ChangeExpressions {
   const all = circuits.flatMap((circuit) => [
-    ...circuit.steps.map((step) => stepChanges(host, step, circuit, build)),
-    ...circuit.calls.map((call) => callChanges(host, call, circuit, build)),
+    ...circuit.steps.map((step) => buildStepChanges(host, step, circuit, build)),
+    ...circuit.calls.map((call) => buildCallChanges(host, call, circuit, build)),
   ]);
-  const flat = (part: keyof Changes) => build.call("flatten", build.tuple(all.map((one) => one[part])));
+  const flat = (part: keyof ChangeExpressions) =>
+    build.call("flatten", build.tuple(all.map((one) => one[part])));
   return {
     revisions: build.call("compact", flat("revisions")),
     applied: build.call("anytrue", flat("applied")),
@@ -31,20 +32,20 @@ export function changesOn(
 }
 
 /** Of all instances of a module in a circuit. @param host its name */
-export function callChanges(
+export function buildCallChanges(
   host: Expression,
   call: CallDeclaration,
   circuit: CircuitDeclaration,
   build: Builder,
-): Changes {
+): ChangeExpressions {
   const module = build.path("module", resourceName(circuit.name, call.name));
-  const of = (instance: Expression, part: keyof Changes) =>
+  const of = (instance: Expression, part: keyof ChangeExpressions) =>
     build.attributeOf(build.index(build.attributeOf(instance, changesOutput), host), part);
   if (call.forEach === undefined)
     return { revisions: of(module, "revisions"), applied: of(module, "applied") };
   // Going through the module itself would refer to all of its outputs, on all hosts. Errors are reported with the call.
   const collection = resolveForAllHosts(call.forEach, "for_each", call, circuit, () => undefined);
-  const each = (part: keyof Changes) =>
+  const each = (part: keyof ChangeExpressions) =>
     build.forTuple({
       keyName: "key",
       valueName: "value",
@@ -58,14 +59,18 @@ export function callChanges(
 }
 
 /** Single values or lists. A host may lack an instance: with `run_once`, and where `-target` has left it out so far. */
-function stepChanges(
+function buildStepChanges(
   host: Expression,
   step: StepDeclaration,
   circuit: CircuitDeclaration,
   build: Builder,
-): Changes {
-  const instances = instancesOnHost({ ...step, runOnce: false }, { circuit, hostName: () => host }, build);
-  const over = (value: (instance: Expression) => Expression, absent: Expression): Expression =>
+): ChangeExpressions {
+  const instances = buildInstancesOnHost(
+    { ...step, runOnce: false },
+    { circuit, hostName: () => host },
+    build,
+  );
+  const mapInstances = (value: (instance: Expression) => Expression, absent: Expression): Expression =>
     step.forEach === undefined
       ? build.call("try", value(instances), absent)
       : build.forTuple({
@@ -74,8 +79,8 @@ function stepChanges(
           value: value(build.path("instance")),
         });
   return {
-    revisions: over((instance) => build.attributeOf(instance, "revision"), build.string("")),
-    applied: over(
+    revisions: mapInstances((instance) => build.attributeOf(instance, "revision"), build.string("")),
+    applied: mapInstances(
       // It is null without a `when`.
       (instance) => build.call("coalesce", build.attributeOf(instance, "applied"), build.keyword(true)),
       build.keyword(false),

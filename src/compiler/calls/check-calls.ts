@@ -8,14 +8,14 @@ import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute } from "../../lang/hcl/tree.ts";
-import { fileAndLine } from "../declare/labels.ts";
-import { literalText } from "../declare/literal-arguments.ts";
-import { allDirectories } from "../emit/tree.ts";
+import { formatFileAndLine } from "../declare/labels.ts";
+import { readLiteralString } from "../declare/literal-arguments.ts";
+import { collectConfigurations } from "../emit/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { Circuit, Configuration, ModuleCall } from "../model.ts";
 
 /** Arguments of a module in a circuit that are not its variables, besides those of any `module` block. */
-export const callArguments: readonly string[] = [
+export const circuitCallArguments: readonly string[] = [
   "circuit",
   "when",
   "notify",
@@ -26,14 +26,14 @@ export const callArguments: readonly string[] = [
 ];
 
 /** Reports why a circuit cannot call the directory. What is not local, or was not understood, passes. */
-export function mayBeCalled({ name, source, configuration, range }: ModuleCall, report: Report): boolean {
-  if (configuration === undefined || !isUnderstood(configuration)) return true;
+export function checkCallable({ name, source, configuration, range }: ModuleCall, report: Report): boolean {
+  if (configuration === undefined || !isFullyParsed(configuration)) return true;
   const fail = (code: string, summary: string, detail: string, at: SourceRange): boolean => {
     report(errorDiagnostic(code, summary, detail, { range: at }));
     return false;
   };
-  const called = `Module "${name}" is called in a circuit (${fileAndLine(range)})`;
-  const directories = allDirectories(configuration);
+  const called = `Module "${name}" is called in a circuit (${formatFileAndLine(range)})`;
+  const directories = collectConfigurations(configuration);
   const hosted = directories.flatMap(({ circuits }) => circuits).find(({ isCalled }) => !isCalled);
   if (hosted !== undefined) {
     const detail = `${called}, so it runs on the hosts of the calling circuit. Remove the "hosts" argument here, or move the module block out of the circuit.`;
@@ -62,13 +62,20 @@ export function mayBeCalled({ name, source, configuration, range }: ModuleCall, 
       plain.range,
     );
   }
-  const hidden = [...configuration.variables.values()].find((one) => callArguments.includes(one.name));
-  if (hidden === undefined) return true;
-  const detail = `${called}, where "${hidden.name}" is a reserved argument of the module block. Rename the variable.`;
-  return fail("reserved-variable-name", `Reserved variable name "${hidden.name}"`, detail, hidden.range);
+  const reservedVariable = [...configuration.variables.values()].find((one) =>
+    circuitCallArguments.includes(one.name),
+  );
+  if (reservedVariable === undefined) return true;
+  const detail = `${called}, where "${reservedVariable.name}" is a reserved argument of the module block. Rename the variable.`;
+  return fail(
+    "reserved-variable-name",
+    `Reserved variable name "${reservedVariable.name}"`,
+    detail,
+    reservedVariable.range,
+  );
 }
 
-const isUnderstood = ({ incomplete, gaps, lost }: Configuration): boolean =>
+const isFullyParsed = ({ incomplete, gaps, lost }: Configuration): boolean =>
   !incomplete && gaps === undefined && (lost?.blocks.size ?? 0) === 0;
 
 /**
@@ -77,14 +84,14 @@ const isUnderstood = ({ incomplete, gaps, lost }: Configuration): boolean =>
  * @param choice `circuit = "NAME"`
  * @returns undefined for a module that is not local and whose call does not say, and after an error
  */
-export function calledCircuit(
+export function selectCalledCircuit(
   { name, configuration, range }: ModuleCall,
   choice: Attribute | undefined,
   report: Report,
 ): string | undefined {
-  const chosen = choice && literalText(choice, report);
+  const chosen = choice && readLiteralString(choice, report);
   if (choice !== undefined && literalString(choice.expression) === undefined) return undefined;
-  if (configuration === undefined || !isUnderstood(configuration)) return chosen;
+  if (configuration === undefined || !isFullyParsed(configuration)) return chosen;
   const names = configuration.circuits.map((circuit) => circuit.name);
   if (chosen === undefined ? names.length === 1 : names.includes(chosen)) return chosen ?? names[0];
   report(
@@ -112,9 +119,9 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report)
     if (member !== undefined) continue;
     const circuits = configuration?.circuits ?? [];
     const called = circuits.find(({ isCalled }) => isCalled);
-    const namesake = members.get(name);
+    const sameNamedCall = members.get(name);
     if (called !== undefined) {
-      const detail = `The module's circuit "${called.name}" (${fileAndLine(called.range)}) has no hosts, so it can only run on the hosts of a calling circuit. Move this block into a circuit: circuit "NAME" { hosts = …  module "${name}" { source = "${source}" } }.`;
+      const detail = `The module's circuit "${called.name}" (${formatFileAndLine(called.range)}) has no hosts, so it can only run on the hosts of a calling circuit. Move this block into a circuit: circuit "NAME" { hosts = …  module "${name}" { source = "${source}" } }.`;
       report(
         errorDiagnostic(
           "module-call-outside-circuit",
@@ -130,11 +137,11 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report)
           range,
         }),
       );
-    } else if (namesake !== undefined) {
-      const detail = `A module with the same name is declared at ${fileAndLine(range)}, so module.${name} is ambiguous in this circuit. Rename one of the modules.`;
+    } else if (sameNamedCall !== undefined) {
+      const detail = `A module with the same name is declared at ${formatFileAndLine(range)}, so module.${name} is ambiguous in this circuit. Rename one of the modules.`;
       report(
         errorDiagnostic("duplicate-declaration", `Duplicate module "${name}"`, detail, {
-          range: namesake.range,
+          range: sameNamedCall.range,
         }),
       );
     }
@@ -142,11 +149,14 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report)
 }
 
 /** Warns of circuits without hosts that nothing calls. @param root what the root module declares */
-export function warnOfUncalled(root: Pick<Configuration, "circuits" | "modules">, report: Report): void {
-  const below = [...root.modules.values()].flatMap(({ configuration }) =>
-    configuration === undefined ? [] : allDirectories(configuration),
+export function warnAboutUncalledCircuits(
+  root: Pick<Configuration, "circuits" | "modules">,
+  report: Report,
+): void {
+  const childModules = [...root.modules.values()].flatMap(({ configuration }) =>
+    configuration === undefined ? [] : collectConfigurations(configuration),
   );
-  const directories = [root, ...new Set(below)];
+  const directories = [root, ...new Set(childModules)];
   const used = new Set<Circuit>();
   for (const { configuration, member } of directories.flatMap(({ modules }) => [...modules.values()])) {
     // A call that chooses none has an error of its own.

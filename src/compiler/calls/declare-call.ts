@@ -5,38 +5,38 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block } from "../../lang/hcl/tree.ts";
-import { checkFlag } from "../check/literal-values.ts";
+import { checkBoolean } from "../check/literal-values.ts";
 import { declareAllowances } from "../declare/allowances.ts";
 import type { CallDeclaration } from "../declare/declaration.ts";
 import { fleetAttributes } from "../declare/fleet.ts";
-import { nameLabel } from "../declare/labels.ts";
+import { readNameLabel } from "../declare/labels.ts";
 import { declareModule } from "../declare/module.ts";
-import { referenceList } from "../declare/reference-list.ts";
-import { notifications, runsOnce } from "../declare/step.ts";
+import { readReferenceList } from "../declare/reference-list.ts";
+import { readNotifications, readRunOnce } from "../declare/step.ts";
 import { declareTags } from "../declare/tags.ts";
 import { isNullLiteral } from "../hosts/literal.ts";
 import type { Configuration } from "../model.ts";
-import { callArguments, calledCircuit, mayBeCalled } from "./check-calls.ts";
+import { checkCallable, circuitCallArguments, selectCalledCircuit } from "./check-calls.ts";
 
-const inSteps = "Set this argument in the steps of the module instead.";
-const ofCircuit =
+const setInStepsAdvice = "Set this argument in the steps of the module instead.";
+const setInCircuitAdvice =
   "Set this in the outermost circuit instead. It then also applies to the modules that the circuit calls.";
 
 /** What circuits, steps and other modules take, with what to do instead. A variable of the module may have such a name. */
-const notForCalls: ReadonlyMap<string, string> = new Map([
+const unsupportedArgumentAdvice: ReadonlyMap<string, string> = new Map([
   ["count", 'Use for_each to create multiple instances, or "when" to make the module conditional.'],
   ["hosts", 'The module runs on the hosts of the calling circuit. Use "when" to exclude some of them.'],
   [
     "ssh",
     "The module uses the login settings of the calling circuit. To override them, add an ssh block to the circuit inside the module.",
   ],
-  ...["rollout", ...fleetAttributes].map((name) => [name, ofCircuit] as const),
-  ["run_on", inSteps],
-  ["on_remove", inSteps],
-  ["ignore_errors", inSteps],
-  ["retries", inSteps],
-  ["drift", inSteps],
-  ["lifecycle", inSteps],
+  ...["rollout", ...fleetAttributes].map((name) => [name, setInCircuitAdvice] as const),
+  ["run_on", setInStepsAdvice],
+  ["on_remove", setInStepsAdvice],
+  ["ignore_errors", setInStepsAdvice],
+  ["retries", setInStepsAdvice],
+  ["drift", setInStepsAdvice],
+  ["lifecycle", setInStepsAdvice],
 ]);
 
 /**
@@ -48,47 +48,48 @@ export function declareCall(
   known: ReadonlyMap<string, Configuration>,
   report: Report,
 ): CallDeclaration | undefined {
-  const name = nameLabel(block, "module", report);
+  const name = readNameLabel(block, "module", report);
   if (name === undefined) return undefined;
-  const call = plainCall(block, known, report);
+  const call = readPlainCall(block, known, report);
   const argument = (wanted: string): Attribute | undefined =>
     block.body.items.find(
       (item): item is Attribute =>
         item.kind === "attribute" && item.name === wanted && !isNullLiteral(item.expression),
     );
   const [when, notify, dependsOn] = ["when", "notify", "depends_on"].map(argument);
-  checkFlag("when", when?.expression, report);
+  checkBoolean("when", when?.expression, report);
   return {
     name: name.value,
     nameRange: name,
     block,
     call,
-    circuit: calledCircuit(call, argument("circuit"), report),
+    circuit: selectCalledCircuit(call, argument("circuit"), report),
     engineArguments: ["source", "version", "providers"].flatMap((one) => argument(one) ?? []),
     forEach: call.forEach,
     when,
-    runOnce: runsOnce(argument("run_once"), report),
-    notify: notify === undefined ? [] : notifications(notify, report),
-    dependsOn: dependsOn === undefined ? [] : referenceList(dependsOn, report),
+    runOnce: readRunOnce(argument("run_once"), report),
+    notify: notify === undefined ? [] : readNotifications(notify, report),
+    dependsOn: dependsOn === undefined ? [] : readReferenceList(dependsOn, report),
     allowances: declareAllowances(argument("allow_findings"), report),
     tags: declareTags(argument("tags"), report),
   };
 }
 
 /** The block as OpenTofu would read it, without what only a circuit gives a meaning to. */
-function plainCall(
+function readPlainCall(
   block: Block,
   known: ReadonlyMap<string, Configuration>,
   report: Report,
 ): CallDeclaration["call"] {
   const unchecked = declareModule(block, known, () => undefined)!;
   // Complaints about its inputs would only follow from that.
-  if (!mayBeCalled(unchecked, report)) return { ...unchecked, configuration: undefined, count: undefined };
+  if (!checkCallable(unchecked, report)) return { ...unchecked, configuration: undefined, count: undefined };
   const isInput = (name: string) =>
     name !== "count" && (unchecked.configuration?.variables.has(name) ?? true);
   const items = block.body.items.filter((item) => {
     const [name, range] = item.kind === "block" ? [item.type, item.typeRange] : [item.name, item.nameRange];
-    const advice = item.kind === "attribute" && isInput(name) ? undefined : notForCalls.get(name);
+    const advice =
+      item.kind === "attribute" && isInput(name) ? undefined : unsupportedArgumentAdvice.get(name);
     if (advice !== undefined)
       report(
         errorDiagnostic(
@@ -100,7 +101,7 @@ function plainCall(
           },
         ),
       );
-    return advice === undefined && (item.kind === "block" || !callArguments.includes(name));
+    return advice === undefined && (item.kind === "block" || !circuitCallArguments.includes(name));
   });
   return declareModule({ ...block, body: { ...block.body, items } }, known, report)!;
 }

@@ -3,10 +3,10 @@ import { expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 import { testKinds as kinds } from "../testing/kinds.ts";
-import { goodStep, inCircuit, readMarks } from "../testing/marked.ts";
+import { inCircuit, readMarks, validStep } from "../testing/marked.ts";
 
 const values = 'variable "port" {\n default = 80\n}\noutput "url" {\n value = var.port\n}\n';
-const role = (more = "", header = 'circuit "role"') => `${header} {\n${more}\n${goodStep("a")}\n}\n`;
+const role = (more = "", header = 'circuit "role"') => `${header} {\n${more}\n${validStep("a")}\n}\n`;
 const call = (more = "", header = 'module "m"') => `${header} {\n source = "./m"\n${more}\n}\n`;
 const calling = (more = "") => inCircuit(call(more));
 const marked = call("", '«module "m"»');
@@ -40,24 +40,24 @@ const cases: readonly Case[] = [
   ['Missing source for module "m"', "source =", inCircuit('«module "m"» {\n}')],
   ['"host" cannot be used in a variable of a module', "var.port[host.name]", calling("port = «host.vars».port")],
   ['"host" cannot be used in the for_each of a module', '"when"', calling("for_each = «host.vars».sites")],
-  ['"step.s" cannot be used in a variable of a module', "conn3x_file.web__s", inCircuit(`${goodStep("s")}\n${call("port = «step.s».id")}`)],
+  ['"step.s" cannot be used in a variable of a module', "conn3x_file.web__s", inCircuit(`${validStep("s")}\n${call("port = «step.s».id")}`)],
   ['"each" cannot be used here', "for_each", calling("port = «each.key»")],
   ['"for_each" cannot be a list', "toset", calling('for_each = «["a"]»')],
   ['Invalid value for "when"', "a number", calling("when = «1»")],
   ['"run_once" must be a literal value', "true or false", calling("run_once = «1 == 1»")],
-  ['Reference to later step "s"', "Move the step", inCircuit(call("when = step.«s».id == 1") + goodStep("s"))],
-  ['Reference to later module "m"', 'before step "s"', inCircuit(`${goodStep("s", "when = module.«m».url")}\n${call()}`)],
+  ['Reference to later step "s"', "Move the step", inCircuit(call("when = step.«s».id == 1") + validStep("s"))],
+  ['Reference to later module "m"', 'before step "s"', inCircuit(`${validStep("s", "when = module.«m».url")}\n${call()}`)],
   ['Module "m" refers to itself', "later steps", calling("port = module.«m».url")],
   ['Module "m" cannot be used to log in', "variable", inCircuit(`ssh {\n user = module.«m».url\n}\n${call()}`)],
-  ['Module "m" has no output "uri"', '"url"', inCircuit(call() + goodStep("s", "when = module.m.«uri»"))],
-  ["Missing instance key for module.m", "module.m[KEY].url", inCircuit(call("for_each = {}") + goodStep("s", "when = «module.m.url»"))],
+  ['Module "m" has no output "uri"', '"url"', inCircuit(call() + validStep("s", "when = module.m.«uri»"))],
+  ["Missing instance key for module.m", "module.m[KEY].url", inCircuit(call("for_each = {}") + validStep("s", "when = «module.m.url»"))],
   ['Module "m" is in circuit "web"', "module.web__m", `${calling()}output "o" {\n value = «module.m».url\n}\n`],
   ['Undeclared module "n"', "m", calling("depends_on = [«module.n»]")],
   ['Invalid dependency on "module.m"', "later steps", calling("depends_on = [«module.m»]")],
   ["Dependency cycle between circuits", "itself", calling("depends_on = [«circuit.web»]")],
   ['Unknown handler "h"', 'Circuit "web"', calling("notify = [«handler.h»]")],
-  ['Unknown handler "h"', "in the module block", inCircuit(call(notify) + handler), role(goodStep("s", "notify = [«handler.h»]"))],
-  ['Handler "h" is notified after it has run', "second handler", inCircuit(`${goodStep("s", "depends_on = [handler.h]")}\n${call("notify = [«handler.h»]")}${handler}`)],
+  ['Unknown handler "h"', "in the module block", inCircuit(call(notify) + handler), role(validStep("s", "notify = [«handler.h»]"))],
+  ['Handler "h" is notified after it has run', "second handler", inCircuit(`${validStep("s", "depends_on = [handler.h]")}\n${call("notify = [«handler.h»]")}${handler}`)],
   ['Duplicate module "m"', "Rename one of the two", inCircuit(call() + call("", 'module «"m"»'))],
   ['Duplicate module "m"', "is ambiguous", `${inCircuit(marked)}module "m" {\n source = "./other"\n}\n`],
   ['Invalid module name "a__b"', '"a_b"', inCircuit(call(notify, 'module «"a__b"»') + handler)],

@@ -7,7 +7,7 @@
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import type { Builder } from "../lower/build.ts";
-import { givenHostsLocalName, hostsLocalName } from "../names.ts";
+import { hostsLocalName, inheritedHostsLocalName } from "../names.ts";
 
 /**
  * The variable with hosts and logins: `{ circuit, names, notifies, hosts }`.
@@ -31,7 +31,7 @@ export const whenVariable = "conn3x_when";
  * Stands in {@link whenVariable} for a condition that has no value. Other engines quote it in their error, where it identifies
  * the module. It is part of the compiled HCL, so rewording it makes all compiled files out of date.
  */
-export const failedWhenText = ({
+export const failedWhenPlaceholder = ({
   circuit,
   name,
 }: {
@@ -44,19 +44,23 @@ export const failedWhenText = ({
 export const changesOutput = "conn3x_changes";
 
 /** Whether the compiler generates the variable or output of this name. */
-export const isGenerated = (name: string): boolean =>
+export const isGeneratedName = (name: string): boolean =>
   name === callVariable || name === whenVariable || name === changesOutput;
 
 /** The name of a host in generated `for` expressions: no user would choose it. */
 export const hostNameVariable = "conn3x_name";
 
 /** The hosts that `run_on` can name: a called circuit may run on fewer. */
-export const allHosts = ({ name, isCalled }: CircuitDeclaration, build: Builder): Expression =>
-  build.path("local", isCalled ? givenHostsLocalName : hostsLocalName(name));
+export const buildAllHosts = ({ name, isCalled }: CircuitDeclaration, build: Builder): Expression =>
+  build.path("local", isCalled ? inheritedHostsLocalName : hostsLocalName(name));
 
 /** A member's own `when` within the caller's. Where that is false, the own one need not have a value. */
-export function withinCaller(own: Expression | undefined, hostName: Expression, build: Builder): Expression {
+export function combineWithCallerCondition(
+  memberCondition: Expression | undefined,
+  hostName: Expression,
+  build: Builder,
+): Expression {
   const caller = build.call("tobool", build.index(build.path("var", whenVariable), hostName));
-  if (own === undefined) return caller;
-  return build.conditional(build.equal(caller, build.keyword(false)), build.keyword(false), own);
+  if (memberCondition === undefined) return caller;
+  return build.conditional(build.equal(caller, build.keyword(false)), build.keyword(false), memberCondition);
 }

@@ -4,22 +4,22 @@
 import { findReferences } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CallDeclaration } from "../declare/declaration.ts";
-import { hostLogin, loginObject, outsideLogin } from "../hosts/login.ts";
+import { buildLoginObject, circuitHostTarget, externalHostTarget } from "../hosts/login.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
-import { firstName, orderedNames } from "../lower/host-order.ts";
+import { buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
 import type { LoweringContext } from "../lower/member.ts";
 import { resolveExpression } from "../lower/resolve.ts";
-import { foreignHost, type Scope } from "../lower/scope.ts";
+import { generatedHostVariable, type Scope } from "../lower/scope.ts";
 import type { ModuleCall } from "../model.ts";
 import { hostsLocalName, resourceName } from "../names.ts";
-import { callScope, resolveForAllHosts } from "./call-scope.ts";
+import { createCallScope, resolveForAllHosts } from "./call-scope.ts";
 import {
-  allHosts,
+  buildAllHosts,
   callVariable,
-  failedWhenText,
+  combineWithCallerCondition,
+  failedWhenPlaceholder,
   hostNameVariable,
   whenVariable,
-  withinCaller,
 } from "./interface.ts";
 
 /** @param dependsOn addresses of what everything in it has to wait for */
@@ -30,7 +30,7 @@ export function lowerCall(
 ): ModuleCall {
   const { circuit, facts, report } = context;
   const { name, call, forEach, runOnce, tags, allowances, engineArguments } = declared;
-  const scope = callScope(declared, circuit, facts);
+  const scope = createCallScope(declared, circuit, facts);
   const login = circuit.ssh?.form === "block" ? circuit.ssh.settings : new Map();
   const resolve = (expression: Expression, argument: string) =>
     resolveForAllHosts(expression, argument, declared, circuit, report);
@@ -40,8 +40,8 @@ export function lowerCall(
     forEach: forEach && resolve(forEach, "for_each"),
     inputs: new Map([
       ...[...call.inputs].map(([variable, value]) => [variable, resolve(value, variable)] as const),
-      [whenVariable, conditions(declared, scope, context)],
-      [callVariable, callValue(declared, scope, context)],
+      [whenVariable, buildWhenValue(declared, scope, context)],
+      [callVariable, buildCallValue(declared, scope, context)],
     ]),
     dependsOn,
     member: {
@@ -58,30 +58,30 @@ export function lowerCall(
   };
 }
 
-const byHost = (collection: Expression, value: Expression, build: Builder): Expression =>
+const buildMapByHost = (collection: Expression, value: Expression, build: Builder): Expression =>
   build.forObject({
     keyName: hostNameVariable,
-    valueName: foreignHost,
+    valueName: generatedHostVariable,
     collection,
     key: build.path(hostNameVariable),
     value,
   });
 
 /** The value of {@link callVariable}. */
-function callValue(call: CallDeclaration, scope: Scope, context: LoweringContext): Expression {
+function buildCallValue(call: CallDeclaration, scope: Scope, context: LoweringContext): Expression {
   const { circuit } = context;
   const build = buildAt(call.nameRange);
   const notifies = call.notify.length > 0;
   return build.object({
-    circuit: call.circuit === undefined ? build.nothing() : build.string(call.circuit),
-    names: call.runOnce ? firstName(circuit, build) : orderedNames(circuit, build),
+    circuit: call.circuit === undefined ? build.nullValue() : build.string(call.circuit),
+    names: call.runOnce ? buildFirstHostName(circuit, build) : buildOrderedHostNames(circuit, build),
     notifies:
       circuit.isCalled && !notifies ? build.path("var", callVariable, "notifies") : build.keyword(notifies),
-    hosts: byHost(allHosts(circuit, build), handedHost(scope, context, build), build),
+    hosts: buildMapByHost(buildAllHosts(circuit, build), buildHostForModule(scope, context, build), build),
   });
 }
 
-function handedHost(
+function buildHostForModule(
   scope: Scope,
   { circuit, hosts, secrets, report }: LoweringContext,
   build: Builder,
@@ -91,33 +91,37 @@ function handedHost(
     resolveExpression(build.path("host", name), scope, report),
   ]);
   const sources = { member: undefined, circuit: circuit.ssh };
-  const own = { ...sources, host: hostLogin(hosts, scope.host) };
-  const outside = { ...sources, host: outsideLogin(hosts, scope.host) };
+  const own = { ...sources, host: circuitHostTarget(hosts, scope.host) };
+  const outside = { ...sources, host: externalHostTarget(hosts, scope.host) };
   return build.object({
     ...Object.fromEntries(attributes),
-    ssh: loginObject(own, secrets.entry(undefined, own, scope, build), scope, build),
-    circuit_ssh: loginObject(outside, secrets.sharedEntry(outside, scope, build), scope, build),
+    ssh: buildLoginObject(own, secrets.entry(undefined, own, scope, build), scope, build),
+    circuit_ssh: buildLoginObject(outside, secrets.sharedEntry(outside, scope, build), scope, build),
   });
 }
 
 /** The value of {@link whenVariable}. */
-function conditions(call: CallDeclaration, scope: Scope, { circuit, report }: LoweringContext): Expression {
+function buildWhenValue(
+  call: CallDeclaration,
+  scope: Scope,
+  { circuit, report }: LoweringContext,
+): Expression {
   const build = buildAt(call.when?.expression ?? call.nameRange);
   const own = call.when && build.call("tobool", resolveExpression(call.when.expression, scope, report));
   const condition = circuit.isCalled
-    ? withinCaller(own, scope.hostName(build), build)
-    : (own ?? build.nothing());
+    ? combineWithCallerCondition(own, scope.hostName(build), build)
+    : (own ?? build.nullValue());
   // With -target, OpenTofu evaluates this also for hosts whose facts and steps it has left out. The text is no boolean:
   // it fails, and is shown, only where a step uses it.
-  const failed = build.string(failedWhenText({ circuit: circuit.name, name: call.name }));
+  const failed = build.string(failedWhenPlaceholder({ circuit: circuit.name, name: call.name }));
   const value = mayNeedResources(condition, circuit.isCalled)
     ? build.meant(condition, build.call("try", condition, failed))
     : condition;
-  return byHost(build.path("local", hostsLocalName(circuit.name)), value, build);
+  return buildMapByHost(build.path("local", hostsLocalName(circuit.name)), value, build);
 }
 
 const mayNeedResources = (condition: Expression, isCalled: boolean): boolean =>
   isCalled ||
   findReferences(condition).some(
-    ({ root }) => ![foreignHost, hostNameVariable, "each", "var"].includes(root),
+    ({ root }) => ![generatedHostVariable, hostNameVariable, "each", "var"].includes(root),
   );

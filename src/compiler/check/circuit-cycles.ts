@@ -6,10 +6,10 @@ import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
-import { referencePath } from "../declare/reference-list.ts";
+import { getReferencePath } from "../declare/reference-list.ts";
 
 /** Reports each reference that closes a cycle. @returns the circuits without these references */
-export function withoutCycles(
+export function removeCircuitCycles(
   circuits: ReadonlyMap<string, CircuitDeclaration>,
   report: Report,
 ): ReadonlyMap<string, CircuitDeclaration> {
@@ -17,8 +17,8 @@ export function withoutCycles(
   const done = new Set<string>();
   const visit = (circuit: CircuitDeclaration, trail: readonly string[]): void => {
     const path = [...trail, circuit.name];
-    for (const item of waits(circuit)) {
-      const [root, name] = referencePath(item)!;
+    for (const item of collectDependsOn(circuit)) {
+      const [root, name] = getReferencePath(item)!;
       const other = root === "circuit" && name !== undefined ? circuits.get(name) : undefined;
       if (other === undefined) continue;
       const at = path.indexOf(other.name);
@@ -30,22 +30,22 @@ export function withoutCycles(
     done.add(circuit.name);
   };
   for (const circuit of circuits.values()) if (!done.has(circuit.name)) visit(circuit, []);
-  const open = (items: readonly Expression[]) => items.filter((item) => !closing.has(item));
+  const withoutClosing = (items: readonly Expression[]) => items.filter((item) => !closing.has(item));
   return new Map(
     [...circuits].map(([name, circuit]) => [
       name,
       {
         ...circuit,
-        dependsOn: open(circuit.dependsOn),
-        steps: circuit.steps.map((step) => ({ ...step, dependsOn: open(step.dependsOn) })),
-        calls: circuit.calls.map((call) => ({ ...call, dependsOn: open(call.dependsOn) })),
+        dependsOn: withoutClosing(circuit.dependsOn),
+        steps: circuit.steps.map((step) => ({ ...step, dependsOn: withoutClosing(step.dependsOn) })),
+        calls: circuit.calls.map((call) => ({ ...call, dependsOn: withoutClosing(call.dependsOn) })),
       },
     ]),
   );
 }
 
 /** Every `depends_on` in the circuit, those of its steps and modules included. */
-const waits = (circuit: CircuitDeclaration): readonly Expression[] => [
+const collectDependsOn = (circuit: CircuitDeclaration): readonly Expression[] => [
   ...circuit.dependsOn,
   ...[...circuit.steps, ...circuit.calls].flatMap(({ dependsOn }) => dependsOn),
 ];

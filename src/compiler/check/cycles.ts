@@ -4,7 +4,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { expressionsOf } from "../lower/expressions.ts";
+import { collectResourceExpressions } from "../lower/expressions.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 import type { NamedExpression, Resource } from "../model.ts";
 
@@ -26,14 +26,14 @@ export interface Cycles {
 }
 
 export function findCycles(resources: readonly Resource[], locals: Iterable<NamedExpression>): Cycles {
-  const graph = graphOf(resources, locals);
+  const graph = buildGraph(resources, locals);
   const diagnostics: Diagnostic[] = [];
   const members = new Set<string>();
   const done = new Set<string>();
   for (const root of graph.keys()) {
     if (done.has(root)) continue;
     // No recursion: a chain of local values may be longer than the stack.
-    const trail: Visit[] = [];
+    const trail: StackFrame[] = [];
     const depths = new Map<string, number>();
     const enter = (node: string): void => {
       depths.set(node, trail.length);
@@ -50,9 +50,9 @@ export function findCycles(resources: readonly Resource[], locals: Iterable<Name
       }
       const depth = depths.get(edge.to);
       if (depth !== undefined) {
-        const circle = trail.slice(depth);
-        const nodes = circle.map(({ node }) => node);
-        const taken = circle.map(({ edges, next }) => edges[next - 1]!);
+        const cycle = trail.slice(depth);
+        const nodes = cycle.map(({ node }) => node);
+        const taken = cycle.map(({ edges, next }) => edges[next - 1]!);
         diagnostics.push(cycleError(nodes, taken));
         for (const node of nodes) members.add(node);
       } else if (!done.has(edge.to)) enter(edge.to);
@@ -62,17 +62,19 @@ export function findCycles(resources: readonly Resource[], locals: Iterable<Name
 }
 
 /** A node that is being visited, and the index of its next dependency. */
-interface Visit {
+interface StackFrame {
   readonly node: string;
   readonly edges: readonly Edge[];
   next: number;
 }
 
 /** What an error points to, best first: a `depends_on` has no other purpose than to order. */
-const sources: readonly Edge["source"][] = ["depends_on", "expression", "order"];
+const edgeSourcePriority: readonly Edge["source"][] = ["depends_on", "expression", "order"];
 
 function cycleError(nodes: readonly string[], edges: readonly Edge[]): Diagnostic {
-  const { range } = sources.flatMap((source) => edges.find((edge) => edge.source === source) ?? [])[0]!;
+  const { range } = edgeSourcePriority.flatMap(
+    (source) => edges.find((edge) => edge.source === source) ?? [],
+  )[0]!;
   return nodes.length === 1
     ? errorDiagnostic(
         "self-reference",
@@ -88,15 +90,15 @@ function cycleError(nodes: readonly string[], edges: readonly Edge[]): Diagnosti
       );
 }
 
-function graphOf(resources: readonly Resource[], locals: Iterable<NamedExpression>): Graph {
+function buildGraph(resources: readonly Resource[], locals: Iterable<NamedExpression>): Graph {
   const parts = new Map<string, readonly Expression[]>();
-  for (const resource of resources) parts.set(resource.address, expressionsOf(resource));
+  for (const resource of resources) parts.set(resource.address, collectResourceExpressions(resource));
   for (const local of locals) parts.set(`local.${local.name}`, [local.expression]);
   const graph = new Map<string, readonly Edge[]>();
   for (const [node, expressions] of parts) {
     graph.set(
       node,
-      expressions.flatMap((expression) => references(expression, parts)),
+      expressions.flatMap((expression) => findReferenceEdges(expression, parts)),
     );
   }
   for (const { address, dependsOn, dependsOnRanges, range } of resources) {
@@ -111,7 +113,7 @@ function graphOf(resources: readonly Resource[], locals: Iterable<NamedExpressio
   return graph;
 }
 
-function references(expression: Expression, known: ReadonlyMap<string, unknown>): readonly Edge[] {
+function findReferenceEdges(expression: Expression, known: ReadonlyMap<string, unknown>): readonly Edge[] {
   const found: Edge[] = [];
   visitExpression(expression, (node, hidden) => {
     if (node.kind !== "attributeAccess" || node.object.kind !== "variable") return;

@@ -15,10 +15,10 @@ import type { Variable } from "../model.ts";
 
 /** Checks only objects that are written out in the call: one from elsewhere may have further attributes for other uses. */
 export function checkInputAttributes(input: Expression, variable: Variable, report: Report): void {
-  function check(given: Expression, type: Type): void {
-    if ("element" in type) for (const element of elementsOf(given)) check(element, type.element);
-    else if (type.kind === "object" && given.kind === "object")
-      for (const item of given.items) checkItem(item, type.attributes);
+  function check(expression: Expression, type: Type): void {
+    if ("element" in type) for (const element of getElements(expression)) check(element, type.element);
+    else if (type.kind === "object" && expression.kind === "object")
+      for (const item of expression.items) checkItem(item, type.attributes);
   }
 
   function checkItem({ key, value }: ObjectItem, attributes: Readonly<Record<string, Type>>): void {
@@ -39,7 +39,7 @@ export function checkInputAttributes(input: Expression, variable: Variable, repo
   if (variable.type !== undefined) check(input, parseTypeConstraint(variable.type).type);
 }
 
-function elementsOf(collection: Expression): readonly Expression[] {
+function getElements(collection: Expression): readonly Expression[] {
   if (collection.kind === "tuple") return collection.items;
   if (collection.kind === "object") return collection.items.map(({ value }) => value);
   return collection.kind === "for" && !collection.grouped ? [collection.value] : [];

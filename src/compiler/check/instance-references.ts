@@ -10,23 +10,23 @@ import { visitExpression } from "../lower/rewrite.ts";
 import type { Resource } from "../model.ts";
 
 /** What a reference is about. */
-interface Target {
+interface ReferenceTarget {
   readonly resource: Resource;
   readonly kind: KindDeclaration;
 }
 
 /** One error for each reference to an instance or attribute that does not exist. */
-export function findMistakenReferences(
+export function findInvalidInstanceReferences(
   expressions: readonly Expression[],
   resources: readonly Resource[],
   kinds: KindRegistry,
 ): readonly Diagnostic[] {
-  const targets = new Map<string, Target>();
+  const targets = new Map<string, ReferenceTarget>();
   for (const resource of resources) {
     const kind = kinds.get(resource.type);
     if (kind !== undefined) targets.set(resource.address, { resource, kind });
   }
-  const targetOf = (node: Expression, hidden: ReadonlySet<string>): Target | undefined =>
+  const findTarget = (node: Expression, hidden: ReadonlySet<string>): ReferenceTarget | undefined =>
     node.kind === "attributeAccess" && node.object.kind === "variable" && !hidden.has(node.object.name)
       ? targets.get(`${node.object.name}.${node.name}`)
       : undefined;
@@ -35,9 +35,9 @@ export function findMistakenReferences(
     visitExpression(expression, (node, hidden) => {
       const problem =
         node.kind === "attributeAccess"
-          ? checkAttribute(node, (part) => targetOf(part, hidden))
+          ? checkAttribute(node, (part) => findTarget(part, hidden))
           : node.kind === "index"
-            ? checkIndex(node, targetOf(node.collection, hidden))
+            ? checkIndex(node, findTarget(node.collection, hidden))
             : undefined;
       if (problem !== undefined) found.push(problem);
     });
@@ -47,29 +47,37 @@ export function findMistakenReferences(
 
 function checkAttribute(
   node: AttributeAccess,
-  targetOf: (part: Expression) => Target | undefined,
+  findTarget: (part: Expression) => ReferenceTarget | undefined,
 ): Diagnostic | undefined {
-  const whole = targetOf(node.object);
+  const whole = findTarget(node.object);
   if (whole !== undefined) {
-    return isKeyed(whole.resource) ? missingKey(node, whole.resource) : unknownAttribute(node, whole);
+    return isKeyed(whole.resource)
+      ? missingKeyError(node, whole.resource)
+      : checkAttributeExists(node, whole);
   }
-  const instance = node.object.kind === "index" ? targetOf(elements(node.object.collection)) : undefined;
-  return instance !== undefined && isKeyed(instance.resource) ? unknownAttribute(node, instance) : undefined;
+  const instance =
+    node.object.kind === "index" ? findTarget(unwrapValuesCall(node.object.collection)) : undefined;
+  return instance !== undefined && isKeyed(instance.resource)
+    ? checkAttributeExists(node, instance)
+    : undefined;
 }
 
 /** `values(x)[0]` is an instance of x, as `x[key]` is. */
-const elements = (collection: Expression): Expression =>
+const unwrapValuesCall = (collection: Expression): Expression =>
   collection.kind === "call" && collection.name === "values"
     ? (collection.args[0] ?? collection)
     : collection;
 
 const isKeyed = ({ forEach, count }: Resource): boolean => forEach !== undefined || count !== undefined;
 
-function unknownAttribute(node: AttributeAccess, { resource, kind }: Target): Diagnostic | undefined {
+function checkAttributeExists(
+  node: AttributeAccess,
+  { resource, kind }: ReferenceTarget,
+): Diagnostic | undefined {
   const names = [...Object.keys(kind.schema.attributes), ...Object.keys(kind.schema.blocks)].sort();
   if (names.includes(node.name)) return undefined;
   const facts = resource.origin?.kind === "facts";
-  const offered = facts ? factNames(kind) : names;
+  const offered = facts ? listFactNames(kind) : names;
   return errorDiagnostic(
     "unsupported-attribute",
     `Unknown attribute "${node.name}" of ${facts ? "host.facts" : resource.address}`,
@@ -79,24 +87,24 @@ function unknownAttribute(node: AttributeAccess, { resource, kind }: Target): Di
 }
 
 /** The facts of a host: the attributes that not every resource has. */
-const factNames = ({ schema }: KindDeclaration): readonly string[] =>
+const listFactNames = ({ schema }: KindDeclaration): readonly string[] =>
   Object.entries(schema.attributes)
     .filter(([name, { computed }]) => computed && !["id", "revision", "skipped"].includes(name))
     .map(([name]) => name)
     .sort();
 
-function missingKey(node: AttributeAccess, { address, origin }: Resource): Diagnostic {
-  const what = origin === undefined ? "multiple instances" : "an instance for each host";
+function missingKeyError(node: AttributeAccess, { address, origin }: Resource): Diagnostic {
+  const instances = origin === undefined ? "multiple instances" : "an instance for each host";
   const key = origin === undefined ? "KEY" : origin.ownKeys ? '"HOST/KEY"' : "host.name";
   return errorDiagnostic(
     "missing-instance-key",
     `Missing instance key for ${address}`,
-    `This resource has ${what}, so the reference must select one. Use ${address}[${key}].${node.name}.`,
+    `This resource has ${instances}, so the reference must select one. Use ${address}[${key}].${node.name}.`,
     { range: node },
   );
 }
 
-function checkIndex(node: IndexAccess, target: Target | undefined): Diagnostic | undefined {
+function checkIndex(node: IndexAccess, target: ReferenceTarget | undefined): Diagnostic | undefined {
   if (target === undefined || isKeyed(target.resource)) return undefined;
   return errorDiagnostic(
     "unexpected-instance-key",

@@ -6,10 +6,10 @@ import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
-import { isCertainString } from "../hosts/literal.ts";
-import { answersOfLocals } from "../hosts/local-answers.ts";
+import { isKnownString } from "../hosts/literal.ts";
+import { memoiseLocalAnalysis } from "../hosts/local-answers.ts";
 import type { NamedValues } from "../hosts/shapes.ts";
-import { literalKind } from "./literal-values.ts";
+import { describeLiteral } from "./literal-values.ts";
 
 /** Functions whose result is always a list. */
 const listFunctions: readonly string[] = [
@@ -32,7 +32,7 @@ const listFunctions: readonly string[] = [
 const setFunctions: readonly string[] = ["setintersection", "setsubtract", "setunion", "toset"];
 
 /** Reports hosts that are certainly not a map, and `for_each` of steps that is certainly neither a map nor a set. */
-export function checkNoLists(
+export function checkCollectionTypes(
   { hosts, steps, calls }: CircuitDeclaration,
   values: NamedValues,
   report: Report,
@@ -43,8 +43,8 @@ export function checkNoLists(
 }
 
 function checkHosts(hosts: Expression, values: NamedValues, report: Report): void {
-  const collection = collectionOf(hosts, values);
-  const kind = scalarKind(hosts);
+  const collection = inferCollectionType(hosts, values);
+  const kind = describeScalar(hosts);
   if (collection !== undefined) {
     const advice =
       'The "hosts" argument must be a map keyed by host name, such as hosts = { web1 = "10.0.1.5" }. To convert a list of addresses, use { for address in [ … ] : address => address }.';
@@ -61,61 +61,65 @@ function checkHosts(hosts: Expression, values: NamedValues, report: Report): voi
 }
 
 function checkForEach(forEach: Expression, values: NamedValues, report: Report): void {
-  const takes = 'The "for_each" argument must be a map or a set of strings. Its keys identify the instances.';
+  const requirement =
+    'The "for_each" argument must be a map or a set of strings. Its keys identify the instances.';
   const fail = (code: string, summary: string, detail: string, range: Expression): void =>
     report(errorDiagnostic(code, summary, detail, { range }));
-  const kind = scalarKind(forEach);
-  if (kind !== undefined) fail("invalid-for-each", `"for_each" cannot be ${kind}`, takes, forEach);
-  else if (collectionOf(forEach, values) === "list") {
+  const kind = describeScalar(forEach);
+  if (kind !== undefined) fail("invalid-for-each", `"for_each" cannot be ${kind}`, requirement, forEach);
+  else if (inferCollectionType(forEach, values) === "list") {
     fail(
       "invalid-for-each",
       '"for_each" cannot be a list',
-      `${takes} Convert the list with toset(…).`,
+      `${requirement} Convert the list with toset(…).`,
       forEach,
     );
   }
-  for (const item of setItems(forEach)) {
-    const wrong = literalKind(item);
-    if (wrong === "null" || wrong === "a list" || wrong === "an object") {
-      fail("invalid-for-each", 'Invalid "for_each" key', `This key is ${wrong}. ${takes}`, item);
+  for (const item of getSetItems(forEach)) {
+    const itemKind = describeLiteral(item);
+    if (itemKind === "null" || itemKind === "a list" || itemKind === "an object") {
+      fail("invalid-for-each", 'Invalid "for_each" key', `This key is ${itemKind}. ${requirement}`, item);
     }
   }
 }
 
 /** Names a value that is surely neither a list nor an object: `null`, `a string`. */
-function scalarKind(expression: Expression): string | undefined {
-  if (isCertainString(expression)) return "a string";
-  const kind = literalKind(expression);
+function describeScalar(expression: Expression): string | undefined {
+  if (isKnownString(expression)) return "a string";
+  const kind = describeLiteral(expression);
   return kind === "a list" || kind === "an object" ? undefined : kind;
 }
 
 /** The elements of `toset([…])` that are written out. */
-function setItems(expression: Expression): readonly Expression[] {
-  if (expression.kind === "parentheses") return setItems(expression.inner);
+function getSetItems(expression: Expression): readonly Expression[] {
+  if (expression.kind === "parentheses") return getSetItems(expression.inner);
   if (expression.kind !== "call" || expression.name !== "toset") return [];
   const [list] = expression.args;
   return list?.kind === "tuple" ? list.items : [];
 }
 
-type Collection = "list" | "set";
+type CollectionType = "list" | "set";
 
 /** The form that the value certainly has; undefined when that is not certain. */
-function collectionOf(expression: Expression, { variables, locals }: NamedValues): Collection | undefined {
-  const names: Names = {
+function inferCollectionType(
+  expression: Expression,
+  { variables, locals }: NamedValues,
+): CollectionType | undefined {
+  const names: InferenceContext = {
     variables,
-    ofLocal: answersOfLocals(locals, (local) => collectionIn(local, names), undefined),
+    ofLocal: memoiseLocalAnalysis(locals, (local) => inferFromExpression(local, names), undefined),
   };
-  return collectionIn(expression, names);
+  return inferFromExpression(expression, names);
 }
 
-interface Names extends Pick<NamedValues, "variables"> {
-  ofLocal(name: string): Collection | undefined;
+interface InferenceContext extends Pick<NamedValues, "variables"> {
+  ofLocal(name: string): CollectionType | undefined;
 }
 
-function collectionIn(expression: Expression, names: Names): Collection | undefined {
+function inferFromExpression(expression: Expression, names: InferenceContext): CollectionType | undefined {
   switch (expression.kind) {
     case "parentheses":
-      return collectionIn(expression.inner, names);
+      return inferFromExpression(expression.inner, names);
     case "tuple":
     case "splat":
       return "list";
@@ -125,28 +129,32 @@ function collectionIn(expression: Expression, names: Names): Collection | undefi
       if (setFunctions.includes(expression.name)) return "set";
       return listFunctions.includes(expression.name) ? "list" : undefined;
     case "conditional": {
-      const then = collectionIn(expression.then, names);
-      return collectionIn(expression.otherwise, names) === then ? then : undefined;
+      const then = inferFromExpression(expression.then, names);
+      return inferFromExpression(expression.otherwise, names) === then ? then : undefined;
     }
     case "attributeAccess":
-      return collectionNamed(expression.object, expression.name, names);
+      return inferFromNamedValue(expression.object, expression.name, names);
     default:
       return undefined;
   }
 }
 
 /** `var.NAME` by its type, or by its default where it has none; `local.NAME` by its value. */
-function collectionNamed(root: Expression, name: string, names: Names): Collection | undefined {
+function inferFromNamedValue(
+  root: Expression,
+  name: string,
+  names: InferenceContext,
+): CollectionType | undefined {
   if (root.kind !== "variable") return undefined;
   if (root.name === "var") {
     const variable = names.variables.get(name);
-    if (variable?.type !== undefined) return collectionOfType(variable.type);
+    if (variable?.type !== undefined) return inferFromTypeConstraint(variable.type);
     return variable?.default?.kind === "tuple" ? "list" : undefined;
   }
   return root.name === "local" ? names.ofLocal(name) : undefined;
 }
 
-function collectionOfType(type: Expression): Collection | undefined {
+function inferFromTypeConstraint(type: Expression): CollectionType | undefined {
   if (type.kind !== "call") return undefined;
   if (type.name === "set") return "set";
   return type.name === "list" || type.name === "tuple" ? "list" : undefined;

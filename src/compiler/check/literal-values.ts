@@ -11,14 +11,14 @@ import { isNullLiteral, literalString } from "../hosts/literal.ts";
 type LiteralKind = "null" | "true or false" | "a number" | "a string" | "a list" | "an object";
 
 /** What a literal is, for messages: `null`, `a string`; undefined for other expressions. */
-export function literalKind(expression: Expression): LiteralKind | undefined {
+export function describeLiteral(expression: Expression): LiteralKind | undefined {
   switch (expression.kind) {
     case "parentheses":
-      return literalKind(expression.inner);
+      return describeLiteral(expression.inner);
     case "number":
       return "a number";
     case "unary":
-      return expression.operator === "-" && literalKind(expression.operand) === "a number"
+      return expression.operator === "-" && describeLiteral(expression.operand) === "a number"
         ? "a number"
         : undefined;
     case "keyword":
@@ -35,28 +35,28 @@ export function literalKind(expression: Expression): LiteralKind | undefined {
 /** Reports a literal that a setting does not take, judged by its text if it has one. */
 function checkLiteral(
   expression: Expression | undefined,
-  fits: (text: string) => boolean,
+  isValid: (text: string) => boolean,
   { code, summary, detail }: Pick<Diagnostic, "code" | "summary" | "detail">,
   report: Report,
 ): void {
-  if (expression === undefined || literalKind(expression) === undefined) return;
-  const text = literalText(expression);
-  if (text === undefined || !fits(text))
+  if (expression === undefined || describeLiteral(expression) === undefined) return;
+  const text = literalToString(expression);
+  if (text === undefined || !isValid(text))
     report(errorDiagnostic(code, summary, detail, { range: expression }));
 }
 
 /** The text of a string, a number, true or false. */
-function literalText(expression: Expression): string | undefined {
-  if (expression.kind === "parentheses") return literalText(expression.inner);
+function literalToString(expression: Expression): string | undefined {
+  if (expression.kind === "parentheses") return literalToString(expression.inner);
   if (expression.kind === "number") return expression.text;
-  if (expression.kind === "unary") return `-${literalText(expression.operand)}`;
+  if (expression.kind === "unary") return `-${literalToString(expression.operand)}`;
   if (expression.kind === "keyword") return expression.value === null ? undefined : String(expression.value);
   return literalString(expression);
 }
 
 /** `true` or `false` without quotes: they are not converted. */
-export function checkFlag(name: string, expression: Expression | undefined, report: Report): void {
-  const kind = expression && literalKind(expression);
+export function checkBoolean(name: string, expression: Expression | undefined, report: Report): void {
+  const kind = expression && describeLiteral(expression);
   if (expression === undefined || kind === undefined || kind === "true or false") return;
   report(
     errorDiagnostic(
@@ -70,8 +70,8 @@ export function checkFlag(name: string, expression: Expression | undefined, repo
   );
 }
 
-const isCount = (least: number) => (text: string) =>
-  text !== "" && Number.isInteger(Number(text)) && Number(text) >= least;
+const isCount = (minimum: number) => (text: string) =>
+  text !== "" && Number.isInteger(Number(text)) && Number(text) >= minimum;
 
 /** A whole number, at least 1. */
 export const checkAttempts = (expression: Expression | undefined, report: Report): void =>
@@ -100,19 +100,19 @@ export const checkDuration = (expression: Expression | undefined, report: Report
   );
 
 /** A number of hosts, or a share of them. */
-export const checkAmount = (expression: Expression | undefined, least: number, report: Report): void =>
+export const checkHostCount = (expression: Expression | undefined, minimum: number, report: Report): void =>
   checkLiteral(
     expression,
-    (text) => isCount(least)(text) || isShare(text),
+    (text) => isCount(minimum)(text) || isPercentage(text),
     {
       code: "invalid-rollout-setting",
       summary: "Invalid rollout setting",
-      detail: `The value must be a whole number of hosts (at least ${least}) or a percentage such as "25%".`,
+      detail: `The value must be a whole number of hosts (at least ${minimum}) or a percentage such as "25%".`,
     },
     report,
   );
 
-const isShare = (text: string): boolean => {
+const isPercentage = (text: string): boolean => {
   const share = /^(\d+(?:\.\d+)?)%$/.exec(text);
   return share !== null && Number(share[1]) <= 100;
 };

@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import type { AttributeAccess, Expression } from "../../lang/hcl/tree.ts";
-import { isGenerated } from "../calls/interface.ts";
+import { isGeneratedName } from "../calls/interface.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 import type { ModuleCall } from "../model.ts";
 
@@ -18,39 +18,46 @@ export function findMissingOutputs(
   for (const expression of expressions) {
     visitExpression(expression, (node, hidden) => {
       if (node.kind !== "attributeAccess" || hidden.has("module")) return;
-      const problem = problemOf(node, modules);
+      const problem = checkOutputReference(node, modules);
       if (problem !== undefined) found.push(problem);
     });
   }
   return found;
 }
 
-function problemOf(node: AttributeAccess, modules: ReadonlyMap<string, ModuleCall>): Diagnostic | undefined {
-  const whole = callOf(node.object, modules);
+function checkOutputReference(
+  node: AttributeAccess,
+  modules: ReadonlyMap<string, ModuleCall>,
+): Diagnostic | undefined {
+  const whole = findModuleCall(node.object, modules);
   if (whole !== undefined && (whole.forEach ?? whole.count) !== undefined) {
     return errorDiagnostic(
       "missing-instance-key",
-      `Missing instance key for module.${writtenName(whole)}`,
-      `This module has multiple instances, so the reference must select one. Use module.${writtenName(whole)}[KEY].${node.name}.`,
+      `Missing instance key for module.${getDeclaredName(whole)}`,
+      `This module has multiple instances, so the reference must select one. Use module.${getDeclaredName(whole)}[KEY].${node.name}.`,
       { range: node },
     );
   }
-  const call = whole ?? (node.object.kind === "index" ? callOf(node.object.collection, modules) : undefined);
+  const call =
+    whole ?? (node.object.kind === "index" ? findModuleCall(node.object.collection, modules) : undefined);
   const { outputs, lost } = call?.configuration ?? {};
   if (lost?.blocks.has("anything")) return undefined;
   if (call === undefined || outputs === undefined || outputs.has(node.name)) return undefined;
   return errorDiagnostic(
     "unknown-output",
-    `Module "${writtenName(call)}" has no output "${node.name}"`,
-    `The module does not declare an output with this name. ${suggestion(node.name, [...outputs.keys()].filter((name) => !isGenerated(name)).sort())}`,
+    `Module "${getDeclaredName(call)}" has no output "${node.name}"`,
+    `The module does not declare an output with this name. ${suggestion(node.name, [...outputs.keys()].filter((name) => !isGeneratedName(name)).sort())}`,
     { range: node.nameRange },
   );
 }
 
-const writtenName = ({ name, member }: ModuleCall): string => member?.name ?? name;
+const getDeclaredName = ({ name, member }: ModuleCall): string => member?.name ?? name;
 
 /** The module that `module.NAME` refers to. */
-const callOf = (node: Expression, modules: ReadonlyMap<string, ModuleCall>): ModuleCall | undefined =>
+const findModuleCall = (
+  node: Expression,
+  modules: ReadonlyMap<string, ModuleCall>,
+): ModuleCall | undefined =>
   node.kind === "attributeAccess" && node.object.kind === "variable" && node.object.name === "module"
     ? modules.get(node.name)
     : undefined;

@@ -6,41 +6,44 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatAddress, moduleText } from "../../values/address.ts";
-import { fileAndLine } from "../declare/labels.ts";
+import { formatFileAndLine } from "../declare/labels.ts";
 import type { Address, Moved } from "../model.ts";
 
 /** @param moved all moves of one configuration, with those of its circuits */
 export function checkMoved(moved: readonly Moved[], report: Report): void {
-  const byFrom = new Map<string, Named>();
-  const byTo = new Map<string, Named>();
+  const byFrom = new Map<string, FormattedMove>();
+  const byTo = new Map<string, FormattedMove>();
   for (const block of moved) {
-    const named = namesOf(block);
-    if (mayBecome(block, named, report) && isNew(named, byFrom.get(named.from), byTo.get(named.to), report)) {
-      byFrom.set(named.from, named);
-      byTo.set(named.to, named);
+    const formatted = formatMove(block);
+    if (
+      checkEndpoints(block, formatted, report) &&
+      checkUnambiguous(formatted, byFrom.get(formatted.from), byTo.get(formatted.to), report)
+    ) {
+      byFrom.set(formatted.from, formatted);
+      byTo.set(formatted.to, formatted);
     }
   }
-  checkCircles(byFrom, report);
+  checkMoveCycles(byFrom, report);
 }
 
 /** A block, with its addresses as text. */
-interface Named {
+interface FormattedMove {
   readonly from: string;
   readonly to: string;
   readonly range: Moved["range"];
 }
 
-function namesOf({ from, to, hosts, range }: Moved): Named {
+function formatMove({ from, to, hosts, range }: Moved): FormattedMove {
   const of = (address: Address, host: string | undefined): string =>
-    host === undefined ? textOf(address) : `${textOf(address)}["${host}/…"]`;
+    host === undefined ? formatMoveAddress(address) : `${formatMoveAddress(address)}["${host}/…"]`;
   return { from: of(from, hosts?.from), to: of(to, hosts?.to), range };
 }
 
-const textOf = ({ modules, resource }: Address): string =>
+const formatMoveAddress = ({ modules, resource }: Address): string =>
   resource === undefined ? moduleText({ modules }) : formatAddress({ modules, ...resource });
 
-function mayBecome({ from, to }: Moved, named: Named, report: Report): boolean {
-  const { range } = named;
+function checkEndpoints({ from, to }: Moved, formatted: FormattedMove, report: Report): boolean {
+  const { range } = formatted;
   const fail = (code: string, summary: string, detail: string): boolean => {
     report(errorDiagnostic(code, summary, detail, { range }));
     return false;
@@ -54,45 +57,45 @@ function mayBecome({ from, to }: Moved, named: Named, report: Report): boolean {
       'The "from" and "to" addresses must both refer to modules, or both refer to resources or resource instances.',
     );
   }
-  if (from.resource?.type !== to.resource?.type && isOurs(from) && isOurs(to))
+  if (from.resource?.type !== to.resource?.type && isConn3xResource(from) && isConn3xResource(to))
     return fail(
       "resource-type-change",
       "Resource type mismatch",
-      `${named.from} cannot be moved to ${named.to}, because the resource types differ.`,
+      `${formatted.from} cannot be moved to ${formatted.to}, because the resource types differ.`,
     );
-  if (named.from === named.to)
+  if (formatted.from === formatted.to)
     return fail(
       "redundant-move",
       "Redundant moved block",
-      `The "from" and "to" addresses are both ${named.from}. Remove the block.`,
+      `The "from" and "to" addresses are both ${formatted.from}. Remove the block.`,
     );
   return true;
 }
 
-const isOurs = ({ resource }: Address): boolean => resource?.type.startsWith("conn3x_") === true;
+const isConn3xResource = ({ resource }: Address): boolean => resource?.type.startsWith("conn3x_") === true;
 
 /** Whether it may be followed beside an earlier block with the same `from`, and one with the same `to`. */
-function isNew(
-  { from, to, range }: Named,
-  sameFrom: Named | undefined,
-  sameTo: Named | undefined,
+function checkUnambiguous(
+  { from, to, range }: FormattedMove,
+  sameFrom: FormattedMove | undefined,
+  sameTo: FormattedMove | undefined,
   report: Report,
 ): boolean {
   if (sameFrom?.to === to) {
-    const detail = `The same move is already declared at ${fileAndLine(sameFrom.range)}. Remove one of the blocks.`;
+    const detail = `The same move is already declared at ${formatFileAndLine(sameFrom.range)}. Remove one of the blocks.`;
     report(warningDiagnostic("duplicate-move", `Duplicate move of ${from}`, detail, { range }));
   } else if (sameFrom !== undefined) {
-    const detail = `The block at ${fileAndLine(sameFrom.range)} moves it to ${sameFrom.to}, but this block moves it to ${to}. An object can have only one destination, so remove or correct one of the blocks.`;
+    const detail = `The block at ${formatFileAndLine(sameFrom.range)} moves it to ${sameFrom.to}, but this block moves it to ${to}. An object can have only one destination, so remove or correct one of the blocks.`;
     report(errorDiagnostic("ambiguous-move-source", `Ambiguous move of ${from}`, detail, { range }));
   } else if (sameTo !== undefined) {
-    const detail = `The block at ${fileAndLine(sameTo.range)} moves ${sameTo.from} to this address, and this block moves ${from} to it. If one object was renamed twice, chain the moves: from the first name to the second, and from the second to the current one.`;
+    const detail = `The block at ${formatFileAndLine(sameTo.range)} moves ${sameTo.from} to this address, and this block moves ${from} to it. If one object was renamed twice, chain the moves: from the first name to the second, and from the second to the current one.`;
     report(errorDiagnostic("ambiguous-move-destination", `Ambiguous move to ${to}`, detail, { range }));
   }
   return sameFrom === undefined && sameTo === undefined;
 }
 
 /** @param moves no two of them have the same target */
-function checkCircles(moves: ReadonlyMap<string, Named>, report: Report): void {
+function checkMoveCycles(moves: ReadonlyMap<string, FormattedMove>, report: Report): void {
   const done = new Set<string>();
   for (const { from: start, range } of moves.values()) {
     const names: string[] = [];

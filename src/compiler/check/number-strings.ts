@@ -22,7 +22,8 @@ export function checkNumberStrings(
   report: Report,
 ): void {
   if ("element" in type) {
-    for (const element of elements(expression)) checkNumberStrings(element, type.element, isSecret, report);
+    for (const element of getElements(expression))
+      checkNumberStrings(element, type.element, isSecret, report);
     return;
   }
   if (type.kind !== "string" || expression.kind !== "number" || !hasRedundantZeros(expression.text)) return;
@@ -37,7 +38,7 @@ export function checkNumberStrings(
   );
 }
 
-function elements(expression: Expression): readonly Expression[] {
+function getElements(expression: Expression): readonly Expression[] {
   if (expression.kind === "tuple") return expression.items;
   return expression.kind === "object" ? expression.items.map(({ value }) => value) : [];
 }

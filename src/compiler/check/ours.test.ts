@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
-import { isOurs } from "./ours.ts";
+import { dependsOnProvider } from "./ours.ts";
 
 const parse = (text: string) => parseExpression(new SourceFile("x", text)).expression;
 
@@ -16,7 +16,7 @@ it.each<[text: string, locals: Readonly<Record<string, string>>, ours: boolean]>
   // Nor has what a for hides, nor one that needs itself.
   ["[for local in [1] : local.x]", { x: "conn3x_file.a.path" }, false],
   ["local.x", { x: "local.x" }, false],
-])("%s with %j: %s", (text, locals, ours) => {
+])("%s with %j: %s", (text, locals, expected) => {
   const values = new Map(Object.entries(locals).map(([name, value]) => [name, parse(value)]));
-  expect(isOurs(parse(text), values)).toBe(ours);
+  expect(dependsOnProvider(parse(text), values)).toBe(expected);
 });

@@ -8,11 +8,11 @@ import { visitExpression } from "../lower/rewrite.ts";
 /** The expressions of local values, by name. */
 export type LocalValues = ReadonlyMap<string, Expression>;
 
-export function isOurs(expression: Expression, locals: LocalValues): boolean {
+export function dependsOnProvider(expression: Expression, locals: LocalValues): boolean {
   const seen = new Set<string>();
-  const open = [expression];
+  const queue = [expression];
   let found = false;
-  for (let next = open.pop(); next !== undefined && !found; next = open.pop()) {
+  for (let next = queue.pop(); next !== undefined && !found; next = queue.pop()) {
     visitExpression(next, (node, hidden) => {
       if (node.kind === "call" && node.name.startsWith("provider::conn3x::")) found = true;
       if (node.kind !== "attributeAccess" || node.object.kind !== "variable") return;
@@ -22,7 +22,7 @@ export function isOurs(expression: Expression, locals: LocalValues): boolean {
       const local = root === "local" && !seen.has(node.name) ? locals.get(node.name) : undefined;
       if (local === undefined) return;
       seen.add(node.name);
-      open.push(local);
+      queue.push(local);
     });
   }
   return found;

@@ -9,13 +9,13 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { AttributeAccess, Expression, Variable } from "../../lang/hcl/tree.ts";
 import { invalidExpressionRoot } from "../../lang/hcl/tree.ts";
 import { typeAddress } from "../../values/address.ts";
-import { isGenerated } from "../calls/interface.ts";
-import { expressionsOf, iteratorsIn } from "../lower/expressions.ts";
+import { isGeneratedName } from "../calls/interface.ts";
+import { collectIteratorNames, collectResourceExpressions } from "../lower/expressions.ts";
 import { visitExpression } from "../lower/rewrite.ts";
-import type { Configuration, Lost } from "../model.ts";
+import type { Configuration, SkippedDeclarations } from "../model.ts";
 import { isHostsLocalName } from "../names.ts";
 
-export type Declared = Pick<
+export type DeclaredObjects = Pick<
   Configuration,
   "resources" | "variables" | "locals" | "outputs" | "modules" | "checks" | "analyzers" | "foreign"
 >;
@@ -25,7 +25,11 @@ export type Declared = Pick<
  *
  * @param root the name before it: `var`, `module`, a type
  */
-export function isLost(root: string, name: string, { blocks, members }: Lost): boolean {
+export function mayBeSkippedDeclaration(
+  root: string,
+  name: string,
+  { blocks, members }: SkippedDeclarations,
+): boolean {
   if (blocks.has("anything")) return true;
   if (root === "var") return blocks.has("variable");
   if (root === "local") return blocks.has("local");
@@ -39,12 +43,12 @@ export function isLost(root: string, name: string, { blocks, members }: Lost): b
  * @param lost declarations that were not understood
  */
 export function findUndeclared(
-  declared: Declared,
+  declared: DeclaredObjects,
   expressions: readonly Expression[],
-  lost: Lost,
+  lost: SkippedDeclarations,
 ): readonly Diagnostic[] {
-  const resources = resourceNames(declared);
-  const iterators = new Set(declared.resources.flatMap(({ body }) => iteratorsIn(body)));
+  const resources = groupResourceNames(declared);
+  const iterators = new Set(declared.resources.flatMap(({ body }) => collectIteratorNames(body)));
   const found: Diagnostic[] = [];
   for (const expression of expressions) {
     visitExpression(expression, (node, hidden) => {
@@ -53,11 +57,11 @@ export function findUndeclared(
         ![hidden, iterators].some((own) => own.has(node.name)) &&
         !isRoot(node.name)
       )
-        found.push(unknownRoot(node));
-      const root = node.kind === "attributeAccess" ? rootOf(node) : undefined;
+        found.push(unknownRootError(node));
+      const root = node.kind === "attributeAccess" ? getRootName(node) : undefined;
       if (node.kind !== "attributeAccess" || root === undefined || hidden.has(root)) return;
-      if (isLost(root, node.name, lost)) return;
-      const problem = problemOf(node, root, declared, resources);
+      if (mayBeSkippedDeclaration(root, node.name, lost)) return;
+      const problem = checkReference(node, root, declared, resources);
       if (problem !== undefined) found.push(problem);
     });
   }
@@ -65,27 +69,27 @@ export function findUndeclared(
 }
 
 /** Root names that are valid everywhere. */
-const roots: readonly string[] = ["var", "local", "module", "data", "path", "terraform", "tofu"];
+const globalRoots: readonly string[] = ["var", "local", "module", "data", "path", "terraform", "tofu"];
 
 /** Root names that are valid in some positions only; their use elsewhere is reported when they are evaluated. */
 const contextualRoots: readonly string[] = ["each", "count", "self", "ephemeral", invalidExpressionRoot];
 
 /** Root names of circuits. The compiler has replaced them wherever they are valid. */
-const ofCircuits: readonly string[] = ["host", "step", "handler", "circuit"];
+const circuitRoots: readonly string[] = ["host", "step", "handler", "circuit"];
 
 /** Resource types start with the name of their provider and an underscore. */
 const isRoot = (name: string): boolean =>
-  roots.includes(name) || contextualRoots.includes(name) || name.includes("_");
+  globalRoots.includes(name) || contextualRoots.includes(name) || name.includes("_");
 
 /** @param node a name alone, or the root of a reference */
-function unknownRoot({ name, ...range }: Variable): Diagnostic {
-  if (ofCircuits.includes(name)) {
+function unknownRootError({ name, ...range }: Variable): Diagnostic {
+  if (circuitRoots.includes(name)) {
     const detail = `The "${name}" object is available only in the steps and handlers of a circuit.`;
     return errorDiagnostic("reference-not-allowed", `"${name}" cannot be used outside a circuit`, detail, {
       range,
     });
   }
-  const near = nearest(name, [...roots, "each", "host", "step"]);
+  const near = nearest(name, [...globalRoots, "each", "host", "step"]);
   const advice =
     near === undefined ? `If you meant a string, put it in quotes: "${name}".` : suggestName(near);
   return errorDiagnostic(
@@ -97,7 +101,7 @@ function unknownRoot({ name, ...range }: Variable): Diagnostic {
 }
 
 /** The root name: `var` for `var.x`, `data` for `data.aws_ami.x`; undefined for accesses further from the root. */
-function rootOf({ object }: AttributeAccess): string | undefined {
+function getRootName({ object }: AttributeAccess): string | undefined {
   if (object.kind === "variable") return object.name === "data" ? undefined : object.name;
   const isData =
     object.kind === "attributeAccess" && object.object.kind === "variable" && object.object.name === "data";
@@ -109,19 +113,22 @@ function rootOf({ object }: AttributeAccess): string | undefined {
  *
  * @param lost declarations that were not understood
  */
-export function findUndeclaredWaits(declared: Declared, lost: Lost): readonly Diagnostic[] {
-  const resources = resourceNames(declared);
+export function findUndeclaredDependencies(
+  declared: DeclaredObjects,
+  lost: SkippedDeclarations,
+): readonly Diagnostic[] {
+  const resources = groupResourceNames(declared);
   const found: Diagnostic[] = [];
   for (const { dependsOnRanges } of [...declared.resources, ...declared.modules.values()]) {
     for (const [address, range] of dependsOnRanges ?? []) {
       const names = address.split(".");
       const [type, name] = [names.slice(0, -1).join("."), names.at(-1)!];
-      if (isLost(type, name, lost)) continue;
+      if (mayBeSkippedDeclaration(type, name, lost)) continue;
       const problem =
         type === "module"
-          ? undeclaredModule(name, declared.modules, range)
+          ? checkModuleDeclared(name, declared.modules, range)
           : names.length > 1 && !valueRoots.includes(type)
-            ? undeclaredName(name, type, resources.get(type) ?? nothing, range)
+            ? checkNameDeclared(name, type, resources.get(type) ?? noNames, range)
             : undefined;
       if (problem !== undefined) found.push(problem);
     }
@@ -133,7 +140,7 @@ export function findUndeclaredWaits(declared: Declared, lost: Lost): readonly Di
 const valueRoots: readonly string[] = ["var", "local"];
 
 /** Names by type (`conn3x_file`, `data.aws_ami`), with resources that the embedded engine does not support. */
-function resourceNames({ resources, foreign }: Declared): ReadonlyMap<string, Names> {
+function groupResourceNames({ resources, foreign }: DeclaredObjects): ReadonlyMap<string, NameSet> {
   const names = new Map<string, Set<string>>();
   const add = (type: string, name: string) => names.set(type, (names.get(type) ?? new Set()).add(name));
   for (const resource of resources) add(typeAddress(resource), resource.name);
@@ -147,37 +154,37 @@ function resourceNames({ resources, foreign }: Declared): ReadonlyMap<string, Na
   return names;
 }
 
-function problemOf(
+function checkReference(
   node: AttributeAccess,
   root: string,
-  { variables, locals, modules }: Declared,
-  resources: ReadonlyMap<string, Names>,
+  { variables, locals, modules }: DeclaredObjects,
+  resources: ReadonlyMap<string, NameSet>,
 ): Diagnostic | undefined {
-  if (root === "var") return undeclared(node, "variable", variables);
-  if (root === "local") return undeclared(node, "local value", locals);
-  if (root === "module") return undeclaredModule(node.name, modules, node);
+  if (root === "var") return checkAccessDeclared(node, "variable", variables);
+  if (root === "local") return checkAccessDeclared(node, "local value", locals);
+  if (root === "module") return checkModuleDeclared(node.name, modules, node);
   if (root === "data") {
     const type = `data.${(node.object as AttributeAccess).name}`;
-    return undeclared(node, type, resources.get(type) ?? nothing);
+    return checkAccessDeclared(node, type, resources.get(type) ?? noNames);
   }
   // Only resource types have an underscore after a provider's name.
   if (!root.includes("_")) return undefined;
   const names = resources.get(root);
   return names === undefined
-    ? undeclaredType(node, root, [...resources.keys()])
-    : undeclared(node, root, names);
+    ? undeclaredTypeError(node, root, [...resources.keys()])
+    : checkAccessDeclared(node, root, names);
 }
 
 /** A module in a circuit has its short name in the members of that circuit only. */
-function undeclaredModule(
+function checkModuleDeclared(
   name: string,
-  modules: Declared["modules"],
+  modules: DeclaredObjects["modules"],
   range: SourceRange,
 ): Diagnostic | undefined {
   if (modules.has(name)) return undefined;
   const byShortName = new Map([...modules.values()].map((call) => [call.member?.name ?? call.name, call]));
   const call = byShortName.get(name);
-  if (call?.member === undefined) return undeclaredName(name, "module", byShortName, range);
+  if (call?.member === undefined) return checkNameDeclared(name, "module", byShortName, range);
   return errorDiagnostic(
     "module-in-other-circuit",
     `Module "${name}" is in circuit "${call.member.circuit}"`,
@@ -186,7 +193,7 @@ function undeclaredModule(
   );
 }
 
-function undeclaredType(node: AttributeAccess, type: string, types: readonly string[]): Diagnostic {
+function undeclaredTypeError(node: AttributeAccess, type: string, types: readonly string[]): Diagnostic {
   const near = nearest(type, types);
   return errorDiagnostic(
     "undeclared-reference",
@@ -199,32 +206,35 @@ function undeclaredType(node: AttributeAccess, type: string, types: readonly str
 }
 
 /** Declared names. */
-type Names = Pick<ReadonlySet<string>, "has" | "keys">;
+type NameSet = Pick<ReadonlySet<string>, "has" | "keys">;
 
-const nothing: Names = new Set();
+const noNames: NameSet = new Set();
 
-const undeclared = (node: AttributeAccess, what: string, names: Names): Diagnostic | undefined =>
-  undeclaredName(node.name, what, names, node);
+const checkAccessDeclared = (
+  node: AttributeAccess,
+  category: string,
+  names: NameSet,
+): Diagnostic | undefined => checkNameDeclared(node.name, category, names, node);
 
-function undeclaredName(
+function checkNameDeclared(
   name: string,
-  what: string,
-  names: Names,
+  category: string,
+  names: NameSet,
   range: SourceRange,
 ): Diagnostic | undefined {
   if (names.has(name)) return undefined;
-  const all = [...names.keys()].filter((one) => !isGenerated(one));
-  const written = what === "local value" ? all.filter((one) => !isHostsLocalName(one)) : all;
+  const all = [...names.keys()].filter((one) => !isGeneratedName(one));
+  const written = category === "local value" ? all.filter((one) => !isHostsLocalName(one)) : all;
   return errorDiagnostic(
     "undeclared-reference",
-    `Undeclared ${what} ${quoted(name)}`,
-    `No ${what} with this name is declared in this directory. ${suggestion(name, written)}`,
+    `Undeclared ${category} ${quoted(name)}`,
+    `No ${category} with this name is declared in this directory. ${suggestion(name, written)}`,
     { range },
   );
 }
 
 /** Every expression of the configuration that is evaluated. */
-export const allExpressions = ({
+export const collectAllExpressions = ({
   resources,
   variables,
   locals,
@@ -232,9 +242,9 @@ export const allExpressions = ({
   modules,
   checks,
   analyzers,
-}: Declared): readonly Expression[] => [
+}: DeclaredObjects): readonly Expression[] => [
   ...analyzers.flatMap(({ settings }) => [...settings.values()]),
-  ...resources.flatMap(expressionsOf),
+  ...resources.flatMap(collectResourceExpressions),
   ...[...variables.values()].flatMap(({ validations }) =>
     validations.flatMap(({ condition, message }) => [condition, message]),
   ),

@@ -5,50 +5,53 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { sensitiveHosts } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { answersOfLocals } from "../hosts/local-answers.ts";
+import { memoiseLocalAnalysis } from "../hosts/local-answers.ts";
 import type { NamedValues } from "../hosts/shapes.ts";
 
 /** @returns whether they are not sensitive, as far as the text shows; otherwise that was reported */
 export function checkNotSensitive(hosts: Expression, values: NamedValues, report: Report): boolean {
-  const names: Names = {
+  const names: SensitivityContext = {
     variables: values.variables,
-    isSensitiveLocal: answersOfLocals(values.locals, (local) => isSensitive(local, names), false),
+    isSensitiveLocal: memoiseLocalAnalysis(values.locals, (local) => isSensitive(local, names), false),
   };
   if (!isSensitive(hosts, names)) return true;
   report(sensitiveHosts({ range: hosts }));
   return false;
 }
 
-interface Names extends Pick<NamedValues, "variables"> {
+interface SensitivityContext extends Pick<NamedValues, "variables"> {
   isSensitiveLocal(name: string): boolean;
 }
 
 /** Whether the value itself is certainly sensitive, and not only a part of it. */
-function isSensitive(expression: Expression, names: Names): boolean {
-  const look = (part: Expression): boolean => isSensitive(part, names);
+function isSensitive(expression: Expression, names: SensitivityContext): boolean {
+  const isPartSensitive = (part: Expression): boolean => isSensitive(part, names);
   switch (expression.kind) {
     case "parentheses":
-      return look(expression.inner);
+      return isPartSensitive(expression.inner);
     case "attributeAccess":
-      return isSensitiveName(expression.object, expression.name, names) || look(expression.object);
+      return isSensitiveName(expression.object, expression.name, names) || isPartSensitive(expression.object);
     case "index":
-      return look(expression.collection) || look(expression.key);
+      return isPartSensitive(expression.collection) || isPartSensitive(expression.key);
     case "conditional":
-      return look(expression.condition) || (look(expression.then) && look(expression.otherwise));
+      return (
+        isPartSensitive(expression.condition) ||
+        (isPartSensitive(expression.then) && isPartSensitive(expression.otherwise))
+      );
     case "object":
-      return expression.items.some(({ key }) => key.kind !== "variable" && look(key));
+      return expression.items.some(({ key }) => key.kind !== "variable" && isPartSensitive(key));
     case "for":
-      return look(expression.collection);
+      return isPartSensitive(expression.collection);
     case "call":
       if (expression.name === "sensitive") return true;
-      return expression.name !== "nonsensitive" && expression.args.some(look);
+      return expression.name !== "nonsensitive" && expression.args.some(isPartSensitive);
     default:
       return false;
   }
 }
 
 /** `var.NAME`, `local.NAME` */
-function isSensitiveName(root: Expression, name: string, names: Names): boolean {
+function isSensitiveName(root: Expression, name: string, names: SensitivityContext): boolean {
   if (root.kind !== "variable") return false;
   if (root.name === "var") return names.variables.get(name)?.sensitive ?? false;
   return root.name === "local" && names.isSensitiveLocal(name);

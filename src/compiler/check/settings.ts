@@ -9,7 +9,7 @@ import { nearest, suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
 import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
-import { readDynamic, typeOfBlocks } from "../declare/dynamic-block.ts";
+import { getEffectiveBlockType, readDynamicBlock } from "../declare/dynamic-block.ts";
 import { isNeverNull, isNullLiteral } from "../hosts/literal.ts";
 import { buildAt } from "../lower/build.ts";
 import { checkNumberStrings } from "./number-strings.ts";
@@ -31,7 +31,7 @@ export function checkSettings(
   report: Report,
 ): Body {
   const present = new Set<string>();
-  const meant = new Set<string>();
+  const intendedNames = new Set<string>();
   const items: (Attribute | Block)[] = [];
   for (const item of body.items) {
     const name = item.kind === "attribute" ? item.name : item.type;
@@ -44,21 +44,21 @@ export function checkSettings(
       items.push(checked);
     }
     // A misspelt name is one mistake: the setting that was meant is not reported as missing.
-    else meant.add(nearest(name, configurable(schema)) ?? name);
+    else intendedNames.add(nearest(name, listConfigurableNames(schema)) ?? name);
   }
   const build = buildAt(context.block.header);
-  for (const name of meant) {
-    if (!present.has(name) && ownValue(schema.attributes, name) !== undefined)
+  for (const name of intendedNames) {
+    if (!present.has(name) && getOwnProperty(schema.attributes, name) !== undefined)
       items.push(build.attribute(name, build.broken()));
   }
   for (const [name, attribute] of Object.entries(schema.attributes)) {
-    if (!attribute.required || present.has(name) || meant.has(name)) continue;
+    if (!attribute.required || present.has(name) || intendedNames.has(name)) continue;
     if (context.elsewhere?.[name] !== undefined) continue;
     items.push(build.attribute(name, build.broken()));
     report(
       errorDiagnostic(
         "missing-argument",
-        `Missing required setting ${quoted(name)} in ${inQuotes(context.what)}`,
+        `Missing required setting ${quoted(name)} in ${ensureQuoted(context.what)}`,
         attribute.description,
         {
           range: context.block.header,
@@ -66,14 +66,15 @@ export function checkSettings(
       ),
     );
   }
-  const excluded = checkGroups(body, schema, report);
-  const right = items.filter((item) => !excluded.has(item));
-  return right.length === body.items.length && right.every((item, index) => item === body.items[index])
+  const excluded = checkExclusiveGroups(body, schema, report);
+  const validItems = items.filter((item) => !excluded.has(item));
+  return validItems.length === body.items.length &&
+    validItems.every((item, index) => item === body.items[index])
     ? body
-    : { ...body, items: right };
+    : { ...body, items: validItems };
 }
 
-const inQuotes = (what: string): string => (what.includes('"') ? what : `"${what}"`);
+const ensureQuoted = (what: string): string => (what.includes('"') ? what : `"${what}"`);
 
 /** @returns undefined when it cannot stand there */
 function checkAttribute(
@@ -87,16 +88,16 @@ function checkAttribute(
     report(errorDiagnostic(code, summary, detail, { range }));
     return undefined;
   };
-  const elsewhere = ownValue(context.elsewhere, name);
+  const elsewhere = getOwnProperty(context.elsewhere, name);
   if (elsewhere !== undefined)
     return fail("misplaced-setting", `Misplaced setting ${quoted(name)}`, elsewhere);
-  const attribute = ownValue(schema.attributes, name);
+  const attribute = getOwnProperty(schema.attributes, name);
   if (attribute === undefined) {
-    return ownValue(schema.blocks, name) === undefined
+    return getOwnProperty(schema.blocks, name) === undefined
       ? fail(
           "unsupported-argument",
           `Unknown setting ${quoted(name)}`,
-          `${inQuotes(context.what)} has no setting with this name. ${suggestion(name, offered(schema, context))}`,
+          `${ensureQuoted(context.what)} has no setting with this name. ${suggestion(name, listAllowedNames(schema, context))}`,
         )
       : fail(
           "block-written-as-argument",
@@ -128,23 +129,24 @@ function checkBlock(
     report(errorDiagnostic(code, summary, detail, { range }));
     return undefined;
   };
-  const elsewhere = ownValue(context.elsewhere, type);
+  const elsewhere = getOwnProperty(context.elsewhere, type);
   if (elsewhere !== undefined)
     return fail("misplaced-setting", `Misplaced setting ${quoted(type)}`, elsewhere);
-  const made = type === "dynamic" ? ownValue(schema.blocks, typeOfBlocks(item)) : undefined;
-  if (made?.repeated) {
-    const content = readDynamic(item, report)?.content;
+  const generatedSchema =
+    type === "dynamic" ? getOwnProperty(schema.blocks, getEffectiveBlockType(item)) : undefined;
+  if (generatedSchema?.repeated) {
+    const content = readDynamicBlock(item, report)?.content;
     if (content === undefined) return undefined;
-    const context = { what: typeOfBlocks(item), block: content };
-    return withBody(item, content, checkSettings(content.body, made, context, report));
+    const context = { what: getEffectiveBlockType(item), block: content };
+    return withContentBody(item, content, checkSettings(content.body, generatedSchema, context, report));
   }
-  const block = ownValue(schema.blocks, type);
+  const block = getOwnProperty(schema.blocks, type);
   if (block === undefined) {
-    return ownValue(schema.attributes, type) === undefined
+    return getOwnProperty(schema.attributes, type) === undefined
       ? fail(
           "unsupported-block",
           `Unknown block ${quoted(type)}`,
-          `${inQuotes(context.what)} does not support blocks of this type. ${suggestion(type, offered(schema, context))}`,
+          `${ensureQuoted(context.what)} does not support blocks of this type. ${suggestion(type, listAllowedNames(schema, context))}`,
         )
       : fail(
           "argument-written-as-block",
@@ -169,20 +171,25 @@ function checkBlock(
 }
 
 /** A `dynamic` block with another body in its `content`. */
-function withBody(item: Block, content: Block, body: Body): Block {
+function withContentBody(item: Block, content: Block, body: Body): Block {
   if (body === content.body) return item;
   const items = item.body.items.map((inner) => (inner === content ? { ...content, body } : inner));
   return { ...item, body: { ...item.body, items } };
 }
 
 /** Reports all but one of a group of exclusive settings; a literal null does not count. @returns the reported ones */
-function checkGroups(body: Body, schema: BlockSchema, report: Report): ReadonlySet<Attribute | Block> {
+function checkExclusiveGroups(
+  body: Body,
+  schema: BlockSchema,
+  report: Report,
+): ReadonlySet<Attribute | Block> {
   const excluded = new Set<Attribute | Block>();
   const first = new Map<string, { readonly name: string; readonly certain: boolean }>();
   for (const item of body.items) {
     if (item.kind === "attribute" && isNullLiteral(item.expression)) continue;
     const name = item.kind === "attribute" ? item.name : item.type;
-    const group = ownValue(schema.attributes, name)?.oneOf ?? ownValue(schema.blocks, name)?.oneOf;
+    const group =
+      getOwnProperty(schema.attributes, name)?.oneOf ?? getOwnProperty(schema.blocks, name)?.oneOf;
     if (group === undefined) continue;
     const certain = item.kind === "block" || isNeverNull(item.expression);
     const other = first.get(group);
@@ -206,10 +213,10 @@ function checkGroups(body: Body, schema: BlockSchema, report: Report): ReadonlyS
 }
 
 /** What may stand here. */
-const offered = (schema: BlockSchema, { elsewhere }: SettingsContext): readonly string[] =>
-  configurable(schema).filter((name) => ownValue(elsewhere, name) === undefined);
+const listAllowedNames = (schema: BlockSchema, { elsewhere }: SettingsContext): readonly string[] =>
+  listConfigurableNames(schema).filter((name) => getOwnProperty(elsewhere, name) === undefined);
 
-const configurable = (schema: BlockSchema): readonly string[] =>
+const listConfigurableNames = (schema: BlockSchema): readonly string[] =>
   [
     ...Object.entries(schema.attributes)
       .filter(([, attribute]) => isConfigurable(attribute))
@@ -217,5 +224,5 @@ const configurable = (schema: BlockSchema): readonly string[] =>
     ...Object.keys(schema.blocks),
   ].sort();
 
-const ownValue = <V>(record: Readonly<Record<string, V>> | undefined, name: string): V | undefined =>
+const getOwnProperty = <V>(record: Readonly<Record<string, V>> | undefined, name: string): V | undefined =>
   record !== undefined && Object.hasOwn(record, name) ? record[name] : undefined;

@@ -10,7 +10,10 @@ import type { StepDeclaration } from "../declare/declaration.ts";
 import { literalKey, literalKeys } from "../hosts/literal.ts";
 
 /** @param node `step.NAME.x` or `step.NAME[x]` */
-export function wrongKey(step: StepDeclaration, node: AttributeAccess | IndexAccess): Diagnostic | undefined {
+export function checkStepKey(
+  step: StepDeclaration,
+  node: AttributeAccess | IndexAccess,
+): Diagnostic | undefined {
   const isName = node.kind === "attributeAccess";
   const key = isName ? node.name : node.key.kind === "variable" ? undefined : literalKey(node.key);
   if (key === undefined) return undefined;

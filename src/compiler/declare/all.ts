@@ -15,7 +15,6 @@ import type {
   Check,
   Configuration,
   Import,
-  Lost,
   ModuleCall,
   Moved,
   NamedExpression,
@@ -23,12 +22,13 @@ import type {
   ParsedFile,
   Removed,
   Resource,
+  SkippedDeclarations,
   Variable,
 } from "../model.ts";
 import { resourceName } from "../names.ts";
-import { isBackend, topLevelTypes, whyForeign } from "../source/foreign.ts";
-import { hasGap, lostNames } from "../source/gaps.ts";
-import { sourceForm } from "../source/source-set.ts";
+import { explainUnsupportedBlock, isBackend, topLevelTypes } from "../source/foreign.ts";
+import { findSkippedNames, hasGap } from "../source/gaps.ts";
+import { getSourceType } from "../source/source-set.ts";
 import { declareAnalyzer } from "./analyzer.ts";
 import { declareCheck } from "./check.ts";
 import { declareCircuit } from "./circuit.ts";
@@ -57,7 +57,9 @@ export interface Declarations {
   readonly foreign: { readonly block: Block; readonly why: string }[];
   /** What could not be understood; each case was reported. */
   readonly lost: {
-    readonly [Key in keyof Lost]: Lost[Key] extends ReadonlySet<infer Name> ? Set<Name> : never;
+    readonly [Key in keyof SkippedDeclarations]: SkippedDeclarations[Key] extends ReadonlySet<infer Name>
+      ? Set<Name>
+      : never;
   };
 }
 
@@ -88,7 +90,7 @@ export function declareAll(sources: readonly ParsedFile[], context: DeclarationC
     lost: { blocks: new Set(), members: new Set() },
   };
   for (const { body } of sources) {
-    const blocks = topLevelBlocks(body, report);
+    const blocks = readTopLevelBlocks(body, report);
     if (blocks.length < body.items.filter(({ kind }) => kind === "block").length || body.gaps !== undefined)
       found.lost.blocks.add("anything");
     for (const block of blocks) declare(block, found, context);
@@ -97,7 +99,7 @@ export function declareAll(sources: readonly ParsedFile[], context: DeclarationC
 }
 
 /** Blocks that are read even where the embedded engine does not act on them: other blocks may refer to them. */
-const alwaysRead: readonly string[] = [
+const alwaysReadBlockTypes: readonly string[] = [
   "variable",
   "output",
   "module",
@@ -110,79 +112,79 @@ const alwaysRead: readonly string[] = [
 ];
 
 function declare(block: Block, found: Declarations, context: DeclarationContext): void {
-  if (!hasItsLabels(block, context.report)) {
+  if (!checkLabelCount(block, context.report)) {
     if (block.type !== "provider") found.lost.blocks.add("resource");
     return;
   }
-  const refused = foreign(block);
-  found.foreign.push(...refused);
-  if (refused.length > 0 && !alwaysRead.includes(block.type)) return;
-  declareByType[block.type]?.(block, found, context);
+  const unsupported = findUnsupported(block);
+  found.foreign.push(...unsupported);
+  if (unsupported.length > 0 && !alwaysReadBlockTypes.includes(block.type)) return;
+  readerByBlockType[block.type]?.(block, found, context);
 }
 
 /** Adds what one block declares to `found`. */
-type Declare = (block: Block, found: Declarations, context: DeclarationContext) => void;
+type BlockReader = (block: Block, found: Declarations, context: DeclarationContext) => void;
 
-const declareByType: Readonly<Record<string, Declare>> = {
-  circuit: declareCircuitIn,
+const readerByBlockType: Readonly<Record<string, BlockReader>> = {
+  circuit: addCircuit,
   variable: (block, found, { report }) => {
-    if (!put(found.variables, declareVariable(block, report))) found.lost.blocks.add("variable");
+    if (!pushIfDefined(found.variables, declareVariable(block, report))) found.lost.blocks.add("variable");
   },
   locals: (block, found, { report }) => {
     found.locals.push(...declareLocals(block, report));
     if (block.body.gaps !== undefined) found.lost.blocks.add("local");
   },
-  output: (block, found, { report }) => void put(found.outputs, declareOutput(block, report)),
+  output: (block, found, { report }) => void pushIfDefined(found.outputs, declareOutput(block, report)),
   provider: (block, found, { report }) => {
     checkProvider(block, report);
     found.providers.push(block);
   },
   resource: (block, found, { kinds, report }) => {
-    if (!put(found.resources, declareResource(block, kinds, report))) found.lost.blocks.add("resource");
+    if (!pushIfDefined(found.resources, declareResource(block, kinds, report)))
+      found.lost.blocks.add("resource");
     if (hasGap(block)) found.lost.members.add(block.labels[1]!.value);
   },
   module: (block, found, { modules, report }) => {
-    if (!put(found.modules, declareModule(block, modules, report))) found.lost.blocks.add("module");
+    if (!pushIfDefined(found.modules, declareModule(block, modules, report))) found.lost.blocks.add("module");
   },
-  moved: (block, found, { report }) => void put(found.moved, declareMoved(block, report)),
-  removed: (block, found, { report }) => void put(found.removed, declareRemoved(block, report)),
-  import: (block, found, { report }) => void put(found.imports, declareImport(block, report)),
-  check: (block, found, { report }) => void put(found.checks, declareCheck(block, report)),
+  moved: (block, found, { report }) => void pushIfDefined(found.moved, declareMoved(block, report)),
+  removed: (block, found, { report }) => void pushIfDefined(found.removed, declareRemoved(block, report)),
+  import: (block, found, { report }) => void pushIfDefined(found.imports, declareImport(block, report)),
+  check: (block, found, { report }) => void pushIfDefined(found.checks, declareCheck(block, report)),
   analyzer: (block, found, { report }) => {
-    checkAllowedHere(block, "An analyzer", report);
-    put(found.analyzers, declareAnalyzer(block, report));
+    checkInCircuitFile(block, "An analyzer", report);
+    pushIfDefined(found.analyzers, declareAnalyzer(block, report));
   },
-  terraform: (block, found) => void found.backends.push(...backendsIn(block)),
-  tofu: (block, found) => void found.backends.push(...backendsIn(block)),
+  terraform: (block, found) => void found.backends.push(...findBackends(block)),
+  tofu: (block, found) => void found.backends.push(...findBackends(block)),
   data: (block, found, { kinds, report }) => {
-    if (!put(found.resources, declareResource(block, kinds, report))) found.lost.blocks.add("resource");
+    if (!pushIfDefined(found.resources, declareResource(block, kinds, report)))
+      found.lost.blocks.add("resource");
   },
 };
 
 /** @returns whether there is something to put into the list */
-function put<T>(list: T[], value: T | undefined): boolean {
+function pushIfDefined<T>(list: T[], value: T | undefined): boolean {
   if (value === undefined) return false;
   list.push(value);
   return true;
 }
 
-function declareCircuitIn(
-  block: Block,
-  found: Declarations,
-  { kinds, modules, report }: DeclarationContext,
-): void {
-  checkAllowedHere(block, "A circuit", report);
+function addCircuit(block: Block, found: Declarations, { kinds, modules, report }: DeclarationContext): void {
+  checkInCircuitFile(block, "A circuit", report);
   const circuit = declareCircuit(block, kinds, modules, report);
   if (circuit === undefined) {
     found.lost.blocks.add("resource");
     return;
   }
   found.circuits.push(circuit);
-  noteLost(circuit, found);
-  found.foreign.push(...[...circuit.moves, ...circuit.calls].flatMap((inner) => foreign(inner.block)));
+  recordSkippedMembers(circuit, found);
+  found.foreign.push(
+    ...[...circuit.moves, ...circuit.calls].flatMap((inner) => findUnsupported(inner.block)),
+  );
 }
 
-const backendsIn = ({ body }: Block): readonly Backend[] =>
+const findBackends = ({ body }: Block): readonly Backend[] =>
   body.items.flatMap((item) =>
     item.kind === "block" && isBackend(item)
       ? [{ type: item.labels[0]!.value, body: item.body, range: item.header }]
@@ -190,17 +192,17 @@ const backendsIn = ({ body }: Block): readonly Backend[] =>
   );
 
 /** Labels of block types whose content may be left unread: their labels are checked here. */
-const labelsOf: Readonly<Record<string, readonly string[]>> = {
+const requiredLabels: Readonly<Record<string, readonly string[]>> = {
   provider: ["name"],
   data: ["type", "name"],
   ephemeral: ["type", "name"],
   resource: ["type", "name"],
 };
 
-function hasItsLabels(block: Block, report: Report): boolean {
+function checkLabelCount(block: Block, report: Report): boolean {
   const { type, labels, header } = block;
   if (type === "terraform" || type === "tofu") checkNoLabels(block, report);
-  const wanted = labelsOf[type];
+  const wanted = requiredLabels[type];
   if (wanted === undefined || labels.length === wanted.length) return true;
   const form = [type, ...wanted.map(quoted), "{ … }"].join(" ");
   const range = labels[wanted.length] ?? header;
@@ -216,12 +218,12 @@ function hasItsLabels(block: Block, report: Report): boolean {
 }
 
 /** Notes the members of a circuit that become no resource, or one that lacks something. */
-function noteLost(circuit: CircuitDeclaration, { lost }: Declarations): void {
+function recordSkippedMembers(circuit: CircuitDeclaration, { lost }: Declarations): void {
   const { name, steps, handlers } = circuit;
   for (const member of [...steps, ...handlers]) {
     if (member.kind === undefined || hasGap(member.block)) lost.members.add(resourceName(name, member.name));
   }
-  const { labels, isOpen } = lostNames(circuit);
+  const { labels, isOpen } = findSkippedNames(circuit);
   for (const label of labels) lost.members.add(resourceName(name, label));
   if (isOpen) lost.blocks.add("resource");
 }
@@ -236,25 +238,25 @@ function checkProvider(block: Block, report: Report): void {
   checkSettings({ ...block.body, items }, providerBlock, { what: 'provider "conn3x"', block }, report);
 }
 
-function foreign(block: Block): Declarations["foreign"] {
-  const why = whyForeign(block);
+function findUnsupported(block: Block): Declarations["foreign"] {
+  const why = explainUnsupportedBlock(block);
   return why === undefined ? [] : [{ block, why }];
 }
 
 /** OpenTofu reads all other files itself and would refuse our blocks there. */
-function checkAllowedHere(block: Block, what: string, report: Report): void {
-  if (sourceForm(block.file.name) === "circuit") return;
+function checkInCircuitFile(block: Block, description: string, report: Report): void {
+  if (getSourceType(block.file.name) === "circuit") return;
   report(
     errorDiagnostic(
       "extension-in-opentofu-file",
-      `${what} is not allowed in an OpenTofu file`,
+      `${description} is not allowed in an OpenTofu file`,
       "OpenTofu reads this file directly and does not support this block type. Move the block to a file whose name ends in .circuit.hcl.",
       { range: block.header },
     ),
   );
 }
 
-function topLevelBlocks(body: Body, report: Report): readonly Block[] {
+function readTopLevelBlocks(body: Body, report: Report): readonly Block[] {
   return body.items.filter((item): item is Block => {
     if (item.kind === "attribute") {
       report(

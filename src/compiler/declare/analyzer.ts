@@ -8,11 +8,11 @@ import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { AnalyzerBlock } from "../model.ts";
 import { readBody } from "./body-reader.ts";
-import { singleName } from "./labels.ts";
+import { readIdentifierLabel } from "./labels.ts";
 
 /** Which settings there are is the analyzer's business: any argument is accepted here. */
 export function declareAnalyzer(block: Block, report: Report): AnalyzerBlock | undefined {
-  const name = singleName(block, report);
+  const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
   const names = block.body.items.map((item) => (item.kind === "block" ? item.type : item.name));
   const { attributes } = readBody(
@@ -21,12 +21,12 @@ export function declareAnalyzer(block: Block, report: Report): AnalyzerBlock | u
     report,
   );
   const settings = new Map([...attributes].map(([key, { expression }]) => [key, expression]));
-  const source = sourceOf(settings.get("source"), report);
+  const source = readSource(settings.get("source"), report);
   settings.delete("source");
   return { name, source, settings, range: block.header };
 }
 
-function sourceOf(expression: Expression | undefined, report: Report): string | undefined {
+function readSource(expression: Expression | undefined, report: Report): string | undefined {
   if (expression === undefined) return undefined;
   const source = literalString(expression);
   if (source) return source;
@@ -41,7 +41,7 @@ function sourceOf(expression: Expression | undefined, report: Report): string | 
 }
 
 /** A module must not bring code along, nor turn its caller's rules off. */
-export function warnOfAnalyzersInModule(analyzers: readonly AnalyzerBlock[], report: Report): void {
+export function warnAboutAnalyzersInModule(analyzers: readonly AnalyzerBlock[], report: Report): void {
   const detail =
     "Only the root module can configure analyzers, and they also check its child modules. Move this block to the root module.";
   for (const { range } of analyzers)

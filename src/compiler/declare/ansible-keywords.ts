@@ -3,17 +3,17 @@
  * Source: Ansible's reference, "Playbook Keywords".
  */
 
-const loop = "Use for_each, with each.key and each.value.";
+const loopAdvice = "Use for_each, with each.key and each.value.";
 
-const ofBoth = [
+const sharedKeywordAdvice = [
   ["become", "Privilege escalation is a login setting. Use ssh { become = true }."],
   ["become_user", 'The become user is a login setting. Use ssh { become_user = "NAME" }.'],
   ["remote_user", 'The remote user is a login setting. Use ssh { user = "NAME" }.'],
 ] as const;
 
 /** Advice in a circuit, by keyword. */
-export const playKeywords: ReadonlyMap<string, string> = new Map([
-  ...ofBoth,
+export const playKeywordAdvice: ReadonlyMap<string, string> = new Map([
+  ...sharedKeywordAdvice,
   ["serial", "To apply changes to the hosts in batches, use rollout { batch = 1 }."],
   ["max_fail_percentage", 'To limit the number of failed hosts, use rollout { max_failures = "10%" }.'],
   [
@@ -25,10 +25,10 @@ export const playKeywords: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Advice in a step, by keyword. */
-export const taskKeywords: ReadonlyMap<string, string> = new Map([
-  ...ofBoth,
-  ["loop", loop],
-  ["with_items", loop],
+export const taskKeywordAdvice: ReadonlyMap<string, string> = new Map([
+  ...sharedKeywordAdvice,
+  ["loop", loopAdvice],
+  ["with_items", loopAdvice],
   ["register", "Later steps can refer to the results of a step as step.NAME."],
   ["delegate_to", "To run the step on another host, use run_on."],
 ]);

@@ -10,22 +10,22 @@ import type { Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts
 import { isNullLiteral, literalKey } from "../hosts/literal.ts";
 import { buildAt } from "../lower/build.ts";
 import { readBody } from "./body-reader.ts";
-import { readDynamic } from "./dynamic-block.ts";
+import { readDynamicBlock } from "./dynamic-block.ts";
 
 /** `bastion { … }` and `dynamic "bastion" { … }` blocks as the list of objects that they mean. */
-export function jumpHostsOfBlocks(blocks: readonly Block[], report: Report): Expression {
+export function jumpHostsFromBlocks(blocks: readonly Block[], report: Report): Expression {
   const build = buildAt(blocks[0]!.header);
   // Neighbours that are written out are one list.
   const parts: Expression[] = [];
-  let written: Expression[] = [];
+  let staticHosts: Expression[] = [];
   const flush = (): void => {
-    if (written.length > 0) parts.push(build.tuple(written));
-    written = [];
+    if (staticHosts.length > 0) parts.push(build.tuple(staticHosts));
+    staticHosts = [];
   };
   for (const block of blocks) {
     if (block.type === "dynamic") {
       flush();
-      parts.push(jumpHostsOfDynamic(block, report));
+      parts.push(jumpHostsFromDynamicBlock(block, report));
     } else {
       if (block.labels.length > 0) {
         const detail =
@@ -36,7 +36,7 @@ export function jumpHostsOfBlocks(blocks: readonly Block[], report: Report): Exp
           }),
         );
       }
-      written.push(jumpHostOfBody(block, report));
+      staticHosts.push(jumpHostFromBlock(block, report));
     }
   }
   flush();
@@ -45,8 +45,8 @@ export function jumpHostsOfBlocks(blocks: readonly Block[], report: Report): Exp
 }
 
 /** `[for hop in [for key, value in … : { key = key, value = value }] : { address = hop.value }]` */
-function jumpHostsOfDynamic(block: Block, report: Report): Expression {
-  const dynamic = readDynamic(block, report);
+function jumpHostsFromDynamicBlock(block: Block, report: Report): Expression {
+  const dynamic = readDynamicBlock(block, report);
   if (dynamic === undefined) return buildAt(block.header).broken();
   const { forEach, iterator, content } = dynamic;
   const build = buildAt(forEach);
@@ -59,11 +59,11 @@ function jumpHostsOfDynamic(block: Block, report: Report): Expression {
   return build.forTuple({
     valueName: iterator,
     collection: elements,
-    value: jumpHostOfBody(content, report),
+    value: jumpHostFromBlock(content, report),
   });
 }
 
-function jumpHostOfBody({ body, header }: Block, report: Report): ObjectExpression {
+function jumpHostFromBlock({ body, header }: Block, report: Report): ObjectExpression {
   const rules = { where: "bastion", attributes: jumpHostSettingNames, blocks: [] };
   const { attributes } = readBody(body, rules, report);
   const build = buildAt(header);
@@ -85,41 +85,43 @@ export function literalJumpHosts(value: Expression): readonly ObjectExpression[]
 }
 
 /** Names of the settings that jump hosts may have; every name where the text does not show them. */
-export function jumpHostSettingsIn(value: Expression | undefined): ReadonlySet<string> {
+export function findJumpHostSettings(value: Expression | undefined): ReadonlySet<string> {
   if (value === undefined || isNullLiteral(value)) return new Set();
-  const jumpHosts = jumpHostSources(value);
+  const jumpHosts = findJumpHostSources(value);
   if (jumpHosts === undefined) return new Set(jumpHostSettingNames);
   return new Set(jumpHosts.flatMap(({ jumpHost }) => jumpHost.items.map(({ key }) => literalKey(key)!)));
 }
 
 /** The secrets of jump hosts that are written out, and what makes several of them that have any. */
-export const jumpHostSecretsIn = (value: Expression | undefined): readonly Expression[] =>
-  (value === undefined ? [] : (jumpHostSources(value) ?? [])).flatMap(({ jumpHost, made }) => {
-    const secrets = jumpHost.items.filter(
-      ({ key, value: set }) => jumpHostSecrets.includes(literalKey(key)!) && !isNullLiteral(set),
-    );
-    return made !== undefined && secrets.length > 0 ? [made] : secrets.map(({ value: set }) => set);
-  });
+export const findJumpHostSecrets = (value: Expression | undefined): readonly Expression[] =>
+  (value === undefined ? [] : (findJumpHostSources(value) ?? [])).flatMap(
+    ({ jumpHost, forExpression: made }) => {
+      const secrets = jumpHost.items.filter(
+        ({ key, value: set }) => jumpHostSecrets.includes(literalKey(key)!) && !isNullLiteral(set),
+      );
+      return made !== undefined && secrets.length > 0 ? [made] : secrets.map(({ value: set }) => set);
+    },
+  );
 
 /** A jump host's settings in the text. */
 interface JumpHostSource {
   readonly jumpHost: ObjectExpression;
   /** The `for` that makes jump hosts of it, where it is not one jump host. */
-  readonly made?: Expression;
+  readonly forExpression?: Expression;
 }
 
 /** Undefined where the text does not show what jump hosts have. */
-function jumpHostSources(value: Expression): readonly JumpHostSource[] | undefined {
-  if (value.kind === "parentheses") return jumpHostSources(value.inner);
+function findJumpHostSources(value: Expression): readonly JumpHostSource[] | undefined {
+  if (value.kind === "parentheses") return findJumpHostSources(value.inner);
   if (value.kind === "for") {
     const [jumpHost] =
       value.key === undefined
         ? (literalJumpHosts({ ...value, kind: "tuple", items: [value.value] }) ?? [])
         : [];
-    return jumpHost && [{ jumpHost, made: value }];
+    return jumpHost && [{ jumpHost, forExpression: value }];
   }
   if (value.kind === "call" && value.name === "concat" && !value.expandFinal) {
-    const parts = value.args.map(jumpHostSources);
+    const parts = value.args.map(findJumpHostSources);
     return parts.includes(undefined) ? undefined : parts.flatMap((part) => part!);
   }
   return literalJumpHosts(value)?.map((jumpHost) => ({ jumpHost }));

@@ -38,24 +38,25 @@ export function readBody(body: Body, rules: BodyRules, report: Report): BodyCont
   for (const item of body.items) {
     if (item.kind === "block") {
       if (rules.blocks.includes(item.type) || rules.otherBlocks) blocks.push(item);
-      else report(strayBlock(item, rules));
-    } else if (!rules.attributes.includes(item.name)) report(strayAttribute(item, rules));
+      else report(unexpectedBlockError(item, rules));
+    } else if (!rules.attributes.includes(item.name)) report(unexpectedAttributeError(item, rules));
     // The parser reports a second one of the same name.
-    else if (!attributes.has(item.name) && !isLeftOut(item, rules)) attributes.set(item.name, item);
+    else if (!attributes.has(item.name) && !isOmittedByNull(item, rules)) attributes.set(item.name, item);
   }
-  for (const { name, nameRange } of attributes.values()) reportLater(name, rules, nameRange, report);
-  for (const { type, typeRange } of blocks) reportLater(type, rules, typeRange, report);
+  for (const { name, nameRange } of attributes.values())
+    reportUnsupportedName(name, rules, nameRange, report);
+  for (const { type, typeRange } of blocks) reportUnsupportedName(type, rules, typeRange, report);
   return { attributes, blocks };
 }
 
-const isLeftOut = ({ name, expression }: Attribute, { nullable }: BodyRules): boolean =>
+const isOmittedByNull = ({ name, expression }: Attribute, { nullable }: BodyRules): boolean =>
   nullable?.includes(name) === true && isNullLiteral(expression);
 
-function reportLater(name: string, rules: BodyRules, range: SourceRange, report: Report): void {
+function reportUnsupportedName(name: string, rules: BodyRules, range: SourceRange, report: Report): void {
   if (rules.later?.includes(name)) report(notYet(name, rules.where, range));
 }
 
-function strayAttribute(attribute: Attribute, rules: BodyRules): Diagnostic {
+function unexpectedAttributeError(attribute: Attribute, rules: BodyRules): Diagnostic {
   const { name, nameRange: range } = attribute;
   if (rules.blocks.includes(name)) {
     return errorDiagnostic(
@@ -68,12 +69,12 @@ function strayAttribute(attribute: Attribute, rules: BodyRules): Diagnostic {
   return errorDiagnostic(
     "unsupported-argument",
     `Unknown argument ${quoted(name)}`,
-    unknownDetail(name, rules, `This argument is not supported in ${rules.where}.`),
+    formatUnknownNameDetail(name, rules, `This argument is not supported in ${rules.where}.`),
     { range },
   );
 }
 
-function strayBlock(block: Block, rules: BodyRules): Diagnostic {
+function unexpectedBlockError(block: Block, rules: BodyRules): Diagnostic {
   const { type, typeRange: range } = block;
   if (rules.attributes.includes(type)) {
     return errorDiagnostic(
@@ -86,21 +87,21 @@ function strayBlock(block: Block, rules: BodyRules): Diagnostic {
   return errorDiagnostic(
     "unsupported-block",
     `Unknown block ${quoted(type)}`,
-    unknownDetail(type, rules, `Blocks of this type are not supported in ${rules.where}.`),
+    formatUnknownNameDetail(type, rules, `Blocks of this type are not supported in ${rules.where}.`),
     { range },
   );
 }
 
-function unknownDetail(name: string, rules: BodyRules, what: string): string {
+function formatUnknownNameDetail(name: string, rules: BodyRules, problem: string): string {
   const advice = rules.advice?.(name);
-  if (advice !== undefined) return `${what} ${advice}`;
+  if (advice !== undefined) return `${problem} ${advice}`;
   const names = [...rules.attributes, ...rules.blocks].filter((one) => !rules.later?.includes(one));
   const allowed = [...new Set(names)].sort();
-  return `${what} ${suggestion(name, allowed)}`;
+  return `${problem} ${suggestion(name, allowed)}`;
 }
 
 /** Reports every block after the first, and labels on any of them; returns the first. */
-export function onlyOne(blocks: readonly Block[], where: string, report: Report): Block | undefined {
+export function readSingleBlock(blocks: readonly Block[], where: string, report: Report): Block | undefined {
   for (const block of blocks) checkNoLabels(block, report);
   for (const extra of blocks.slice(1)) {
     report(

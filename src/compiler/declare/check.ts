@@ -8,11 +8,11 @@ import type { Block } from "../../lang/hcl/tree.ts";
 import type { Check } from "../model.ts";
 import { readBody } from "./body-reader.ts";
 import { declareCondition } from "./conditions.ts";
-import { singleName } from "./labels.ts";
+import { readIdentifierLabel } from "./labels.ts";
 
 /** Reads the assertions. A `data` block in it is for other engines. */
 export function declareCheck(block: Block, report: Report): Check | undefined {
-  const name = singleName(block, report);
+  const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
   const { blocks } = readBody(
     block.body,

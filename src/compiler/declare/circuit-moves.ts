@@ -7,16 +7,16 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagn
 import { suggestion } from "../../diagnostics/nearest.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
-import { mayHave } from "../source/gaps.ts";
+import { mayHaveSkippedMember } from "../source/gaps.ts";
 import { readBody } from "./body-reader.ts";
-import type { CircuitDeclaration, CircuitMove, MemberMove, NameMove } from "./declaration.ts";
-import { checkNoLabels, fileAndLine } from "./labels.ts";
+import type { CircuitDeclaration, CircuitMove, CircuitRename, MemberMove } from "./declaration.ts";
+import { checkNoLabels, formatFileAndLine } from "./labels.ts";
 
-const movable = ["step", "handler", "module", "host", "circuit"] as const;
+const movableTypes = ["step", "handler", "module", "host", "circuit"] as const;
 
 /** What one side of a block names. */
-interface Named {
-  readonly what: (typeof movable)[number];
+interface MoveEndpoint {
+  readonly type: (typeof movableTypes)[number];
   readonly name: string;
   readonly range: Expression;
 }
@@ -42,35 +42,35 @@ export function declareCircuitMove(block: Block, report: Report): CircuitMove | 
       ),
     );
   }
-  const [from, to] = ["from", "to"].map((name) => namedBy(attributes.get(name), report));
+  const [from, to] = ["from", "to"].map((name) => readEndpoint(attributes.get(name), report));
   if (from === undefined || to === undefined) return undefined;
-  if (from.what !== to.what) {
+  if (from.type !== to.type) {
     report(
       errorDiagnostic(
         "move-kind-mismatch",
-        `Cannot move a ${from.what} to a ${to.what}`,
+        `Cannot move a ${from.type} to a ${to.type}`,
         'The "from" and "to" addresses must refer to the same type of object: two steps, handlers, modules, hosts or circuits.',
         { range: to.range },
       ),
     );
     return undefined;
   }
-  const { what } = from;
+  const { type: what } = from;
   if (what === "host") return { of: "host", from: from.name, to: to.name, block };
   if (what === "circuit") {
     const ranges = { fromRange: from.range, toRange: to.range };
     return { of: "circuit", from: from.name, to: to.name, ...ranges, block };
   }
-  const member = ({ name, range }: Named) => ({ role: what, name, range });
+  const member = ({ name, range }: MoveEndpoint) => ({ role: what, name, range });
   return { of: "member", from: member(from), to: member(to), block };
 }
 
-function namedBy(attribute: Attribute | undefined, report: Report): Named | undefined {
+function readEndpoint(attribute: Attribute | undefined, report: Report): MoveEndpoint | undefined {
   if (attribute === undefined) return undefined;
   const { expression } = attribute;
-  const [root, name] = pathOf(expression) ?? [];
-  const what = movable.find((one) => one === root);
-  if (name !== undefined && what !== undefined) return { what, name, range: expression };
+  const [root, name] = splitAddress(expression) ?? [];
+  const what = movableTypes.find((one) => one === root);
+  if (name !== undefined && what !== undefined) return { type: what, name, range: expression };
   report(
     errorDiagnostic(
       "invalid-move-address",
@@ -83,7 +83,7 @@ function namedBy(attribute: Attribute | undefined, report: Report): Named | unde
 }
 
 /** `step.config`, `host.web1`, `host["web1.example.com"]` */
-function pathOf(expression: Expression): readonly [string, string] | undefined {
+function splitAddress(expression: Expression): readonly [string, string] | undefined {
   if (expression.kind === "attributeAccess" && expression.object.kind === "variable")
     return [expression.object.name, expression.name];
   if (expression.kind !== "index" || expression.collection.kind !== "variable") return undefined;
@@ -99,33 +99,39 @@ export function checkMoves(
 ): readonly CircuitMove[] {
   const first = new Map<string, CircuitMove>();
   return circuit.moves.filter((move) => {
-    const [from, to] = namesOf(move);
+    const [from, to] = formatEndpoints(move);
     const earlier = first.get(from);
     if (earlier !== undefined) {
-      report(movedTwice(from, to, namesOf(earlier)[1], earlier.block, move.block));
+      report(repeatedSourceDiagnostic(from, to, formatEndpoints(earlier)[1], earlier.block, move.block));
       return false;
     }
     first.set(from, move);
     if (move.of === "host") return true;
     return move.of === "member"
-      ? isMemberMove(move, circuit, report)
-      : isNameMove(move, circuit, circuits, report);
+      ? checkMemberMove(move, circuit, report)
+      : checkCircuitRename(move, circuit, circuits, report);
   });
 }
 
 /** `host.web1`, `step.config` */
-const namesOf = (move: CircuitMove): readonly [from: string, to: string] =>
+const formatEndpoints = (move: CircuitMove): readonly [from: string, to: string] =>
   move.of === "member"
     ? [`${move.from.role}.${move.from.name}`, `${move.to.role}.${move.to.name}`]
     : [`${move.of}.${move.from}`, `${move.of}.${move.to}`];
 
-function movedTwice(from: string, to: string, before: string, first: Block, second: Block): Diagnostic {
+function repeatedSourceDiagnostic(
+  from: string,
+  to: string,
+  before: string,
+  first: Block,
+  second: Block,
+): Diagnostic {
   const range = second.header;
   return to === before
     ? warningDiagnostic(
         "duplicate-move",
         `Duplicate move of ${from}`,
-        `The same move is already declared at ${fileAndLine(first.header)}. Remove one of the blocks.`,
+        `The same move is already declared at ${formatFileAndLine(first.header)}. Remove one of the blocks.`,
         {
           range,
         },
@@ -133,15 +139,16 @@ function movedTwice(from: string, to: string, before: string, first: Block, seco
     : errorDiagnostic(
         "ambiguous-move-source",
         `Ambiguous move of ${from}`,
-        `The block at ${fileAndLine(first.header)} moves it to ${before}, but this block moves it to ${to}. An object can have only one destination, so remove or correct one of the blocks.`,
+        `The block at ${formatFileAndLine(first.header)} moves it to ${before}, but this block moves it to ${to}. An object can have only one destination, so remove or correct one of the blocks.`,
         { range },
       );
 }
 
-function isMemberMove({ from, to }: MemberMove, circuit: CircuitDeclaration, report: Report): boolean {
+function checkMemberMove({ from, to }: MemberMove, circuit: CircuitDeclaration, report: Report): boolean {
   const members = { step: circuit.steps, handler: circuit.handlers, module: circuit.calls };
   const known = members[to.role].map(({ name }) => name);
-  if (!known.includes(to.name) && to.role !== "module" && mayHave(circuit, to.role, to.name)) return false;
+  if (!known.includes(to.name) && to.role !== "module" && mayHaveSkippedMember(circuit, to.role, to.name))
+    return false;
   if (!known.includes(to.name)) {
     report(
       errorDiagnostic(
@@ -155,13 +162,17 @@ function isMemberMove({ from, to }: MemberMove, circuit: CircuitDeclaration, rep
   }
   if (!known.includes(from.name)) return true;
   report(
-    stillThere({ step: "Step", handler: "Handler", module: "Module" }[from.role], from.name, from.range),
+    stillDeclaredError(
+      { step: "Step", handler: "Handler", module: "Module" }[from.role],
+      from.name,
+      from.range,
+    ),
   );
   return false;
 }
 
-function isNameMove(
-  { from, to, fromRange, toRange }: NameMove,
+function checkCircuitRename(
+  { from, to, fromRange, toRange }: CircuitRename,
   circuit: CircuitDeclaration,
   circuits: ReadonlyMap<string, CircuitDeclaration>,
   report: Report,
@@ -178,11 +189,15 @@ function isNameMove(
     return false;
   }
   if (!circuits.has(from)) return true;
-  report(stillThere("Circuit", from, fromRange));
+  report(stillDeclaredError("Circuit", from, fromRange));
   return false;
 }
 
-const stillThere = (what: string, name: string, range: Named["range"] | NameMove["fromRange"]) =>
+const stillDeclaredError = (
+  what: string,
+  name: string,
+  range: MoveEndpoint["range"] | CircuitRename["fromRange"],
+) =>
   errorDiagnostic(
     "moved-object-still-declared",
     `${what} "${name}" is still declared`,

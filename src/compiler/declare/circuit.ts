@@ -8,14 +8,14 @@ import type { Block } from "../../lang/hcl/tree.ts";
 import { declareCall } from "../calls/declare-call.ts";
 import type { Configuration } from "../model.ts";
 import { declareAllowances } from "./allowances.ts";
-import { playKeywords } from "./ansible-keywords.ts";
+import { playKeywordAdvice } from "./ansible-keywords.ts";
 import { type BodyContent, type BodyRules, readBody } from "./body-reader.ts";
 import { declareCircuitMove } from "./circuit-moves.ts";
 import type { CircuitDeclaration, KindRegistry } from "./declaration.ts";
 import { declareFleet, fleetAttributes } from "./fleet.ts";
 import { declareHandler } from "./handler.ts";
-import { nameLabel, withoutRepeats } from "./labels.ts";
-import { referenceList } from "./reference-list.ts";
+import { readNameLabel, removeDuplicateNames } from "./labels.ts";
+import { readReferenceList } from "./reference-list.ts";
 import { declareSsh } from "./ssh.ts";
 import { declareStep } from "./step.ts";
 
@@ -24,7 +24,7 @@ const rules: BodyRules = {
   attributes: ["hosts", "ssh", "depends_on", "allow_findings", ...fleetAttributes],
   nullable: ["ssh", "depends_on", "allow_findings", ...fleetAttributes],
   blocks: ["ssh", "step", "module", "handler", "rollout", "moved"],
-  advice: (name) => playKeywords.get(name),
+  advice: (name) => playKeywordAdvice.get(name),
 };
 
 /**
@@ -37,7 +37,7 @@ export function declareCircuit(
   modules: ReadonlyMap<string, Configuration>,
   report: Report,
 ): CircuitDeclaration | undefined {
-  const name = nameLabel(block, "circuit", report);
+  const name = readNameLabel(block, "circuit", report);
   if (name === undefined) return undefined;
   const content = readBody(block.body, rules, report);
   const { attributes, blocks } = content;
@@ -45,7 +45,7 @@ export function declareCircuit(
   const hosts = attributes.get("hosts")?.expression;
   const isBlock = block.body.items.some((item) => item.kind === "block" && item.type === "hosts");
   const isCalled = hosts === undefined && !isBlock && block.body.gaps === undefined;
-  if (isCalled) refuseFleet(name.value, content, report);
+  if (isCalled) rejectFleetSettings(name.value, content, report);
   const calls = ofType("module").flatMap((call) => declareCall(call, modules, report) ?? []);
   const steps = ofType("step").flatMap((step) => declareStep(step, kinds, report) ?? []);
   const handlers = ofType("handler").flatMap((handler) => declareHandler(handler, kinds, report) ?? []);
@@ -58,17 +58,17 @@ export function declareCircuit(
     isCalled,
     allowances: declareAllowances(attributes.get("allow_findings"), report),
     ssh: declareSsh(attributes.get("ssh"), ofType("ssh"), "a circuit", report),
-    dependsOn: dependsOn === undefined ? [] : referenceList(dependsOn, report),
+    dependsOn: dependsOn === undefined ? [] : readReferenceList(dependsOn, report),
     fleet: declareFleet(content, report),
     moves: ofType("moved").flatMap((moved) => declareCircuitMove(moved, report) ?? []),
-    steps: withoutRepeats(steps, "step", report),
-    calls: withoutRepeats(calls, "module", report),
-    handlers: withoutRepeats(handlers, "handler", report),
+    steps: removeDuplicateNames(steps, "step", report),
+    calls: removeDuplicateNames(calls, "module", report),
+    handlers: removeDuplicateNames(handlers, "handler", report),
   };
 }
 
 /** Reports settings of how to go through hosts, in a circuit that has none. */
-function refuseFleet(circuit: string, { attributes, blocks }: BodyContent, report: Report): void {
+function rejectFleetSettings(circuit: string, { attributes, blocks }: BodyContent, report: Report): void {
   const written = [
     ...fleetAttributes.flatMap((name) => attributes.get(name) ?? []),
     ...blocks.flatMap(({ type, typeRange }) =>

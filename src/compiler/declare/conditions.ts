@@ -19,18 +19,18 @@ export function declareCondition(block: Block, where: string, report: Report): C
     { where, attributes: ["condition", "error_message"], blocks: [] },
     report,
   );
-  const condition = required(content, "condition", block, report);
-  const message = required(content, "error_message", block, report);
+  const condition = requireArgument(content, "condition", block, report);
+  const message = requireArgument(content, "error_message", block, report);
   // A validation must be about its own variable, which is reported elsewhere.
-  const isAboutNothing = condition !== undefined && findReferences(condition).length === 0;
-  if (isAboutNothing && block.type !== "validation") report(aboutNothing(condition));
+  const isConstant = condition !== undefined && findReferences(condition).length === 0;
+  if (isConstant && block.type !== "validation") report(constantConditionError(condition));
   return condition === undefined || message === undefined
     ? undefined
     : { condition, message, range: block.header };
 }
 
 /** What is the same whatever is configured and found checks nothing: OpenTofu takes it for a mistake. */
-const aboutNothing = (range: SourceRange) =>
+const constantConditionError = (range: SourceRange) =>
   errorDiagnostic(
     "condition-without-reference",
     "Invalid constant condition",
@@ -39,7 +39,7 @@ const aboutNothing = (range: SourceRange) =>
   );
 
 /** Reports an argument that is not there. */
-export function required(
+export function requireArgument(
   content: BodyContent,
   name: string,
   block: Block,

@@ -4,7 +4,7 @@
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import type { Annotated, Circuit, ModuleCall, Retries } from "../model.ts";
+import type { AnalyzerAnnotations, Circuit, ModuleCall, Retries } from "../model.ts";
 
 /** What the compiler needs to know about a kind. */
 export type KindDeclaration = Pick<Kind, "role" | "name" | "type" | "schema">;
@@ -24,7 +24,7 @@ export interface CircuitDeclaration {
   /** Elements of `depends_on`. */
   readonly dependsOn: readonly Expression[];
   readonly fleet: FleetSettings;
-  readonly allowances: Annotated["allowances"];
+  readonly allowances: AnalyzerAnnotations["allowances"];
   readonly moves: readonly CircuitMove[];
   /** In order of execution. */
   readonly steps: readonly StepDeclaration[];
@@ -40,7 +40,7 @@ export type FleetSettings = Pick<
 >;
 
 /** `moved` in a circuit. */
-export type CircuitMove = MemberMove | HostMove | NameMove;
+export type CircuitMove = MemberMove | HostMove | CircuitRename;
 
 /** A renamed step, handler or module. */
 export interface MemberMove {
@@ -59,7 +59,7 @@ export interface HostMove {
 }
 
 /** The circuit itself was renamed. */
-export interface NameMove {
+export interface CircuitRename {
   readonly of: "circuit";
   readonly from: string;
   readonly to: string;
@@ -97,7 +97,7 @@ interface MemberDeclaration {
   readonly kind: KindDeclaration | undefined;
   /** The block of the kind, with its settings. */
   readonly settings: Block | undefined;
-  readonly allowances: Annotated["allowances"];
+  readonly allowances: AnalyzerAnnotations["allowances"];
   readonly ssh: SshDeclaration | undefined;
 }
 
@@ -148,10 +148,13 @@ export interface CallDeclaration
 export type StepOrCall = StepDeclaration | CallDeclaration;
 
 /** The steps and modules of a circuit in order of execution. */
-export const stepsAndCalls = ({ steps, calls }: CircuitDeclaration): readonly StepOrCall[] =>
+export const listStepsAndCalls = ({ steps, calls }: CircuitDeclaration): readonly StepOrCall[] =>
   calls.length === 0 ? steps : [...steps, ...calls].sort((a, b) => a.block.start - b.block.start);
 
-export const annotationsOf = ({ allowances, ssh }: CircuitDeclaration | MemberDeclaration): Annotated => ({
+export const getAnnotations = ({
+  allowances,
+  ssh,
+}: CircuitDeclaration | MemberDeclaration): AnalyzerAnnotations => ({
   ...(allowances !== undefined && { allowances }),
   ...(ssh?.form === "block" && { writtenLogin: ssh.settings }),
 });
@@ -161,5 +164,5 @@ export interface Notification {
   readonly handler: string;
   readonly range: SourceRange;
   /** Where the same list names it again. */
-  readonly again: readonly SourceRange[];
+  readonly duplicates: readonly SourceRange[];
 }

@@ -41,7 +41,7 @@ function checkIgnored(drift: Block, kind: KindDeclaration, report: Report): void
   if (ignore?.kind !== "attribute" || ignore.expression.kind !== "tuple") return;
   for (const item of ignore.expression.items) {
     const name = literalString(item);
-    const problem = name === undefined ? undefined : whyNotIgnored(name, kind.schema);
+    const problem = name === undefined ? undefined : explainNotIgnorable(name, kind.schema);
     if (name === undefined || problem === undefined) continue;
     report(
       errorDiagnostic("setting-cannot-be-ignored", `Setting ${quoted(name)} cannot be ignored`, problem, {
@@ -51,10 +51,12 @@ function checkIgnored(drift: Block, kind: KindDeclaration, report: Report): void
   }
 }
 
-function whyNotIgnored(name: string, schema: BlockSchema): string | undefined {
+function explainNotIgnorable(name: string, schema: BlockSchema): string | undefined {
   const reason = whyNotOwnable(schema, name);
   if (reason === undefined) return undefined;
-  const able = ownableSettings(schema);
-  const choice = Object.hasOwn(schema.attributes, name) ? suggestion("", able) : suggestion(name, able);
+  const ignorable = ownableSettings(schema);
+  const choice = Object.hasOwn(schema.attributes, name)
+    ? suggestion("", ignorable)
+    : suggestion(name, ignorable);
   return `${quoted(name)} ${reason} ${choice}`;
 }

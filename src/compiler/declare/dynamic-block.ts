@@ -7,7 +7,7 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
-import { iteratorName } from "../lower/expressions.ts";
+import { readIteratorName } from "../lower/expressions.ts";
 import { readBody } from "./body-reader.ts";
 import { checkNoLabels } from "./labels.ts";
 
@@ -21,16 +21,16 @@ export interface DynamicBlock {
 }
 
 /** The type of the blocks that a block stands for: its own, or that which a `dynamic` one names. */
-export const typeOfBlocks = ({ type, labels }: Block): string =>
+export const getEffectiveBlockType = ({ type, labels }: Block): string =>
   type === "dynamic" ? (labels[0]?.value ?? "") : type;
 
 const rules = { where: "a dynamic block", attributes: ["for_each", "iterator"], blocks: ["content"] };
 
 /** @returns undefined for what cannot be read, which was reported */
-export function readDynamic(block: Block, report: Report): DynamicBlock | undefined {
-  let isWhole = true;
+export function readDynamicBlock(block: Block, report: Report): DynamicBlock | undefined {
+  let isValid = true;
   const fail: Report = (problem) => {
-    isWhole = false;
+    isValid = false;
     report(problem);
   };
   const [label, extra] = block.labels;
@@ -68,18 +68,18 @@ export function readDynamic(block: Block, report: Report): DynamicBlock | undefi
     );
   }
   for (const one of blocks) checkNoLabels(one, fail);
-  const given = attributes.get("iterator")?.expression;
-  const iterator = given === undefined ? label?.value : iteratorName(given);
-  if (given !== undefined && iterator === undefined) {
+  const iteratorExpression = attributes.get("iterator")?.expression;
+  const iterator = iteratorExpression === undefined ? label?.value : readIteratorName(iteratorExpression);
+  if (iteratorExpression !== undefined && iterator === undefined) {
     const detail =
       "The iterator must be a single unquoted name for the current element, such as iterator = hop.";
     fail(
       errorDiagnostic("invalid-dynamic-iterator", "Invalid dynamic block iterator", detail, {
-        range: given,
+        range: iteratorExpression,
       }),
     );
   }
-  return isWhole
+  return isValid
     ? { type: label!.value, forEach: forEach!, iterator: iterator!, content: content! }
     : undefined;
 }

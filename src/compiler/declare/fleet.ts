@@ -5,10 +5,10 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block } from "../../lang/hcl/tree.ts";
-import { checkAmount, checkDuration } from "../check/literal-values.ts";
+import { checkDuration, checkHostCount } from "../check/literal-values.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { Rollout } from "../model.ts";
-import { type BodyContent, onlyOne, readBody } from "./body-reader.ts";
+import { type BodyContent, readBody, readSingleBlock } from "./body-reader.ts";
 import type { FleetSettings } from "./declaration.ts";
 
 const rolloutSettings = ["batch", "max_failures", "pause", "first"];
@@ -16,17 +16,17 @@ const rolloutSettings = ["batch", "max_failures", "pause", "first"];
 export const fleetAttributes: readonly string[] = ["order", "on_failure", "on_host_gone", "on_unreachable"];
 
 export function declareFleet({ attributes, blocks }: BodyContent, report: Report): FleetSettings {
-  const rollout = onlyOne(
+  const rollout = readSingleBlock(
     blocks.filter((block) => block.type === "rollout"),
     "a circuit",
     report,
   );
   return {
     rollout: rollout === undefined ? undefined : declareRollout(rollout, report),
-    order: oneWord(attributes.get("order"), ["step", "host"], report) ?? "step",
-    onFailure: oneWord(attributes.get("on_failure"), ["host", "stop"], report) ?? "host",
-    onHostGone: oneWord(attributes.get("on_host_gone"), ["fail", "forget"], report) ?? "fail",
-    ...(oneWord(attributes.get("on_unreachable"), ["fail", "skip"], report) === "skip" && {
+    order: readKeyword(attributes.get("order"), ["step", "host"], report) ?? "step",
+    onFailure: readKeyword(attributes.get("on_failure"), ["host", "stop"], report) ?? "host",
+    onHostGone: readKeyword(attributes.get("on_host_gone"), ["fail", "forget"], report) ?? "fail",
+    ...(readKeyword(attributes.get("on_unreachable"), ["fail", "skip"], report) === "skip" && {
       skipsUnreachable: true,
     }),
   };
@@ -41,14 +41,14 @@ function declareRollout(block: Block, report: Report): Rollout {
   const [batch, maxFailures, pause, first] = rolloutSettings.map((name) => attributes.get(name)?.expression);
   // An empty list is checked as a missing size.
   const sizes = batch?.kind === "tuple" && batch.items.length > 0 ? batch.items : [batch];
-  for (const size of sizes) checkAmount(size, 1, report);
-  checkAmount(maxFailures, 0, report);
+  for (const size of sizes) checkHostCount(size, 1, report);
+  checkHostCount(maxFailures, 0, report);
   checkDuration(pause, report);
   return { batch, maxFailures, pause, first };
 }
 
 /** A setting with a few possible words, which must be a literal: the order of everything depends on it. */
-function oneWord<W extends string>(
+function readKeyword<W extends string>(
   attribute: Attribute | undefined,
   words: readonly W[],
   report: Report,

@@ -9,7 +9,7 @@ import { declareAllowances } from "./allowances.ts";
 import { readBody } from "./body-reader.ts";
 import type { HandlerDeclaration, KindRegistry } from "./declaration.ts";
 import { declareKind } from "./kind.ts";
-import { nameLabel } from "./labels.ts";
+import { readNameLabel } from "./labels.ts";
 import { declareSsh } from "./ssh.ts";
 
 /** @returns undefined when the block has no usable name */
@@ -18,7 +18,7 @@ export function declareHandler(
   kinds: KindRegistry,
   report: Report,
 ): HandlerDeclaration | undefined {
-  const name = nameLabel(block, "handler", report);
+  const name = readNameLabel(block, "handler", report);
   if (name === undefined) return undefined;
   const { attributes, blocks } = readBody(
     block.body,
@@ -28,13 +28,13 @@ export function declareHandler(
       nullable: ["ssh", "allow_findings"],
       blocks: ["ssh"],
       otherBlocks: true,
-      advice,
+      advice: getArgumentAdvice,
     },
     report,
   );
   const logins = blocks.filter((item) => item.type === "ssh");
-  for (const item of blocks) if (ofSteps.includes(item.type)) reportOfSteps(item, report);
-  const others = blocks.filter((item) => item.type !== "ssh" && !ofSteps.includes(item.type));
+  for (const item of blocks) if (stepOnlyBlocks.includes(item.type)) reportStepOnlyBlock(item, report);
+  const others = blocks.filter((item) => item.type !== "ssh" && !stepOnlyBlocks.includes(item.type));
   return {
     name: name.value,
     nameRange: name,
@@ -45,9 +45,9 @@ export function declareHandler(
   };
 }
 
-const ofSteps: readonly string[] = ["drift", "retries", "lifecycle"];
+const stepOnlyBlocks: readonly string[] = ["drift", "retries", "lifecycle"];
 
-const reportOfSteps = ({ type, typeRange }: Block, report: Report): void =>
+const reportStepOnlyBlock = ({ type, typeRange }: Block, report: Report): void =>
   report(
     errorDiagnostic(
       "misplaced-setting",
@@ -59,7 +59,7 @@ const reportOfSteps = ({ type, typeRange }: Block, report: Report): void =>
     ),
   );
 
-function advice(name: string): string | undefined {
+function getArgumentAdvice(name: string): string | undefined {
   switch (name) {
     case "for_each":
       return "A handler has one instance per host.";

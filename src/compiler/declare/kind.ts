@@ -10,7 +10,7 @@ import type { Block } from "../../lang/hcl/tree.ts";
 import { templateStep } from "../../resources/index.ts";
 import { factsType } from "../names.ts";
 import type { KindDeclaration, KindRegistry } from "./declaration.ts";
-import { templateAsFile } from "./template.ts";
+import { convertTemplateToFile } from "./template.ts";
 
 export interface DeclaredKind {
   readonly kind: KindDeclaration | undefined;
@@ -37,7 +37,7 @@ export function declareKind(
   if (role === "step" && file !== undefined) known.set(templateStep.name, file);
   const found = blocks.filter((block) => known.has(block.type));
   for (const block of blocks) {
-    if (!known.has(block.type)) reportUnknown(block, role, [...known.keys()].sort(), report);
+    if (!known.has(block.type)) reportUnknownKind(block, role, [...known.keys()].sort(), report);
     else if (block.labels.length > 0) reportLabel(block, report);
   }
   const [first, second] = found;
@@ -55,14 +55,14 @@ export function declareKind(
   if (first === undefined) {
     // An unknown block that was meant as the kind, or a kind written as an argument, has been reported.
     const isArgument = member.body.items.some((item) => item.kind === "attribute" && known.has(item.name));
-    if (blocks.length === 0 && !isArgument) reportNone(member, role, [...known.keys()].sort(), report);
+    if (blocks.length === 0 && !isArgument) reportMissingKind(member, role, [...known.keys()].sort(), report);
     return { kind: undefined, settings: undefined };
   }
-  const settings = first.type === templateStep.name ? templateAsFile(first, report) : first;
+  const settings = first.type === templateStep.name ? convertTemplateToFile(first, report) : first;
   return { kind: known.get(first.type), settings };
 }
 
-function reportUnknown(block: Block, role: string, known: readonly string[], report: Report): void {
+function reportUnknownKind(block: Block, role: string, known: readonly string[], report: Report): void {
   report(
     errorDiagnostic(
       "unknown-kind",
@@ -84,7 +84,7 @@ function reportLabel(block: Block, report: Report): void {
   );
 }
 
-function reportNone(member: Block, role: string, known: readonly string[], report: Report): void {
+function reportMissingKind(member: Block, role: string, known: readonly string[], report: Report): void {
   report(
     errorDiagnostic(
       "missing-kind",

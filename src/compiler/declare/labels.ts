@@ -8,10 +8,10 @@ import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block, Label } from "../../lang/hcl/tree.ts";
 import { isIdentifier } from "../../values/strings.ts";
-import { nameProblem } from "../names.ts";
+import { validateName } from "../names.ts";
 
 /** The label of a circuit, step or handler, if it is a valid name; anything else is reported. */
-export function nameLabel(
+export function readNameLabel(
   block: Block,
   role: "circuit" | "step" | "handler" | "module",
   report: Report,
@@ -31,14 +31,14 @@ export function nameLabel(
     );
     return undefined;
   }
-  const problem = nameProblem(role, label.value, label);
+  const problem = validateName(role, label.value, label);
   if (problem === undefined) return label;
   report(problem);
   return undefined;
 }
 
 /** The name of a block with one label, when it is an identifier; anything else is reported. */
-export function singleName(block: Block, report: Report): string | undefined {
+export function readIdentifierLabel(block: Block, report: Report): string | undefined {
   const [label, extra] = block.labels;
   if (label !== undefined && extra === undefined && isIdentifier(label.value)) return label.value;
   report(
@@ -69,7 +69,7 @@ export function checkNoLabels(block: Block, report: Report): void {
 }
 
 /** Reports and drops every member with the name of an earlier one. */
-export function withoutRepeats<D extends { readonly name: string; readonly nameRange: SourceRange }>(
+export function removeDuplicateNames<D extends { readonly name: string; readonly nameRange: SourceRange }>(
   members: readonly D[],
   role: "circuit" | "step" | "handler" | "module",
   report: Report,
@@ -83,7 +83,7 @@ export function withoutRepeats<D extends { readonly name: string; readonly nameR
         errorDiagnostic(
           "duplicate-declaration",
           `Duplicate ${role} "${member.name}"`,
-          `This name is already declared at ${fileAndLine(first.nameRange)}. Rename one of the two.`,
+          `This name is already declared at ${formatFileAndLine(first.nameRange)}. Rename one of the two.`,
           { range: member.nameRange },
         ),
       );
@@ -93,5 +93,5 @@ export function withoutRepeats<D extends { readonly name: string; readonly nameR
 }
 
 /** `main.circuit.hcl:12` */
-export const fileAndLine = (range: SourceRange): string =>
+export const formatFileAndLine = (range: SourceRange): string =>
   `${range.file.name}:${range.file.lineOf(range.start)}`;

@@ -7,14 +7,14 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
-import { isGenerated } from "../calls/interface.ts";
+import { isGeneratedName } from "../calls/interface.ts";
 import { checkInputAttributes } from "../check/input-attributes.ts";
-import { literalKind } from "../check/literal-values.ts";
+import { describeLiteral } from "../check/literal-values.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { Configuration, ModuleCall } from "../model.ts";
-import { moduleSource, readyMadeName } from "../source/module-source.ts";
-import { singleName } from "./labels.ts";
-import { referenceAddresses } from "./resource.ts";
+import { readModuleSource, readyMadeName } from "../source/module-source.ts";
+import { readIdentifierLabel } from "./labels.ts";
+import { readDependencyAddresses } from "./resource.ts";
 
 const metaArguments: readonly string[] = [
   "source",
@@ -31,7 +31,7 @@ export function declareModule(
   known: ReadonlyMap<string, Configuration>,
   report: Report,
 ): ModuleCall | undefined {
-  const name = singleName(block, report);
+  const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
   const attributes = new Map<string, Attribute>();
   for (const item of block.body.items) {
@@ -51,7 +51,7 @@ export function declareModule(
     );
   }
   checkSource(attributes.get("source")?.expression, report);
-  const source = moduleSource(block);
+  const source = readModuleSource(block);
   const dependsOn = attributes.get("depends_on");
   const inputs = [...attributes.values()].filter((attribute) => !metaArguments.includes(attribute.name));
   const configuration = source === undefined ? undefined : known.get(source);
@@ -63,14 +63,14 @@ export function declareModule(
     forEach: attributes.get("for_each")?.expression,
     count: attributes.get("count")?.expression,
     inputs: new Map(inputs.map((input): [string, Expression] => [input.name, input.expression])),
-    dependsOn: dependsOn === undefined ? [] : referenceAddresses(dependsOn, report),
+    dependsOn: dependsOn === undefined ? [] : readDependencyAddresses(dependsOn, report),
     range: block.header,
   };
 }
 
 /** Reports a source that no engine accepts. */
 function checkSource(source: Expression | undefined, report: Report): void {
-  const kind = source && literalKind(source);
+  const kind = source && describeLiteral(source);
   if (source === undefined || kind === undefined) return;
   const problem =
     kind !== "a string"
@@ -110,9 +110,9 @@ function checkInputs(
 ): void {
   // A variable that seems to be missing may be one that was not understood.
   if (incomplete || gaps !== undefined) return;
-  const declared = [...variables.keys()].filter((one) => !isGenerated(one)).sort();
+  const declared = [...variables.keys()].filter((one) => !isGeneratedName(one)).sort();
   // Calls of other modules follow OpenTofu, which accepts further attributes.
-  const isReadyMade = readyMadeName(moduleSource(block) ?? "") !== undefined;
+  const isReadyMade = readyMadeName(readModuleSource(block) ?? "") !== undefined;
   for (const input of inputs) {
     if (declared.includes(input.name)) {
       if (isReadyMade) checkInputAttributes(input.expression, variables.get(input.name)!, report);

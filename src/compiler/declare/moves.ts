@@ -5,9 +5,9 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
-import { readAddress } from "../address.ts";
+import { parseAddress } from "../address.ts";
 import type { Address, Import, Moved, Removed } from "../model.ts";
-import { type BodyContent, onlyOne, readBody } from "./body-reader.ts";
+import { type BodyContent, readBody, readSingleBlock } from "./body-reader.ts";
 import { checkNoLabels } from "./labels.ts";
 
 export function declareMoved(block: Block, report: Report): Moved | undefined {
@@ -17,7 +17,7 @@ export function declareMoved(block: Block, report: Report): Moved | undefined {
     { where: "a moved block", attributes: ["from", "to"], blocks: [] },
     report,
   );
-  const [from, to] = ["from", "to"].map((name) => addressIn(content, name, block, report));
+  const [from, to] = ["from", "to"].map((name) => readAddressArgument(content, name, block, report));
   return from === undefined || to === undefined ? undefined : { from, to, range: block.header };
 }
 
@@ -28,8 +28,8 @@ export function declareRemoved(block: Block, report: Report): Removed | undefine
     { where: "a removed block", attributes: ["from"], blocks: ["lifecycle", "provisioner"] },
     report,
   );
-  const from = addressIn(content, "from", block, report);
-  const lifecycle = onlyOne(
+  const from = readAddressArgument(content, "from", block, report);
+  const lifecycle = readSingleBlock(
     content.blocks.filter((inner) => inner.type === "lifecycle"),
     "a removed block",
     report,
@@ -64,16 +64,21 @@ export function declareImport(block: Block, report: Report): Import | undefined 
     report,
   );
   const { attributes } = content;
-  const to = needed(content, "to", block, report);
-  const id = attributes.get("identity")?.expression ?? needed(content, "id", block, report);
+  const to = requireArgument(content, "to", block, report);
+  const id = attributes.get("identity")?.expression ?? requireArgument(content, "id", block, report);
   if (to === undefined || id === undefined) return undefined;
   return { to, id, forEach: attributes.get("for_each")?.expression, range: block.header };
 }
 
-function addressIn(content: BodyContent, name: string, block: Block, report: Report): Address | undefined {
-  const expression = needed(content, name, block, report);
+function readAddressArgument(
+  content: BodyContent,
+  name: string,
+  block: Block,
+  report: Report,
+): Address | undefined {
+  const expression = requireArgument(content, name, block, report);
   if (expression === undefined) return undefined;
-  const address = readAddress(expression);
+  const address = parseAddress(expression);
   if (address === undefined) {
     report(
       errorDiagnostic(
@@ -87,7 +92,12 @@ function addressIn(content: BodyContent, name: string, block: Block, report: Rep
   return address;
 }
 
-function needed(content: BodyContent, name: string, block: Block, report: Report): Expression | undefined {
+function requireArgument(
+  content: BodyContent,
+  name: string,
+  block: Block,
+  report: Report,
+): Expression | undefined {
   const found = content.attributes.get(name)?.expression;
   if (found === undefined) {
     report(

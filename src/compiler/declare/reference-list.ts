@@ -10,7 +10,7 @@ import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
 export type ReferencePath = readonly string[];
 
 /** The references in `depends_on = […]`; other elements are reported. */
-export function referenceList(attribute: Attribute, report: Report): readonly Expression[] {
+export function readReferenceList(attribute: Attribute, report: Report): readonly Expression[] {
   const { name, expression } = attribute;
   if (expression.kind !== "tuple") {
     report(
@@ -26,7 +26,7 @@ export function referenceList(attribute: Attribute, report: Report): readonly Ex
     return [];
   }
   return expression.items.filter((item) => {
-    if (referencePath(item) !== undefined) return true;
+    if (getReferencePath(item) !== undefined) return true;
     report(
       errorDiagnostic(
         "invalid-reference-list",
@@ -40,16 +40,16 @@ export function referenceList(attribute: Attribute, report: Report): readonly Ex
 }
 
 /** The path of a reference such as `aws_instance.web` or `aws_instance.web[0]`; undefined for other expressions. */
-export function referencePath(expression: Expression): ReferencePath | undefined {
+export function getReferencePath(expression: Expression): ReferencePath | undefined {
   switch (expression.kind) {
     case "variable":
       return [expression.name];
     case "attributeAccess": {
-      const object = referencePath(expression.object);
+      const object = getReferencePath(expression.object);
       return object === undefined ? undefined : [...object, expression.name];
     }
     case "index":
-      return referencePath(expression.collection);
+      return getReferencePath(expression.collection);
     default:
       return undefined;
   }

@@ -11,39 +11,39 @@ import { dataSources } from "../../resources/index.ts";
 import { typeAddress } from "../../values/address.ts";
 import { isIdentifier } from "../../values/strings.ts";
 import { checkSettings } from "../check/settings.ts";
-import { outsideAddress, outsideItems } from "../lower/dependencies.ts";
+import { findDirectDependencies, getReferencedAddress } from "../lower/dependencies.ts";
 import type { Resource } from "../model.ts";
-import { onlyOne } from "./body-reader.ts";
+import { readSingleBlock } from "./body-reader.ts";
 import { checkLifecycle } from "./conditions.ts";
 import type { KindRegistry } from "./declaration.ts";
-import { referenceList, referencePath } from "./reference-list.ts";
+import { getReferencePath, readReferenceList } from "./reference-list.ts";
 
 const metaArguments: readonly string[] = ["for_each", "count", "depends_on"];
 
 /** @returns undefined for wrong labels or an unknown type, which was reported */
 export function declareResource(block: Block, kinds: KindRegistry, report: Report): Resource | undefined {
-  const labels = resourceLabels(block, report);
+  const labels = readResourceLabels(block, report);
   if (labels === undefined) return undefined;
   const [type, name] = labels;
   const isData = block.type === "data";
-  const [known, what] = isData ? [dataSources, "data source"] : [kinds, "resource"];
+  const [known, category] = isData ? [dataSources, "data source"] : [kinds, "resource"];
   const kind = known.get(type.value);
   if (kind === undefined) {
     report(
       errorDiagnostic(
         "unknown-resource-type",
-        `Unknown ${what} type ${quoted(type.value)}`,
-        `Conn3x has no ${what} of this type. ${suggestion(type.value, [...known.keys()].sort())}`,
+        `Unknown ${category} type ${quoted(type.value)}`,
+        `Conn3x has no ${category} of this type. ${suggestion(type.value, [...known.keys()].sort())}`,
         { range: type },
       ),
     );
     return undefined;
   }
-  const { meta, lifecycle, items } = contentOf(block, report);
+  const { meta, lifecycle, items } = splitResourceBody(block, report);
   const body = checkSettings({ ...block.body, items }, kind.schema, { what: type.value, block }, report);
   const dependsOn = meta.get("depends_on");
-  const waits: ReadonlyMap<string, Expression> =
-    dependsOn === undefined ? new Map() : outsideItems(referenceList(dependsOn, report));
+  const dependencies: ReadonlyMap<string, Expression> =
+    dependsOn === undefined ? new Map() : findDirectDependencies(readReferenceList(dependsOn, report));
   if (dependsOn !== undefined) reportCircuitNames(dependsOn, report);
   const typed = { type: type.value, ...(isData && { mode: "data" as const }) };
   return {
@@ -53,8 +53,8 @@ export function declareResource(block: Block, kinds: KindRegistry, report: Repor
     forEach: meta.get("for_each")?.expression,
     count: meta.get("count")?.expression,
     body,
-    dependsOn: [...waits.keys()],
-    dependsOnRanges: waits,
+    dependsOn: [...dependencies.keys()],
+    dependsOnRanges: dependencies,
     lifecycle: lifecycle?.body,
     origin: undefined,
     range: block.header,
@@ -62,7 +62,7 @@ export function declareResource(block: Block, kinds: KindRegistry, report: Repor
 }
 
 /** Type and name; undefined when they are not right, which is reported. */
-function resourceLabels({ labels, header }: Block, report: Report): readonly [Label, Label] | undefined {
+function readResourceLabels({ labels, header }: Block, report: Report): readonly [Label, Label] | undefined {
   const [type, name, extra] = labels;
   if (type !== undefined && name !== undefined && extra === undefined && isIdentifier(name.value))
     return [type, name];
@@ -78,7 +78,7 @@ function resourceLabels({ labels, header }: Block, report: Report): readonly [La
 }
 
 /** The meta-arguments by name, the `lifecycle` block, and everything else. */
-function contentOf({ body }: Block, report: Report) {
+function splitResourceBody({ body }: Block, report: Report) {
   const meta = new Map<string, Attribute>();
   const lifecycles: Block[] = [];
   const items: (Attribute | Block)[] = [];
@@ -87,7 +87,7 @@ function contentOf({ body }: Block, report: Report) {
     else if (item.kind === "block" && item.type === "lifecycle") lifecycles.push(item);
     else items.push(item);
   }
-  const lifecycle = onlyOne(lifecycles, "a resource", report);
+  const lifecycle = readSingleBlock(lifecycles, "a resource", report);
   if (lifecycle !== undefined) checkLifecycle(lifecycle, report);
   return { meta, lifecycle, items };
 }
@@ -96,7 +96,7 @@ function contentOf({ body }: Block, report: Report) {
 function reportCircuitNames({ expression }: Attribute, report: Report): void {
   if (expression.kind !== "tuple") return;
   for (const item of expression.items) {
-    const root = referencePath(item)?.[0];
+    const root = getReferencePath(item)?.[0];
     if (root !== "circuit" && root !== "step" && root !== "handler") continue;
     report(
       errorDiagnostic(
@@ -110,7 +110,7 @@ function reportCircuitNames({ expression }: Attribute, report: Report): void {
 }
 
 /** Addresses for the elements of a `depends_on`. */
-export const referenceAddresses = (dependsOn: Attribute, report: Report): readonly string[] =>
-  referenceList(dependsOn, report).flatMap((item) =>
-    referencePath(item)!.length > 1 ? [outsideAddress(item)] : [],
+export const readDependencyAddresses = (dependsOn: Attribute, report: Report): readonly string[] =>
+  readReferenceList(dependsOn, report).flatMap((item) =>
+    getReferencePath(item)!.length > 1 ? [getReferencedAddress(item)] : [],
   );

@@ -7,29 +7,29 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { allHosts } from "../calls/interface.ts";
-import { literalKind } from "../check/literal-values.ts";
+import { buildAllHosts } from "../calls/interface.ts";
+import { describeLiteral } from "../check/literal-values.ts";
 import { readHostObject } from "../hosts/host-text.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
-import { isCertainString, isNeverNull, isNullLiteral, literalKey, literalString } from "../hosts/literal.ts";
-import { hostLogin, type LoginHost, outsideLogin } from "../hosts/login.ts";
+import { isKnownString, isNeverNull, isNullLiteral, literalKey, literalString } from "../hosts/literal.ts";
+import { circuitHostTarget, externalHostTarget, type LoginTarget } from "../hosts/login.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import { resolveExpression } from "../lower/resolve.ts";
 import type { Scope } from "../lower/scope.ts";
-import { jumpHostSettingsIn } from "./bastions.ts";
+import { findJumpHostSettings } from "./bastions.ts";
 
-export function runOnLogin(
+export function resolveRunOn(
   runOn: Expression,
   hosts: NormalisedHosts,
   scope: Scope,
   report: Report,
-): LoginHost {
-  if (runOn.kind === "parentheses") return runOnLogin(runOn.inner, hosts, scope, report);
-  const outside = outsideLogin(hosts, scope.host);
+): LoginTarget {
+  if (runOn.kind === "parentheses") return resolveRunOn(runOn.inner, hosts, scope, report);
+  const outside = externalHostTarget(hosts, scope.host);
   if (runOn.kind === "object" && runOn.items.every(({ key }) => literalKey(key) !== undefined)) {
-    return { ...outside, ...ownLogin(runOn, scope, report) };
+    return { ...outside, ...resolveRunOnObject(runOn, scope, report) };
   }
-  const kind = literalKind(runOn);
+  const kind = describeLiteral(runOn);
   if (kind !== undefined && kind !== "a string" && kind !== "an object") {
     report(
       errorDiagnostic(
@@ -54,33 +54,40 @@ export function runOnLogin(
     return outside;
   }
   const resolved = resolveExpression(runOn, scope, report);
-  const all = (build: Builder) => allHosts(scope.circuit, build);
-  if (isCertainString(runOn)) return hostLogin(hosts, (build) => build.index(all(build), resolved));
+  const all = (build: Builder) => buildAllHosts(scope.circuit, build);
+  if (isKnownString(runOn)) return circuitHostTarget(hosts, (build) => build.index(all(build), resolved));
   // A host's name, an object with an address, or null for the own host: only the value shows which.
   const here = buildAt(runOn);
   const named = here.index(all(here), here.call("coalesce", resolved, scope.hostName(here)));
-  const either = here.call("try", named, resolved);
+  const target = here.call("try", named, resolved);
   return {
-    address: (build) => build.attributeOf(either, "address"),
+    address: (build) => build.attributeOf(target, "address"),
     setting: (name, build) => ({
       expression: build.call(
         "try",
-        build.attributeOf(hosts.areGiven ? resolved : either, name),
-        build.nothing(),
+        build.attributeOf(hosts.areGiven ? resolved : target, name),
+        build.nullValue(),
       ),
       certain: false,
     }),
     ...(hosts.areGiven && {
       given: (name, build) => {
-        const ofNamed = hostLogin(hosts, () => named).given!(name, build);
+        const fromNamedHost = circuitHostTarget(hosts, () => named).given!(name, build);
         const otherwise = outside.given!(name, build);
-        return { ...otherwise, expression: build.call("try", ofNamed.expression, otherwise.expression) };
+        return {
+          ...otherwise,
+          expression: build.call("try", fromNamedHost.expression, otherwise.expression),
+        };
       },
     }),
   };
 }
 
-function ownLogin(object: Expression & { readonly kind: "object" }, scope: Scope, report: Report): LoginHost {
+function resolveRunOnObject(
+  object: Expression & { readonly kind: "object" },
+  scope: Scope,
+  report: Report,
+): LoginTarget {
   const { address, settings, vars, groups } = readHostObject(object, report);
   for (const [name, range] of Object.entries({ vars, groups })) {
     if (range === undefined) continue;
@@ -95,9 +102,9 @@ function ownLogin(object: Expression & { readonly kind: "object" }, scope: Scope
   }
   const resolve = (expression: Expression) => resolveExpression(expression, scope, report);
   const resolved = new Map([...settings].map(([name, expression]) => [name, resolve(expression)]));
-  const where = resolve(address);
+  const resolvedAddress = resolve(address);
   return {
-    address: () => where,
+    address: () => resolvedAddress,
     setting: (name) => {
       const written = settings.get(name);
       return written === undefined || isNullLiteral(written)
@@ -105,7 +112,7 @@ function ownLogin(object: Expression & { readonly kind: "object" }, scope: Scope
         : {
             expression: resolved.get(name)!,
             certain: isNeverNull(written),
-            jumpHostSettings: jumpHostSettingsIn(written),
+            jumpHostSettings: findJumpHostSettings(written),
           };
     },
   };

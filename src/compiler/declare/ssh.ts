@@ -14,12 +14,12 @@ import {
   warnOfRepeatedJumpHosts,
 } from "../../host/login/index.ts";
 import type { Attribute, Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
-import { givenSettings, givenText } from "../hosts/given-text.ts";
+import { toValidatorEntries, toValidatorInput } from "../hosts/given-text.ts";
 import { literalKey } from "../hosts/literal.ts";
-import { jumpHostsOfBlocks } from "./bastions.ts";
-import { onlyOne, readBody } from "./body-reader.ts";
+import { jumpHostsFromBlocks } from "./bastions.ts";
+import { readBody, readSingleBlock } from "./body-reader.ts";
 import type { SshDeclaration } from "./declaration.ts";
-import { typeOfBlocks } from "./dynamic-block.ts";
+import { getEffectiveBlockType } from "./dynamic-block.ts";
 
 /**
  * @param attribute `ssh = …`, where there is one
@@ -32,7 +32,7 @@ export function declareSsh(
   where: string,
   report: Report,
 ): SshDeclaration | undefined {
-  const block = onlyOne(blocks, where, report);
+  const block = readSingleBlock(blocks, where, report);
   if (attribute !== undefined && block !== undefined) {
     report(
       errorDiagnostic(
@@ -56,7 +56,7 @@ export function declareSsh(
 function fromBlock(block: Block, report: Report): SshDeclaration {
   // In the order of the text.
   const bastions = block.body.items.filter(
-    (item): item is Block => item.kind === "block" && typeOfBlocks(item) === "bastion",
+    (item): item is Block => item.kind === "block" && getEffectiveBlockType(item) === "bastion",
   );
   const { attributes } = readBody(
     {
@@ -76,9 +76,9 @@ function fromBlock(block: Block, report: Report): SshDeclaration {
   for (const [name, { expression }] of attributes)
     if (!laterSettings.includes(name)) settings.set(name, expression);
   const list = settings.get("bastion");
-  if (list !== undefined) checkJumpHosts(givenText(list), report);
-  if (list !== undefined && bastions.length > 0) report(bastionTwice(list));
-  else if (bastions.length > 0) settings.set("bastion", jumpHostsOfBlocks(bastions, report));
+  if (list !== undefined) checkJumpHosts(toValidatorInput(list), report);
+  if (list !== undefined && bastions.length > 0) report(duplicateBastionError(list));
+  else if (bastions.length > 0) settings.set("bastion", jumpHostsFromBlocks(bastions, report));
   checkJumpPath(settings, report);
   return { form: "block", range: block.header, settings };
 }
@@ -88,19 +88,19 @@ function fromObject(object: ObjectExpression, report: Report): SshDeclaration {
   for (const { key, value } of object.items) {
     const name = literalKey(key)!;
     if (checkSshSetting(name, key, sharedSshSettings, "ssh", report)) settings.set(name, value);
-    if (name === "bastion") checkJumpHosts(givenText(value), report);
+    if (name === "bastion") checkJumpHosts(toValidatorInput(value), report);
   }
   checkJumpPath(settings, report);
   return { form: "block", range: object, settings };
 }
 
 function checkJumpPath(settings: ReadonlyMap<string, Expression>, report: Report): void {
-  const given = givenSettings(settings);
-  checkOneJumpPath(given, report);
-  warnOfRepeatedJumpHosts(given, report);
+  const entries = toValidatorEntries(settings);
+  checkOneJumpPath(entries, report);
+  warnOfRepeatedJumpHosts(entries, report);
 }
 
-const bastionTwice = (range: Expression) =>
+const duplicateBastionError = (range: Expression) =>
   errorDiagnostic(
     "duplicate-setting",
     'Duplicate setting "bastion"',

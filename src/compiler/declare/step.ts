@@ -5,17 +5,17 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
-import { checkAttempts, checkDuration, checkFlag } from "../check/literal-values.ts";
+import { checkAttempts, checkBoolean, checkDuration } from "../check/literal-values.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { Retries } from "../model.ts";
 import { declareAllowances } from "./allowances.ts";
-import { taskKeywords } from "./ansible-keywords.ts";
-import { type BodyRules, onlyOne, readBody } from "./body-reader.ts";
+import { taskKeywordAdvice } from "./ansible-keywords.ts";
+import { type BodyRules, readBody, readSingleBlock } from "./body-reader.ts";
 import { checkLifecycle } from "./conditions.ts";
 import type { KindRegistry, Notification, StepDeclaration } from "./declaration.ts";
 import { declareKind } from "./kind.ts";
-import { nameLabel } from "./labels.ts";
-import { referenceList } from "./reference-list.ts";
+import { readNameLabel } from "./labels.ts";
+import { readReferenceList } from "./reference-list.ts";
 import { declareSsh } from "./ssh.ts";
 import { declareTags } from "./tags.ts";
 
@@ -37,17 +37,17 @@ const blockTypes = ["ssh", "drift", "retries", "lifecycle"];
 
 /** @returns undefined when the block has no usable name */
 export function declareStep(block: Block, kinds: KindRegistry, report: Report): StepDeclaration | undefined {
-  const name = nameLabel(block, "step", report);
+  const name = readNameLabel(block, "step", report);
   if (name === undefined) return undefined;
-  const { attributes, blocks } = readBody(block.body, rulesFor(kinds), report);
+  const { attributes, blocks } = readBody(block.body, createStepRules(kinds), report);
   const ofType = (type: string) => blocks.filter((candidate) => candidate.type === type);
   const [forEach, notify, dependsOn] = ["for_each", "notify", "depends_on"].map((key) => attributes.get(key));
   const [lifecycle, drift, retries] = ["lifecycle", "drift", "retries"].map((type) =>
-    onlyOne(ofType(type), "a step", report),
+    readSingleBlock(ofType(type), "a step", report),
   );
   if (lifecycle !== undefined) checkLifecycle(lifecycle, report);
   const ignoreErrors = attributes.get("ignore_errors")?.expression;
-  checkFlag("ignore_errors", ignoreErrors, report);
+  checkBoolean("ignore_errors", ignoreErrors, report);
   return {
     name: name.value,
     nameRange: name,
@@ -63,20 +63,20 @@ export function declareStep(block: Block, kinds: KindRegistry, report: Report): 
     ssh: declareSsh(attributes.get("ssh"), ofType("ssh"), "a step", report),
     forEach: forEach?.expression,
     when: attributes.get("when"),
-    runOnce: runsOnce(attributes.get("run_once"), report),
+    runOnce: readRunOnce(attributes.get("run_once"), report),
     runOn: attributes.get("run_on")?.expression,
     drift,
     retries: retries === undefined ? undefined : declareRetries(retries, report),
     ignoreErrors,
-    notify: notify === undefined ? [] : notifications(notify, report),
+    notify: notify === undefined ? [] : readNotifications(notify, report),
     onRemove: attributes.get("on_remove"),
-    dependsOn: dependsOn === undefined ? [] : referenceList(dependsOn, report),
+    dependsOn: dependsOn === undefined ? [] : readReferenceList(dependsOn, report),
     tags: declareTags(attributes.get("tags"), report),
     lifecycle,
   };
 }
 
-function rulesFor(kinds: KindRegistry): BodyRules {
+function createStepRules(kinds: KindRegistry): BodyRules {
   const stepKinds = [...kinds.values()].filter((kind) => kind.role === "step").map((kind) => kind.name);
   const settings = new Map<string, string>();
   for (const kind of kinds.values()) {
@@ -95,13 +95,13 @@ function rulesFor(kinds: KindRegistry): BodyRules {
       if (stepKinds.includes(name)) return `The kind of a step must be a block: ${name} { … }.`;
       if (name === "count") return "To create multiple instances on a host, use for_each.";
       if (settings.has(name)) return "If it is a setting of the step's kind, move it into the kind block.";
-      return taskKeywords.get(name);
+      return taskKeywordAdvice.get(name);
     },
   };
 }
 
 /** Which instances there are depends on it, so it must be written out. */
-export function runsOnce(attribute: Attribute | undefined, report: Report): boolean {
+export function readRunOnce(attribute: Attribute | undefined, report: Report): boolean {
   if (attribute === undefined) return false;
   const { expression } = attribute;
   if (expression.kind === "keyword" && expression.value !== null) return expression.value;
@@ -130,7 +130,7 @@ function declareRetries(block: Block, report: Report): Retries {
   return { attempts, interval };
 }
 
-export function notifications(notify: Attribute, report: Report): readonly Notification[] {
+export function readNotifications(notify: Attribute, report: Report): readonly Notification[] {
   const { expression } = notify;
   if (expression.kind !== "tuple") {
     report(
@@ -141,12 +141,12 @@ export function notifications(notify: Attribute, report: Report): readonly Notif
         { range: expression },
       ),
     );
-    const meant = handlerNamed(expression);
-    return meant === undefined ? [] : [{ handler: meant, range: expression, again: [] }];
+    const intended = readHandlerName(expression);
+    return intended === undefined ? [] : [{ handler: intended, range: expression, duplicates: [] }];
   }
   const found = new Map<string, Notification>();
   for (const item of expression.items) {
-    const handler = handlerNamed(item);
+    const handler = readHandlerName(item);
     if (handler === undefined) {
       report(
         errorDiagnostic(
@@ -161,8 +161,8 @@ export function notifications(notify: Attribute, report: Report): readonly Notif
       found.set(
         handler,
         first === undefined
-          ? { handler, range: item, again: [] }
-          : { ...first, again: [...first.again, item] },
+          ? { handler, range: item, duplicates: [] }
+          : { ...first, duplicates: [...first.duplicates, item] },
       );
     }
   }
@@ -170,7 +170,7 @@ export function notifications(notify: Attribute, report: Report): readonly Notif
 }
 
 /** `handler.NAME` or `"NAME"` */
-function handlerNamed(item: Expression): string | undefined {
+function readHandlerName(item: Expression): string | undefined {
   const text = literalString(item);
   if (text !== undefined) return text;
   return item.kind === "attributeAccess" && item.object.kind === "variable" && item.object.name === "handler"

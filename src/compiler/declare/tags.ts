@@ -28,13 +28,13 @@ export function declareTags(attribute: Attribute | undefined, report: Report): r
   const tags = expression.items.flatMap((item) => {
     const tag = literalString(item);
     if (tag === undefined) return notLiteral(item);
-    const problem = tagProblem(tag);
+    const problem = validateTag(tag);
     return problem === undefined ? [tag] : fail("invalid-tag", `Invalid tag ${quoted(tag)}`, problem, item);
   });
   return [...new Set(tags)];
 }
 
-function tagProblem(tag: string): string | undefined {
+function validateTag(tag: string): string | undefined {
   // Ansible skips what has this tag: a step that was taken over from there must not begin to run.
   if (tag === "never")
     return "Unlike Ansible, Conn3x runs every step unless you pass -tags, so this tag would not skip the step. To run a step only on request, use when = var.NAME.";

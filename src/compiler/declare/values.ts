@@ -8,10 +8,10 @@ import { quoted } from "../../diagnostics/quoted.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
 import type { NamedExpression, Output } from "../model.ts";
 import { readBody } from "./body-reader.ts";
-import { declareCondition, required } from "./conditions.ts";
-import { checkNoLabels, singleName } from "./labels.ts";
-import { literalBool, literalText } from "./literal-arguments.ts";
-import { referenceAddresses } from "./resource.ts";
+import { declareCondition, requireArgument } from "./conditions.ts";
+import { checkNoLabels, readIdentifierLabel } from "./labels.ts";
+import { readLiteralBoolean, readLiteralString } from "./literal-arguments.ts";
+import { readDependencyAddresses } from "./resource.ts";
 
 export function declareLocals(block: Block, report: Report): readonly NamedExpression[] {
   checkNoLabels(block, report);
@@ -42,23 +42,23 @@ const outputRules = {
 };
 
 export function declareOutput(block: Block, report: Report): Output | undefined {
-  const name = singleName(block, report);
+  const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
   const content = readBody(block.body, outputRules, report);
-  const expression = required(content, "value", block, report);
+  const expression = requireArgument(content, "value", block, report);
   if (expression === undefined) return undefined;
   const preconditions = content.blocks.flatMap(
     (condition) => declareCondition(condition, "a precondition", report) ?? [],
   );
   const dependsOn = content.attributes.get("depends_on");
   return {
-    ...(dependsOn === undefined ? {} : { dependsOn: referenceAddresses(dependsOn, report) }),
+    ...(dependsOn === undefined ? {} : { dependsOn: readDependencyAddresses(dependsOn, report) }),
     ...(preconditions.length === 0 ? {} : { preconditions }),
     name,
     expression,
-    description: literalText(content.attributes.get("description"), report),
-    sensitive: literalBool(content.attributes.get("sensitive"), false, report),
-    ephemeral: literalBool(content.attributes.get("ephemeral"), false, report),
+    description: readLiteralString(content.attributes.get("description"), report),
+    sensitive: readLiteralBoolean(content.attributes.get("sensitive"), false, report),
+    ephemeral: readLiteralBoolean(content.attributes.get("ephemeral"), false, report),
     range: block.header,
   };
 }

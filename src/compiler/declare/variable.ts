@@ -11,8 +11,8 @@ import { visitExpression } from "../lower/rewrite.ts";
 import type { Condition, Variable } from "../model.ts";
 import { readBody } from "./body-reader.ts";
 import { declareCondition } from "./conditions.ts";
-import { singleName } from "./labels.ts";
-import { literalBool, literalText } from "./literal-arguments.ts";
+import { readIdentifierLabel } from "./labels.ts";
+import { readLiteralBoolean, readLiteralString } from "./literal-arguments.ts";
 
 const variableRules = {
   where: "a variable",
@@ -21,21 +21,22 @@ const variableRules = {
 };
 
 export function declareVariable(block: Block, report: Report): Variable | undefined {
-  const name = singleName(block, report);
+  const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
   const { attributes, blocks } = readBody(block.body, variableRules, report);
-  if (reservedNames.includes(name)) report(reservedName(name, block.labels[0]!));
-  const given = attributes.get("default")?.expression;
-  if (given !== undefined) checkDefault(given, report);
+  if (reservedNames.includes(name)) report(reservedNameError(name, block.labels[0]!));
+  const defaultValue = attributes.get("default")?.expression;
+  if (defaultValue !== undefined) checkDefault(defaultValue, report);
   return {
     name,
     type: attributes.get("type")?.expression,
-    default: given,
-    description: literalText(attributes.get("description"), report),
+    default: defaultValue,
+    description: readLiteralString(attributes.get("description"), report),
     // After a syntax error `sensitive = true` may be what was not understood.
-    sensitive: block.body.gaps !== undefined || literalBool(attributes.get("sensitive"), false, report, true),
-    ephemeral: literalBool(attributes.get("ephemeral"), false, report),
-    nullable: literalBool(attributes.get("nullable"), true, report),
+    sensitive:
+      block.body.gaps !== undefined || readLiteralBoolean(attributes.get("sensitive"), false, report, true),
+    ephemeral: readLiteralBoolean(attributes.get("ephemeral"), false, report),
+    nullable: readLiteralBoolean(attributes.get("nullable"), true, report),
     validations: blocks.flatMap((validation) => declareValidation(validation, name, report) ?? []),
     range: block.header,
   };
@@ -80,7 +81,7 @@ const reservedNames: readonly string[] = [
   "locals",
 ];
 
-const reservedName = (name: string, range: SourceRange) =>
+const reservedNameError = (name: string, range: SourceRange) =>
   errorDiagnostic(
     "reserved-variable-name",
     `Reserved variable name "${name}"`,

@@ -2,12 +2,12 @@ import { describe, expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 import { testKinds } from "../testing/kinds.ts";
-import { goodStep } from "../testing/marked.ts";
+import { validStep } from "../testing/marked.ts";
 import { emitHcl } from "./hcl.ts";
 import { emitJson } from "./json.ts";
 
 const circuit = (name: string, more = "") =>
-  `circuit "${name}" {\n  hosts = { h = "10.0.0.1" }\n  ${more}\n  ${goodStep("s")}\n}\n`;
+  `circuit "${name}" {\n  hosts = { h = "10.0.0.1" }\n  ${more}\n  ${validStep("s")}\n}\n`;
 
 const compile = (files: Readonly<Record<string, string>>) =>
   compileFiles(

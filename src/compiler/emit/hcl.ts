@@ -6,13 +6,13 @@ import { formatText } from "../../lang/hcl/format/format.ts";
 import { printBody } from "../../lang/hcl/print/print.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
 import { buildAt } from "../lower/build.ts";
-import { providerBlock } from "../lower/provider-logins.ts";
+import { buildProviderBlock } from "../lower/provider-logins.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withHeader } from "../outputs/generated.ts";
 import { isJsonSource } from "../source/source-set.ts";
-import { circuitFiles, compiledBlocks, isCompiled, outputName } from "./circuit-parts.ts";
-import { overrideSource } from "./override.ts";
-import { bodyWith } from "./resource-block.ts";
+import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./circuit-parts.ts";
+import { getOverrideSource } from "./override.ts";
+import { wrapInBody } from "./resource-block.ts";
 
 /**
  * Texts by file name: `NAME.circuit.tf` for each `NAME.circuit.hcl`, and what is merged into the user's own blocks.
@@ -22,18 +22,18 @@ import { bodyWith } from "./resource-block.ts";
  */
 export function emitHcl(configuration: Configuration): ReadonlyMap<string, string> {
   const outputs = new Map<string, string>();
-  for (const source of circuitFiles(configuration)) {
-    outputs.set(outputName(source, "hcl"), emitFile(source, configuration));
+  for (const source of listCircuitFiles(configuration)) {
+    outputs.set(getOutputName(source, "hcl"), emitFile(source, configuration));
   }
-  const source = overrideSource(configuration);
-  if (source !== undefined) outputs.set(overrideFileName, withHeader(source, overrideText(configuration)));
+  const source = getOverrideSource(configuration);
+  if (source !== undefined) outputs.set(overrideFileName, withHeader(source, emitOverride(configuration)));
   return outputs;
 }
 
 /** The address with its host, so that a state written with OpenTofu and one written with Terraform name the same provider. */
 export const providerSource = "registry.opentofu.org/conn3x/conn3x";
 
-const requirement = `terraform {
+const requiredProvidersBlock = `terraform {
   required_providers {
     conn3x = {
       source = "${providerSource}"
@@ -42,25 +42,27 @@ const requirement = `terraform {
 }
 `;
 
-function overrideText({ circuitLogins }: Configuration): string {
-  if (circuitLogins === undefined) return requirement;
+function emitOverride({ circuitLogins }: Configuration): string {
+  if (circuitLogins === undefined) return requiredProvidersBlock;
   const logins = buildAt(circuitLogins).attribute("circuit_logins", circuitLogins);
-  return `${requirement}\n${formatText(printBody(bodyWith(providerBlock(logins))))}`;
+  return `${requiredProvidersBlock}\n${formatText(printBody(wrapInBody(buildProviderBlock(logins))))}`;
 }
 
 function emitFile(source: ParsedFile, configuration: Configuration): string {
   const name = basename(source.file.name);
-  const text = isJsonSource(name) ? printed(source, configuration) : replaced(source, configuration);
+  const text = isJsonSource(name)
+    ? printJsonSource(source, configuration)
+    : replaceCircuits(source, configuration);
   return withHeader(name, formatText(text));
 }
 
 /** The file's text with each circuit replaced by its resources; everything else is copied. */
-function replaced(source: ParsedFile, configuration: Configuration): string {
+function replaceCircuits(source: ParsedFile, configuration: Configuration): string {
   const { text } = source.file;
   let written = "";
   let from = 0;
   for (const item of source.body.items) {
-    if (item.kind !== "block" || !isCompiled(item)) continue;
+    if (item.kind !== "block" || !needsCompiling(item)) continue;
     written += text.slice(from, item.start) + emitCircuit(item, configuration);
     from = item.end;
   }
@@ -68,15 +70,15 @@ function replaced(source: ParsedFile, configuration: Configuration): string {
 }
 
 /** The text for a file in JSON: none of it can be copied. */
-const printed = (source: ParsedFile, configuration: Configuration): string =>
+const printJsonSource = (source: ParsedFile, configuration: Configuration): string =>
   `${source.body.items
     .filter((item) => item.kind === "block")
     .map((block) =>
-      isCompiled(block) ? emitCircuit(block, configuration) : printBody(bodyWith(block)).trimEnd(),
+      needsCompiling(block) ? emitCircuit(block, configuration) : printBody(wrapInBody(block)).trimEnd(),
     )
     .join("\n\n")}\n`;
 
 const emitCircuit = (block: Block, configuration: Configuration): string =>
-  compiledBlocks(block, configuration)
-    .map(({ block: compiled, origin }) => `# ${origin}\n${printBody(bodyWith(compiled)).trimEnd()}`)
+  listCompiledBlocks(block, configuration)
+    .map(({ block: compiled, origin }) => `# ${origin}\n${printBody(wrapInBody(compiled)).trimEnd()}`)
     .join("\n\n");

@@ -5,8 +5,8 @@
  */
 import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
 import type { Json } from "../../values/json/json-tree.ts";
-import { attributeForm } from "../json/forms.ts";
-import { expressionJson, sourceJson, staticJson } from "./json-expression.ts";
+import { getAttributeForm } from "../json/forms.ts";
+import { expressionToJson, referenceToJson, staticValueToJson } from "./json-expression.ts";
 
 /** Collects blocks under their types and labels. */
 export class BlockTree {
@@ -21,9 +21,9 @@ export class BlockTree {
       else this.#members.set(name, [content]);
       return;
     }
-    const below = present instanceof BlockTree ? present : new BlockTree();
-    this.#members.set(name, below);
-    below.add(rest, content);
+    const subtree = present instanceof BlockTree ? present : new BlockTree();
+    this.#members.set(name, subtree);
+    subtree.add(rest, content);
   }
 
   toJson(): { readonly [name: string]: Json<number> } {
@@ -37,28 +37,28 @@ export class BlockTree {
 }
 
 /** A block's content. @param origin `main.circuit.hcl:12`, for a block that the compiler made */
-export function blockJson(block: Block, origin?: string): Json<number> {
+export function blockToJson(block: Block, origin?: string): Json<number> {
   const comment = origin === undefined ? {} : { "//": origin };
-  return { ...comment, ...bodyJson(block.body, block.type) };
+  return { ...comment, ...bodyToJson(block.body, block.type) };
 }
 
-function bodyJson(body: Body, type: string): { readonly [name: string]: Json<number> } {
+function bodyToJson(body: Body, type: string): { readonly [name: string]: Json<number> } {
   const members: Record<string, Json<number>> = {};
   const blocks = new BlockTree();
   for (const item of body.items) {
-    if (item.kind === "attribute") members[item.name] = attributeJson(item, type);
-    else blocks.add([item.type, ...item.labels.map((label) => label.value)], blockJson(item));
+    if (item.kind === "attribute") members[item.name] = attributeToJson(item, type);
+    else blocks.add([item.type, ...item.labels.map((label) => label.value)], blockToJson(item));
   }
   return { ...members, ...blocks.toJson() };
 }
 
-function attributeJson({ name, expression }: Attribute, type: string): Json<number> {
-  switch (attributeForm(type, name)) {
+function attributeToJson({ name, expression }: Attribute, type: string): Json<number> {
+  switch (getAttributeForm(type, name)) {
     case "reference":
-      return sourceJson(expression);
+      return referenceToJson(expression);
     case "static":
-      return staticJson(expression);
+      return staticValueToJson(expression);
     case "evaluated":
-      return expressionJson(expression);
+      return expressionToJson(expression);
   }
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
 import type { Json } from "../../values/json/json-tree.ts";
-import { expressionJson, sourceJson, staticJson } from "./json-expression.ts";
+import { expressionToJson, referenceToJson, staticValueToJson } from "./json-expression.ts";
 
 const parse = (text: string) => {
   const { expression, diagnostics } = parseExpression(new SourceFile("x.tf", text));
@@ -37,25 +37,25 @@ describe("expressions in JSON", () => {
     ['{ "$${x}" = 1 }', { "$${x}": 1 }],
     ["x ? 1 : 2", "${x ? 1 : 2}"],
   ])("%s is evaluated as %j", (text, json) => {
-    expect(expressionJson(parse(text))).toEqual(json);
+    expect(expressionToJson(parse(text))).toEqual(json);
   });
 
   it("keeps a $ before an interpolation from escaping it", () => {
-    expect(expressionJson(parse('"\\u0024${x}"'))).toBe('${"$"}${x}');
-    expect(expressionJson(parse('"\\u0025%{if a}b%{endif}"'))).toBe('${"%"}%{ if a }b%{ endif }');
-    expect(expressionJson(parse('"%${x}"'))).toBe("%${x}");
+    expect(expressionToJson(parse('"\\u0024${x}"'))).toBe('${"$"}${x}');
+    expect(expressionToJson(parse('"\\u0025%{if a}b%{endif}"'))).toBe('${"%"}%{ if a }b%{ endif }');
+    expect(expressionToJson(parse('"%${x}"'))).toBe("%${x}");
   });
 
   it("does not make templates of what is not evaluated", () => {
-    expect(staticJson(parse('{ a = "$${x}", "$${k}" = ["%%{y}"] }'))).toEqual({
+    expect(staticValueToJson(parse('{ a = "$${x}", "$${k}" = ["%%{y}"] }'))).toEqual({
       a: "${x}",
       "${k}": ["%{y}"],
     });
   });
 
   it("writes references and types as their text", () => {
-    expect(sourceJson(parse('[a.b, c["d"]]'))).toEqual(["a.b", 'c["d"]']);
-    expect(sourceJson(parse("map(string)"))).toBe("map(string)");
-    expect(sourceJson(parse("{ aws = aws.west }"))).toEqual({ aws: "aws.west" });
+    expect(referenceToJson(parse('[a.b, c["d"]]'))).toEqual(["a.b", 'c["d"]']);
+    expect(referenceToJson(parse("map(string)"))).toBe("map(string)");
+    expect(referenceToJson(parse("{ aws = aws.west }"))).toEqual({ aws: "aws.west" });
   });
 });

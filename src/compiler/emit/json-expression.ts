@@ -9,42 +9,42 @@ import type { Json } from "../../values/json/json-tree.ts";
 import { literalKey, literalString } from "../hosts/literal.ts";
 
 /** An expression that is evaluated: every string of the result is a template. */
-export function expressionJson(expression: Expression): Json<number> {
+export function expressionToJson(expression: Expression): Json<number> {
   switch (expression.kind) {
     case "keyword":
       return expression.value;
     case "number":
-      return numberJson(expression.text) ?? interpolation(expression);
+      return numberToJson(expression.text) ?? formatInterpolation(expression);
     case "template":
-      return templateText(expression);
+      return formatTemplate(expression);
     case "tuple":
-      return expression.items.map(expressionJson);
+      return expression.items.map(expressionToJson);
     case "object":
-      return objectJson(expression, escapeSequences, expressionJson);
+      return objectToJson(expression, escapeSequences, expressionToJson);
     case "meant":
-      return expressionJson(expression.written);
+      return expressionToJson(expression.written);
     default:
-      return interpolation(expression);
+      return formatInterpolation(expression);
   }
 }
 
 /** An expression that is read before anything is evaluated: strings are not templates. */
-export function staticJson(expression: Expression): Json<number> {
+export function staticValueToJson(expression: Expression): Json<number> {
   const text = literalString(expression);
   if (text !== undefined) return text;
-  if (expression.kind === "tuple") return expression.items.map(staticJson);
-  if (expression.kind === "object") return objectJson(expression, (key) => key, staticJson);
-  return expressionJson(expression);
+  if (expression.kind === "tuple") return expression.items.map(staticValueToJson);
+  if (expression.kind === "object") return objectToJson(expression, (key) => key, staticValueToJson);
+  return expressionToJson(expression);
 }
 
 /** An expression whose text is wanted: a reference, a type. A list of them is a list of texts. */
-export function sourceJson(expression: Expression): Json<number> {
-  if (expression.kind === "tuple") return expression.items.map(sourceJson);
-  if (expression.kind === "object") return objectJson(expression, (key) => key, sourceJson);
+export function referenceToJson(expression: Expression): Json<number> {
+  if (expression.kind === "tuple") return expression.items.map(referenceToJson);
+  if (expression.kind === "object") return objectToJson(expression, (key) => key, referenceToJson);
   return literalString(expression) ?? printExpression(expression);
 }
 
-function objectJson(
+function objectToJson(
   { items }: ObjectExpression,
   literal: (key: string) => string,
   value: (expression: Expression) => Json<number>,
@@ -52,15 +52,15 @@ function objectJson(
   return Object.fromEntries(
     items.map((item) => {
       const key = literalKey(item.key);
-      return [key === undefined ? interpolation(item.key) : literal(key), value(item.value)];
+      return [key === undefined ? formatInterpolation(item.key) : literal(key), value(item.value)];
     }),
   );
 }
 
-const interpolation = (expression: Expression): string => `\${${printExpression(expression)}}`;
+const formatInterpolation = (expression: Expression): string => `\${${printExpression(expression)}}`;
 
 /** A number that JSON and JavaScript write alike; undefined for `0755`, `1E-3` and numbers that would lose digits. */
-function numberJson(text: string): number | undefined {
+function numberToJson(text: string): number | undefined {
   const number = Number(text);
   return String(number) === text && Number.isFinite(number) ? number : undefined;
 }
@@ -70,14 +70,14 @@ const escapeSequences = (text: string): string =>
   text.replace(/[$%](?=\{)/g, "$&$&").replace(/(?<![$%])([$%]*)\r(?!\n)/g, '${"$1\\r"}');
 
 /** The template without quotes, as written in JSON. What `~` strips has been stripped already. */
-function templateText({ parts }: Template): string {
+function formatTemplate({ parts }: Template): string {
   return joinParts(parts);
 }
 
 function joinParts(parts: readonly TemplatePart[]): string {
   return parts
     .map((part, index) => {
-      if (part.kind !== "literal") return sequence(part);
+      if (part.kind !== "literal") return formatSequence(part);
       const text = escapeSequences(part.value);
       const next = parts[index + 1];
       if (next === undefined) return text;
@@ -87,10 +87,10 @@ function joinParts(parts: readonly TemplatePart[]): string {
     .join("");
 }
 
-function sequence(part: Exclude<TemplatePart, { kind: "literal" }>): string {
+function formatSequence(part: Exclude<TemplatePart, { kind: "literal" }>): string {
   switch (part.kind) {
     case "interpolation":
-      return interpolation(part.expression);
+      return formatInterpolation(part.expression);
     case "if": {
       const otherwise = part.otherwise === undefined ? "" : `%{ else }${joinParts(part.otherwise)}`;
       return `%{ if ${printExpression(part.condition)} }${joinParts(part.then)}${otherwise}%{ endif }`;

@@ -4,25 +4,27 @@
  */
 import type { Block } from "../../lang/hcl/tree.ts";
 import type { Configuration } from "../model.ts";
-import { sourceOfOverride } from "../outputs/generated.ts";
-import { circuitFiles } from "./circuit-parts.ts";
+import { overrideSources } from "../outputs/generated.ts";
+import { listCircuitFiles } from "./circuit-parts.ts";
 
 /** The body of the file; undefined where none is needed. */
-export function overrideSource(configuration: Configuration): string | undefined {
-  if (circuitFiles(configuration).length > 0) return sourceOfOverride.circuits;
+export function getOverrideSource(configuration: Configuration): string | undefined {
+  if (listCircuitFiles(configuration).length > 0) return overrideSources.circuits;
   const blocks = configuration.sources.flatMap(({ body }) =>
     body.items.filter((item): item is Block => item.kind === "block"),
   );
-  return blocks.some(isOurs) && !blocks.some(requiresOurs) ? sourceOfOverride.plain : undefined;
+  return blocks.some(usesConn3xProvider) && !blocks.some(requiresConn3xProvider)
+    ? overrideSources.plain
+    : undefined;
 }
 
-function isOurs({ type, labels: [label] }: Block): boolean {
+function usesConn3xProvider({ type, labels: [label] }: Block): boolean {
   if (type === "provider") return label?.value === "conn3x";
   return /^(resource|data|ephemeral)$/.test(type) && label?.value.startsWith("conn3x_") === true;
 }
 
 /** `terraform { required_providers { conn3x = … } }` */
-const requiresOurs = ({ type, body }: Block): boolean =>
+const requiresConn3xProvider = ({ type, body }: Block): boolean =>
   (type === "terraform" || type === "tofu") &&
   body.items.some(
     (item) =>

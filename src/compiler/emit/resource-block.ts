@@ -4,7 +4,7 @@
 import type { Attribute, Block, Body, Expression, Label } from "../../lang/hcl/tree.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import type { Address, ModuleCall, Moved, NamedExpression, Output, Resource, Variable } from "../model.ts";
-import { compiledSource } from "../source/module-source.ts";
+import { toCompiledSource } from "../source/module-source.ts";
 
 /** `resource "TYPE" "NAME" { … }`: `for_each` and `count` first, `depends_on` last. */
 export function resourceBlock(resource: Resource): Block {
@@ -15,7 +15,7 @@ export function resourceBlock(resource: Resource): Block {
   if (count !== undefined) items.push(build.attribute("count", count));
   items.push(...body.items);
   if (lifecycle !== undefined) items.push(build.block("lifecycle", lifecycle.items));
-  return labelled(build.block("resource", [...items, ...waitingFor(dependsOn, build)]), [type, name]);
+  return withLabels(build.block("resource", [...items, ...buildDependsOn(dependsOn, build)]), [type, name]);
 }
 
 /** `module "CIRCUIT__NAME" { … }` for a module in a circuit. */
@@ -24,17 +24,17 @@ export function moduleBlock({ name, source, member, forEach, inputs, dependsOn, 
   const items = [
     ...(member?.engineArguments ?? []).map((argument) =>
       argument.name === "source" && source !== undefined
-        ? { ...argument, expression: buildAt(argument.expression).string(compiledSource(source)) }
+        ? { ...argument, expression: buildAt(argument.expression).string(toCompiledSource(source)) }
         : argument,
     ),
     ...(forEach === undefined ? [] : [build.attribute("for_each", forEach)]),
     ...[...inputs].map(([variable, value]) => build.attribute(variable, value)),
-    ...waitingFor(dependsOn, build),
+    ...buildDependsOn(dependsOn, build),
   ];
-  return labelled(build.block("module", items), [name]);
+  return withLabels(build.block("module", items), [name]);
 }
 
-function waitingFor(addresses: readonly string[], build: Builder): readonly Attribute[] {
+function buildDependsOn(addresses: readonly string[], build: Builder): readonly Attribute[] {
   const references = addresses.map((address) => {
     const [root = "", ...rest] = address.split(".");
     return build.path(root, ...rest);
@@ -49,8 +49,11 @@ export function valueBlock(value: Variable | Output): Block {
   const block =
     "expression" in value
       ? build.block("output", [description, build.attribute("value", value.expression)])
-      : build.block("variable", [description, build.attribute("default", value.default ?? build.nothing())]);
-  return labelled(block, [value.name]);
+      : build.block("variable", [
+          description,
+          build.attribute("default", value.default ?? build.nullValue()),
+        ]);
+  return withLabels(block, [value.name]);
 }
 
 /** `locals { NAME = … }` */
@@ -75,13 +78,13 @@ export function movedBlock({ from, to, range }: Moved): Block {
   ]);
 }
 
-function labelled(block: Block, labels: readonly string[]): Block {
+function withLabels(block: Block, labels: readonly string[]): Block {
   const { file, start, end } = block;
   return { ...block, labels: labels.map((value): Label => ({ value, quoted: true, file, start, end })) };
 }
 
 /** A body with the block alone. */
-export const bodyWith = (block: Block): Body => ({
+export const wrapInBody = (block: Block): Body => ({
   items: [block],
   file: block.file,
   start: block.start,

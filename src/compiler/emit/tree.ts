@@ -19,13 +19,13 @@ export const emitTree = (
   configuration: Configuration,
   emit: (configuration: Configuration) => ReadonlyMap<string, string>,
 ): readonly DirectoryOutputs[] =>
-  allDirectories(configuration).map((one) => ({
+  collectConfigurations(configuration).map((one) => ({
     directory: relative(configuration.directory, one.directory),
     outputs: emit(one),
   }));
 
 /** The configuration and those of its local modules, each once, callers first. */
-export function allDirectories(configuration: Configuration): readonly Configuration[] {
+export function collectConfigurations(configuration: Configuration): readonly Configuration[] {
   const found = new Set<Configuration>();
   const visit = (one: Configuration): void => {
     if (found.has(one)) return;

@@ -4,39 +4,43 @@
 
 import type { Given, GivenEntry } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { literalKind } from "../check/literal-values.ts";
+import { describeLiteral } from "../check/literal-values.ts";
 import { isNullLiteral, literalKey, literalString } from "./literal.ts";
 
-export function givenText(expression: Expression): Given {
-  if (expression.kind === "parentheses") return givenText(expression.inner);
-  const called = literalKind(expression);
-  const about = { called: called ?? "not known", isWritten: true, range: expression };
-  if (called === undefined) return { kind: "unknown", ...about };
-  if (isNullLiteral(expression)) return { kind: "null", ...about };
+export function toValidatorInput(expression: Expression): Given {
+  if (expression.kind === "parentheses") return toValidatorInput(expression.inner);
+  const called = describeLiteral(expression);
+  const common = { called: called ?? "not known", isWritten: true, range: expression };
+  if (called === undefined) return { kind: "unknown", ...common };
+  if (isNullLiteral(expression)) return { kind: "null", ...common };
   switch (expression.kind) {
     case "tuple":
-      return { kind: "list", items: expression.items.map(givenText), ...about };
+      return { kind: "list", items: expression.items.map(toValidatorInput), ...common };
     case "object":
       return {
         kind: "object",
-        entries: expression.items.map(({ key, value }) => entry(literalKey(key), key, value)),
-        ...about,
+        entries: expression.items.map(({ key, value }) => toValidatorEntry(literalKey(key), key, value)),
+        ...common,
       };
     case "number":
-      return { kind: "other", text: expression.text, ...about };
+      return { kind: "other", text: expression.text, ...common };
     default: {
       const text = literalString(expression);
-      return text === undefined ? { kind: "other", ...about } : { kind: "string", text, ...about };
+      return text === undefined ? { kind: "other", ...common } : { kind: "string", text, ...common };
     }
   }
 }
 
-const entry = (name: string | undefined, nameRange: Expression, value: Expression): GivenEntry => ({
+const toValidatorEntry = (
+  name: string | undefined,
+  nameRange: Expression,
+  value: Expression,
+): GivenEntry => ({
   name,
   nameRange,
-  value: givenText(value),
+  value: toValidatorInput(value),
 });
 
 /** Settings by name; where their names stand does not matter. */
-export const givenSettings = (settings: ReadonlyMap<string, Expression>): readonly GivenEntry[] =>
-  [...settings].map(([name, value]) => entry(name, value, value));
+export const toValidatorEntries = (settings: ReadonlyMap<string, Expression>): readonly GivenEntry[] =>
+  [...settings].map(([name, value]) => toValidatorEntry(name, value, value));

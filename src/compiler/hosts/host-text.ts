@@ -14,11 +14,11 @@ import {
 } from "../../host/login/index.ts";
 import type { Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
 import { buildAt } from "../lower/build.ts";
-import { givenText } from "./given-text.ts";
+import { toValidatorInput } from "./given-text.ts";
 import { isNullLiteral, literalKey } from "./literal.ts";
 
 /** What the text shows of one host. */
-export interface HostText {
+export interface HostDefinition {
   readonly address: Expression;
   readonly settings: ReadonlyMap<string, Expression>;
   readonly vars: Expression | undefined;
@@ -26,21 +26,21 @@ export interface HostText {
 }
 
 /** Adds the host's name to what is reported. @param key its name, if that is written out */
-export function aboutHost(key: Expression, report: Report): Report {
+export function reportForHost(key: Expression, report: Report): Report {
   const host = literalKey(key);
   return host === undefined ? report : (diagnostic) => report({ ...diagnostic, host });
 }
 
-export function readHost(value: Expression, report: Report): HostText {
+export function readHost(value: Expression, report: Report): HostDefinition {
   if (value.kind === "parentheses") return readHost(value.inner, report);
   if (value.kind === "object") return readHostObject(value, report);
-  checkHost(givenText(value), report);
+  checkHost(toValidatorInput(value), report);
   return { address: value, settings: new Map(), vars: undefined, groups: undefined };
 }
 
 /** @param value an object whose names are all written out */
-export function readHostObject(value: ObjectExpression, report: Report): HostText {
-  checkHost(givenText(value), report);
+export function readHostObject(value: ObjectExpression, report: Report): HostDefinition {
+  checkHost(toValidatorInput(value), report);
   const written = new Map(value.items.map((item) => [literalKey(item.key)!, item.value]));
   const settings = new Map([...written].filter(([name]) => sharedSshSettings.includes(name)));
   return {
@@ -52,7 +52,7 @@ export function readHostObject(value: ObjectExpression, report: Report): HostTex
 }
 
 /** Names that are written out. */
-export function checkNames(hosts: ObjectExpression, report: Report): void {
+export function checkHostNames(hosts: ObjectExpression, report: Report): void {
   const seen = new Set<string>();
   for (const { key } of hosts.items) {
     const name = literalKey(key);

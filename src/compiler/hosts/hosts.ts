@@ -14,13 +14,13 @@ import {
   sharedSshSettings,
 } from "../../host/login/index.ts";
 import type { Expression, For, ObjectExpression } from "../../lang/hcl/tree.ts";
-import { jumpHostSecretsIn, jumpHostSettingsIn } from "../declare/bastions.ts";
+import { findJumpHostSecrets, findJumpHostSettings } from "../declare/bastions.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import { visitExpression } from "../lower/rewrite.ts";
-import { aboutHost, checkNames, type HostText, readHost, readHostObject } from "./host-text.ts";
-import { isCertainString, isNeverNull, isNullLiteral, literalKey } from "./literal.ts";
-import { elementShape, forValueShape, type NamedValues, shapeOf } from "./shapes.ts";
-import type { Shape } from "./type-shapes.ts";
+import { checkHostNames, type HostDefinition, readHost, readHostObject, reportForHost } from "./host-text.ts";
+import { isKnownString, isNeverNull, isNullLiteral, literalKey } from "./literal.ts";
+import { inferElementShape, inferForValueShape, inferShape, type NamedValues } from "./shapes.ts";
+import type { ValueShape } from "./type-shapes.ts";
 
 export interface NormalisedHosts {
   readonly expression: Expression;
@@ -40,26 +40,30 @@ export interface NormalisedHosts {
 
 export function normaliseHosts(hosts: Expression, values: NamedValues, report: Report): NormalisedHosts {
   if (hosts.kind === "parentheses") return normaliseHosts(hosts.inner, values, report);
-  if (hosts.kind === "object") checkNames(hosts, report);
+  if (hosts.kind === "object") checkHostNames(hosts, report);
   return (
-    fromObject(hosts, values, report) ??
-    fromFor(hosts, values, report) ??
-    fromAnything(hosts, elementShape(hosts, values))
+    normaliseObjectLiteral(hosts, values, report) ??
+    normaliseForExpression(hosts, values, report) ??
+    normaliseDynamicHosts(hosts, inferElementShape(hosts, values))
   );
 }
 
 /** Hosts whose names and values are written out. Undefined when a value may be a string or an object. */
-function fromObject(hosts: Expression, values: NamedValues, report: Report): NormalisedHosts | undefined {
+function normaliseObjectLiteral(
+  hosts: Expression,
+  values: NamedValues,
+  report: Report,
+): NormalisedHosts | undefined {
   if (hosts.kind !== "object") return undefined;
-  const isPlain = (value: Expression) => hasPlainShape(value, shapeOf(value, values));
+  const isPlain = (value: Expression) => hasPlainShape(value, inferShape(value, values));
   if (hosts.items.some((item) => !isPlain(item.value))) {
     // The others are checked all the same.
-    for (const { key, value } of hosts.items) if (isPlain(value)) readHost(value, aboutHost(key, report));
+    for (const { key, value } of hosts.items) if (isPlain(value)) readHost(value, reportForHost(key, report));
     return undefined;
   }
   const read = hosts.items.map((item) => ({
     key: item.key,
-    host: readHost(item.value, aboutHost(item.key, report)),
+    host: readHost(item.value, reportForHost(item.key, report)),
   }));
   const all = read.map(({ host }) => host.settings);
   const settings = sharedSshSettings.filter((name) => all.some((one) => one.has(name)));
@@ -67,43 +71,47 @@ function fromObject(hosts: Expression, values: NamedValues, report: Report): Nor
   const items = read.map(({ key, host }) => {
     const name = nameFromKey(key);
     return {
-      key: literalKey(key) === undefined ? checkedName(key) : key,
-      value: hostObject(name, host, settings, haveGroups),
+      key: literalKey(key) === undefined ? buildValidatedName(key) : key,
+      value: buildHostObject(name, host, settings, haveGroups),
     };
   });
   return {
     expression: { ...hosts, items },
     settings: new Set(settings),
-    certain: certainSettings(settings, all),
-    secrets: all.flatMap(secretsIn),
-    jumpHostSettings: new Set(all.flatMap((one) => [...jumpHostSettingsIn(one.get("bastion"))])),
+    certain: findNonNullSettings(settings, all),
+    secrets: all.flatMap(findSecrets),
+    jumpHostSettings: new Set(all.flatMap((one) => [...findJumpHostSettings(one.get("bastion"))])),
     names: literalNames(hosts),
   };
 }
 
 /** `{ for k, v in x : k => { address = … } }` */
-function fromFor(hosts: Expression, values: NamedValues, report: Report): NormalisedHosts | undefined {
+function normaliseForExpression(
+  hosts: Expression,
+  values: NamedValues,
+  report: Report,
+): NormalisedHosts | undefined {
   if (hosts.kind !== "for" || hosts.key === undefined || hosts.grouped) return undefined;
-  if (!hasPlainShape(hosts.value, forValueShape(hosts, values))) return undefined;
+  if (!hasPlainShape(hosts.value, inferForValueShape(hosts, values))) return undefined;
   const host = readHost(hosts.value, report);
   const settings = sharedSshSettings.filter((name) => host.settings.has(name));
   const expression: For = {
     ...hosts,
-    key: checkedName(hosts.key),
-    value: hostObject(hosts.key, host, settings, host.groups !== undefined),
+    key: buildValidatedName(hosts.key),
+    value: buildHostObject(hosts.key, host, settings, host.groups !== undefined),
   };
   return {
     expression,
     settings: new Set(settings),
-    certain: certainSettings(settings, [host.settings]),
-    secrets: secretsIn(host.settings),
-    jumpHostSettings: jumpHostSettingsIn(host.settings.get("bastion")),
+    certain: findNonNullSettings(settings, [host.settings]),
+    secrets: findSecrets(host.settings),
+    jumpHostSettings: findJumpHostSettings(host.settings.get("bastion")),
     names: undefined,
   };
 }
 
 /** Hosts whose form is only known when they are evaluated. @param shape what the text shows of all of them */
-function fromAnything(hosts: Expression, shape: Shape | undefined): NormalisedHosts {
+function normaliseDynamicHosts(hosts: Expression, shape: ValueShape | undefined): NormalisedHosts {
   const build = buildAt(hosts);
   const host = build.path("host");
   const optional = (name: string, otherwise: Expression) =>
@@ -115,47 +123,47 @@ function fromAnything(hosts: Expression, shape: Shape | undefined): NormalisedHo
     keyName: "name",
     valueName: "host",
     collection: hosts,
-    key: checkedName(build.path("name")),
+    key: buildValidatedName(build.path("name")),
     value: build.object({
       name: build.path("name"),
-      address: addressIn(host, shape, build),
-      port: optional("port", build.nothing()),
-      ...Object.fromEntries(names.map((name) => [name, optional(name, build.nothing())])),
+      address: buildAddress(host, shape, build),
+      port: optional("port", build.nullValue()),
+      ...Object.fromEntries(names.map((name) => [name, optional(name, build.nullValue())])),
       vars: optional("vars", build.object({})),
       ...(shape?.attributes.has("groups") === false
         ? {}
-        : { groups: groupsIn(optional("groups", build.nothing())) }),
+        : { groups: normaliseGroups(optional("groups", build.nullValue())) }),
     }),
   });
   return {
     expression,
     settings: new Set(names),
     certain: new Set(),
-    secrets: hosts.kind === "object" ? hosts.items.flatMap((item) => secretsInText(item.value)) : [],
+    secrets: hosts.kind === "object" ? hosts.items.flatMap((item) => findHostSecrets(item.value)) : [],
     jumpHostSettings: new Set(names.includes("bastion") ? jumpHostSettingNames : []),
     names: hosts.kind === "object" ? literalNames(hosts) : undefined,
   };
 }
 
-function addressIn(host: Expression, shape: Shape | undefined, build: Builder): Expression {
+function buildAddress(host: Expression, shape: ValueShape | undefined, build: Builder): Expression {
   const own = build.attributeOf(host, "address");
   if (shape === undefined) return build.call("try", own, build.call("tostring", host));
   if (shape.attributes.size === 0) return host;
   return shape.mayBeText ? build.call("try", own, build.call("tostring", host)) : own;
 }
 
-const secretsIn = (settings: ReadonlyMap<string, Expression>): readonly Expression[] => [
+const findSecrets = (settings: ReadonlyMap<string, Expression>): readonly Expression[] => [
   ...secretSettings.flatMap((name) => {
     const value = settings.get(name);
     return value === undefined || isNullLiteral(value) ? [] : [value];
   }),
-  ...jumpHostSecretsIn(settings.get("bastion")),
+  ...findJumpHostSecrets(settings.get("bastion")),
 ];
 
 /** For one host of several whose values are not all written out. */
-const secretsInText = (value: Expression): readonly Expression[] =>
+const findHostSecrets = (value: Expression): readonly Expression[] =>
   value.kind === "object" && hasPlainShape(value)
-    ? secretsIn(readHostObject(value, () => undefined).settings)
+    ? findSecrets(readHostObject(value, () => undefined).settings)
     : [];
 
 function literalNames(hosts: ObjectExpression): readonly string[] | undefined {
@@ -164,48 +172,50 @@ function literalNames(hosts: ObjectExpression): readonly string[] | undefined {
 }
 
 /** Whether the value is certainly a string, or an object with exactly the attributes in the text. */
-const hasPlainShape = (value: Expression, shape?: Shape): boolean =>
+const hasPlainShape = (value: Expression, shape?: ValueShape): boolean =>
   value.kind === "parentheses"
     ? hasPlainShape(value.inner, shape)
     : value.kind === "object"
       ? value.items.every((item) => literalKey(item.key) !== undefined)
       : isAddress(shape) ||
-        isCertainString(value) ||
+        isKnownString(value) ||
         value.kind === "number" ||
         value.kind === "keyword" ||
         value.kind === "tuple";
 
-const isAddress = (shape: Shape | undefined): boolean =>
+const isAddress = (shape: ValueShape | undefined): boolean =>
   shape?.mayBeText === true && shape.attributes.size === 0;
 
-function hostObject(
+function buildHostObject(
   name: Expression,
-  host: HostText,
+  host: HostDefinition,
   settings: readonly string[],
   haveGroups: boolean,
 ): Expression {
   const build = buildAt(host.address);
-  const set = (setting: string) => host.settings.get(setting) ?? build.nothing();
+  const set = (setting: string) => host.settings.get(setting) ?? build.nullValue();
   return build.object({
     name,
     address: host.address,
     port: set("port"),
     ...Object.fromEntries(settings.map((setting) => [setting, set(setting)])),
     vars: host.vars ?? build.object({}),
-    ...(haveGroups ? { groups: host.groups === undefined ? build.tuple([]) : groupsIn(host.groups) } : {}),
+    ...(haveGroups
+      ? { groups: host.groups === undefined ? build.tuple([]) : normaliseGroups(host.groups) }
+      : {}),
   });
 }
 
 /** Null means no groups. What is no list or set is an error where it is used as one, and does not pass for no groups. */
-function groupsIn(groups: Expression): Expression {
+function normaliseGroups(groups: Expression): Expression {
   const build = buildAt(groups);
   if (groups.kind === "tuple") return groups;
   if (isNullLiteral(groups)) return build.tuple([]);
   const all = build.forTuple({ valueName: "group", collection: groups, value: build.path("group") });
-  return build.conditional(build.equal(groups, build.nothing()), build.tuple([]), all);
+  return build.conditional(build.equal(groups, build.nullValue()), build.tuple([]), all);
 }
 
-const certainSettings = (
+const findNonNullSettings = (
   settings: readonly string[],
   hosts: readonly ReadonlyMap<string, Expression>[],
 ): ReadonlySet<string> =>
@@ -226,7 +236,7 @@ function nameFromKey(key: Expression): Expression {
 }
 
 /** The name, or an evaluation error when it is not valid: it must not contain the separator of a step's own key. */
-function checkedName(name: Expression): Expression {
+function buildValidatedName(name: Expression): Expression {
   const build = buildAt(name);
   const inner = name.kind === "parentheses" ? name.inner : name;
   return build.call("regex", build.string(hostNamePattern), inner);

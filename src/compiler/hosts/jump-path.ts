@@ -16,7 +16,7 @@ import { type Builder, buildAt } from "../lower/build.ts";
 import { isNullLiteral, literalKey } from "./literal.ts";
 
 /** A setting as one block has it. */
-export interface Candidate {
+export interface SettingCandidate {
   readonly expression: Expression;
   /** Whether it cannot be null, so that later levels are not considered. */
   readonly certain: boolean;
@@ -27,7 +27,7 @@ export interface Candidate {
 }
 
 /** The jump path that one block sets. Levels are ordered from the innermost outwards. */
-export type JumpPathLevel = Readonly<Partial<Record<JumpPathSetting, Candidate>>>;
+export type JumpPathLevel = Readonly<Partial<Record<JumpPathSetting, SettingCandidate>>>;
 
 /** The jump hosts of a login. */
 export interface JumpHosts {
@@ -39,54 +39,55 @@ export interface JumpHosts {
 }
 
 /** The levels that set something, up to the first that cannot be null. */
-export function askedLevels(levels: readonly JumpPathLevel[]): readonly JumpPathLevel[] {
-  const saying = levels.filter((level) => mentioned(level).length > 0);
-  const end = saying.findIndex((level) => mentioned(level).some((name) => level[name]!.certain));
-  return end === -1 ? saying : saying.slice(0, end + 1);
+export function selectRelevantLevels(levels: readonly JumpPathLevel[]): readonly JumpPathLevel[] {
+  const nonEmpty = levels.filter((level) => listSetSettings(level).length > 0);
+  const end = nonEmpty.findIndex((level) => listSetSettings(level).some((name) => level[name]!.certain));
+  return end === -1 ? nonEmpty : nonEmpty.slice(0, end + 1);
 }
 
-const mentioned = (level: JumpPathLevel): readonly JumpPathSetting[] =>
+const listSetSettings = (level: JumpPathLevel): readonly JumpPathSetting[] =>
   jumpPathSettings.filter((name) => level[name] !== undefined);
 
 /** Whether levels set different jump paths, so that only their values show which one counts. */
-export const isMixed = (levels: readonly JumpPathLevel[]): boolean =>
-  levels.length > 1 && new Set(levels.flatMap(mentioned)).size > 1;
+export const hasMixedJumpPaths = (levels: readonly JumpPathLevel[]): boolean =>
+  levels.length > 1 && new Set(levels.flatMap(listSetSettings)).size > 1;
 
 /** `proxy_jump` or `proxy_command`, unless a level nearer sets another jump path; undefined when none sets it. */
-export function mixedSetting(
+export function buildMixedSetting(
   name: JumpPathSetting,
   levels: readonly JumpPathLevel[],
   build: Builder,
 ): Expression | undefined {
   if (levels.every((level) => level[name] === undefined)) return undefined;
-  return firstOf(name, levels, build.nothing(), build);
+  return buildInnermostValue(name, levels, build.nullValue(), build);
 }
 
-export function jumpHostsOf(levels: readonly JumpPathLevel[], build: Builder): JumpHosts | undefined {
+export function resolveJumpHosts(levels: readonly JumpPathLevel[], build: Builder): JumpHosts | undefined {
   const candidates = levels.flatMap((level) => level.bastion ?? []);
   const [only, second] = candidates;
   if (only === undefined) return undefined;
   const names = new Set(
     candidates.flatMap(({ jumpHostSettings }) => [...(jumpHostSettings ?? jumpHostSettingNames)]),
   );
-  const jumpHosts = second === undefined && !isMixed(levels) ? literalJumpHosts(only.expression) : undefined;
+  const jumpHosts =
+    second === undefined && !hasMixedJumpPaths(levels) ? literalJumpHosts(only.expression) : undefined;
   if (jumpHosts !== undefined) return { jumpHosts, list: only.expression, names };
   const none = build.tuple([]);
   const list =
-    only.certain && second === undefined && !isMixed(levels)
+    only.certain && second === undefined && !hasMixedJumpPaths(levels)
       ? only.expression
-      : firstOf("bastion", levels, none, build);
+      : buildInnermostValue("bastion", levels, none, build);
   return { jumpHosts: undefined, list, names };
 }
 
-function firstOf(
+function buildInnermostValue(
   name: JumpPathSetting,
   levels: readonly JumpPathLevel[],
   otherwise: Expression,
   build: Builder,
 ): Expression {
   const isCertain = levels.at(-1)?.[name]?.certain ?? false;
-  const probed = probes(name, levels, otherwise, build);
+  const probed = buildProbes(name, levels, otherwise, build);
   // An error in a host is reported for the host; here it counts as another host.
   const written = levels.map((level) => level[name]).find((candidate) => candidate?.isWritten);
   const here = written === undefined ? build : buildAt(written.expression);
@@ -97,7 +98,7 @@ function firstOf(
  * One expression for each level, which fails if the level sets nothing. A comparison with null would make
  * a whole jump path sensitive when there is a secret in it.
  */
-function probes(
+function buildProbes(
   name: JumpPathSetting,
   levels: readonly JumpPathLevel[],
   otherwise: Expression,
@@ -107,14 +108,18 @@ function probes(
     const own = level[name];
     // The last level is the only one left, so it needs no test.
     const isLast = depth === levels.length - 1;
-    const others = isLast ? [] : mentioned(level).filter((other) => other !== name);
-    const another = (other: JumpPathSetting): Expression =>
-      build.index(build.tuple([otherwise, probe(other, level[other]!, build)]), build.number(0));
-    return [...(own === undefined ? [] : [probe(name, own, build)]), ...others.map(another)];
+    const others = isLast ? [] : listSetSettings(level).filter((other) => other !== name);
+    const buildOverrideProbe = (other: JumpPathSetting): Expression =>
+      build.index(build.tuple([otherwise, buildProbe(other, level[other]!, build)]), build.number(0));
+    return [...(own === undefined ? [] : [buildProbe(name, own, build)]), ...others.map(buildOverrideProbe)];
   });
 }
 
-const probe = (name: JumpPathSetting, { expression, certain }: Candidate, build: Builder): Expression =>
+const buildProbe = (
+  name: JumpPathSetting,
+  { expression, certain }: SettingCandidate,
+  build: Builder,
+): Expression =>
   certain
     ? expression
     : name === "bastion"
@@ -122,11 +127,11 @@ const probe = (name: JumpPathSetting, { expression, certain }: Candidate, build:
       : build.call("coalesce", expression);
 
 /** The `bastion` blocks, with the settings that may stand in a resource. */
-export function bastionBlocks({ jumpHosts, list, names }: JumpHosts, build: Builder): readonly Block[] {
-  const settings = plainJumpHostSettings(names);
-  if (jumpHosts === undefined) return [dynamicBastion(list, settings, build)];
+export function buildBastionBlocks({ jumpHosts, list, names }: JumpHosts, build: Builder): readonly Block[] {
+  const settings = listNonSecretSettings(names);
+  if (jumpHosts === undefined) return [buildDynamicBastion(list, settings, build)];
   return jumpHosts.map((jumpHost) => {
-    const set = new Map(itemsOf(jumpHost));
+    const set = new Map(getObjectEntries(jumpHost));
     const items = settings.flatMap((name): Attribute[] => {
       const value = set.get(name);
       return value === undefined || isNullLiteral(value) ? [] : [build.attribute(name, value)];
@@ -136,46 +141,49 @@ export function bastionBlocks({ jumpHosts, list, names }: JumpHosts, build: Buil
 }
 
 /** The same as a list of objects, to be handed to a module. */
-export const bastionList = ({ list, names }: JumpHosts, build: Builder): Expression =>
+export const buildBastionList = ({ list, names }: JumpHosts, build: Builder): Expression =>
   build.forTuple({
     valueName: "hop",
     collection: list,
     value: build.object(
       Object.fromEntries(
-        plainJumpHostSettings(names).map((name) => [name, jumpHostSetting(build.path("hop"), name, build)]),
+        listNonSecretSettings(names).map((name) => [
+          name,
+          buildJumpHostSetting(build.path("hop"), name, build),
+        ]),
       ),
     ),
   });
 
-const plainJumpHostSettings = (names: ReadonlySet<string>): readonly string[] =>
+const listNonSecretSettings = (names: ReadonlySet<string>): readonly string[] =>
   jumpHostSettingNames.filter((name) => names.has(name) && !jumpHostSecrets.includes(name));
 
-function jumpHostSetting(jumpHost: Expression, name: string, build: Builder): Expression {
+function buildJumpHostSetting(jumpHost: Expression, name: string, build: Builder): Expression {
   const value = build.attributeOf(jumpHost, name);
-  return name === "address" ? value : build.call("try", value, build.nothing());
+  return name === "address" ? value : build.call("try", value, build.nullValue());
 }
 
-const itemsOf = (jumpHost: Expression): readonly (readonly [string, Expression])[] =>
+const getObjectEntries = (jumpHost: Expression): readonly (readonly [string, Expression])[] =>
   jumpHost.kind === "object" ? jumpHost.items.map(({ key, value }) => [literalKey(key)!, value]) : [];
 
 /** The number of jump hosts is only known with the value. */
-function dynamicBastion(list: Expression, settings: readonly string[], build: Builder): Block {
+function buildDynamicBastion(list: Expression, settings: readonly string[], build: Builder): Block {
   const jumpHost = build.path("bastion", "value");
-  const items = settings.map((name) => build.attribute(name, jumpHostSetting(jumpHost, name, build)));
+  const items = settings.map((name) => build.attribute(name, buildJumpHostSetting(jumpHost, name, build)));
   const block = build.block("dynamic", [build.attribute("for_each", list), build.block("content", items)]);
   const { file, start, end } = block;
   return { ...block, labels: [{ value: "bastion", quoted: true, file, start, end }] };
 }
 
 /** The jump hosts' secrets as maps of strings for an entry of `circuit_logins`; empty where there can be none. */
-export function jumpHostSecretMaps(
+export function buildJumpHostSecretMaps(
   { jumpHosts, list, names }: JumpHosts,
   build: Builder,
 ): readonly Expression[] {
   const secrets = jumpHostSecrets.filter((name) => names.has(name));
-  if (jumpHosts === undefined) return secrets.map((name) => secretsByIndex(name, list, build));
+  if (jumpHosts === undefined) return secrets.map((name) => buildSecretsByIndex(name, list, build));
   const items = jumpHosts.flatMap((jumpHost, index) =>
-    itemsOf(jumpHost)
+    getObjectEntries(jumpHost)
       .filter(([name, value]) => secrets.includes(name) && !isNullLiteral(value))
       .map(([name, value]) => ({ key: build.string(jumpHostSecretName(index, name)), value })),
   );
@@ -183,13 +191,13 @@ export function jumpHostSecretMaps(
 }
 
 /** `{ for index, hop in list : "bastion/${index}/password" => try(hop.password, null) }` */
-function secretsByIndex(name: string, list: Expression, build: Builder): Expression {
+function buildSecretsByIndex(name: string, list: Expression, build: Builder): Expression {
   const [before, after] = jumpHostSecretName(0, name).split("0");
   return build.forObject({
     keyName: "index",
     valueName: "hop",
     collection: list,
     key: build.template(before!, build.path("index"), after!),
-    value: build.call("try", build.attributeOf(build.path("hop"), name), build.nothing()),
+    value: build.call("try", build.attributeOf(build.path("hop"), name), build.nullValue()),
   });
 }

@@ -39,7 +39,7 @@ export function isNeverNull(expression: Expression): boolean {
     case "keyword":
       return expression.value !== null;
     case "template":
-      return isCertainString(expression);
+      return isKnownString(expression);
     case "parentheses":
       return isNeverNull(expression.inner);
     default:
@@ -48,8 +48,8 @@ export function isNeverNull(expression: Expression): boolean {
 }
 
 /** Whether the value is certainly a string. That of `"${x}"` is not: it is x itself. */
-export function isCertainString(expression: Expression): boolean {
-  if (expression.kind === "parentheses") return isCertainString(expression.inner);
+export function isKnownString(expression: Expression): boolean {
+  if (expression.kind === "parentheses") return isKnownString(expression.inner);
   if (expression.kind !== "template") return false;
   const [only, second] = expression.parts;
   return second !== undefined || only?.kind !== "interpolation";

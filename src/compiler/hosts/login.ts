@@ -15,39 +15,39 @@ import {
   plainSettings,
 } from "../../host/login/index.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
-import { jumpHostSettingsIn } from "../declare/bastions.ts";
+import { findJumpHostSettings } from "../declare/bastions.ts";
 import type { SshDeclaration } from "../declare/declaration.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import { resolveExpression } from "../lower/resolve.ts";
-import { circuitScope, type Scope } from "../lower/scope.ts";
+import { createCircuitScope, type Scope } from "../lower/scope.ts";
 import type { NormalisedHosts } from "./hosts.ts";
 import {
-  askedLevels,
-  bastionBlocks,
-  bastionList,
-  type Candidate,
-  isMixed,
+  buildBastionBlocks,
+  buildBastionList,
+  buildMixedSetting,
+  hasMixedJumpPaths,
   type JumpHosts,
   type JumpPathLevel,
-  jumpHostsOf,
-  mixedSetting,
+  resolveJumpHosts,
+  type SettingCandidate,
+  selectRelevantLevels,
 } from "./jump-path.ts";
 import { isNeverNull, isNullLiteral } from "./literal.ts";
 
 export interface LoginSources {
   readonly member: SshDeclaration | undefined;
   /** Undefined for settings that are the same for all hosts. */
-  readonly host: LoginHost | undefined;
+  readonly host: LoginTarget | undefined;
   readonly circuit: SshDeclaration | undefined;
 }
 
 /** The host that is logged in to. */
-export interface LoginHost {
+export interface LoginTarget {
   readonly address: (build: Builder) => Expression;
   /** What the host itself sets for a setting. */
-  readonly setting: (name: string, build: Builder) => Candidate | undefined;
+  readonly setting: (name: string, build: Builder) => SettingCandidate | undefined;
   /** What the calling circuit hands over for a setting that is no secret, and for `login`. Absent where there is none. */
-  readonly given?: (name: string, build: Builder) => Candidate;
+  readonly given?: (name: string, build: Builder) => SettingCandidate;
 }
 
 /**
@@ -55,7 +55,7 @@ export interface LoginHost {
  * @param origin gives the block its range
  * @param report receives errors in the member's own settings; {@link checkCircuitLogin} checks the circuit's, once
  */
-export function loginBlock(
+export function buildLoginBlock(
   sources: LoginSources,
   entry: Expression | undefined,
   scope: Scope,
@@ -63,27 +63,27 @@ export function loginBlock(
   report: Report,
 ): Block {
   const build = buildAt(origin);
-  const address = sources.host?.address(build) ?? build.nothing();
-  const { settings, jumpHosts } = plainLogin(sources, entry, scope, build, report);
+  const address = sources.host?.address(build) ?? build.nullValue();
+  const { settings, jumpHosts } = resolveNonSecretLogin(sources, entry, scope, build, report);
   return build.block("ssh", [
     ...Object.entries({ address, ...settings }).map(([name, value]) => build.attribute(name, value)),
-    ...(jumpHosts === undefined ? [] : bastionBlocks(jumpHosts, build)),
+    ...(jumpHosts === undefined ? [] : buildBastionBlocks(jumpHosts, build)),
   ]);
 }
 
 /** A circuit's login without the address as an object, to be handed to a module. */
-export function loginObject(
+export function buildLoginObject(
   sources: LoginSources,
   entry: Expression | undefined,
   scope: Scope,
   build: Builder,
 ): Expression {
-  const { settings, jumpHosts } = plainLogin(sources, entry, scope, build, () => undefined);
-  return build.object({ ...settings, ...(jumpHosts && { bastion: bastionList(jumpHosts, build) }) });
+  const { settings, jumpHosts } = resolveNonSecretLogin(sources, entry, scope, build, () => undefined);
+  return build.object({ ...settings, ...(jumpHosts && { bastion: buildBastionList(jumpHosts, build) }) });
 }
 
 /** What may be stored of a login. */
-function plainLogin(
+function resolveNonSecretLogin(
   sources: LoginSources,
   entry: Expression | undefined,
   scope: Scope,
@@ -91,36 +91,47 @@ function plainLogin(
   report: Report,
 ) {
   const settings: Record<string, Expression> = {};
-  const levels = askedLevels(jumpPathLevels(sources, scope, build, report));
-  const ofJumpPath = (name: JumpPathSetting) =>
-    isMixed(levels) ? mixedSetting(name, levels, build) : innermost(candidatesFor(name, levels), build);
+  const levels = selectRelevantLevels(collectJumpPathLevels(sources, scope, build, report));
+  const resolveJumpPathSetting = (name: JumpPathSetting) =>
+    hasMixedJumpPaths(levels)
+      ? buildMixedSetting(name, levels, build)
+      : buildFirstNonNull(collectCandidates(name, levels), build);
   for (const name of plainSettings) {
     if (name === "bastion") continue;
     const value = isJumpPathSetting(name)
-      ? ofJumpPath(name)
-      : loginSetting(name, sources, scope, build, report);
+      ? resolveJumpPathSetting(name)
+      : resolveLoginSetting(name, sources, scope, build, report);
     if (value !== undefined) settings[name] = value;
   }
   if (entry !== undefined) settings.login = entry;
-  return { settings, jumpHosts: jumpHostsOf(levels, build) };
+  return { settings, jumpHosts: resolveJumpHosts(levels, build) };
 }
 
-const candidatesFor = (name: JumpPathSetting, levels: readonly JumpPathLevel[]): readonly Candidate[] =>
-  levels.flatMap((level) => level[name] ?? []);
+const collectCandidates = (
+  name: JumpPathSetting,
+  levels: readonly JumpPathLevel[],
+): readonly SettingCandidate[] => levels.flatMap((level) => level[name] ?? []);
 
 /** The jump hosts; undefined when no block can name any. */
-export function loginJumpHosts(sources: LoginSources, scope: Scope, build: Builder): JumpHosts | undefined {
+export function resolveLoginJumpHosts(
+  sources: LoginSources,
+  scope: Scope,
+  build: Builder,
+): JumpHosts | undefined {
   // Errors in it are reported where the resources are made.
-  return jumpHostsOf(askedLevels(jumpPathLevels(sources, scope, build, () => undefined)), build);
+  return resolveJumpHosts(
+    selectRelevantLevels(collectJumpPathLevels(sources, scope, build, () => undefined)),
+    build,
+  );
 }
 
-function jumpPathLevels(
+function collectJumpPathLevels(
   { member, host, circuit }: LoginSources,
   scope: Scope,
   build: Builder,
   report: Report,
 ): readonly JumpPathLevel[] {
-  const level = (candidate: (name: JumpPathSetting) => Candidate | undefined): JumpPathLevel =>
+  const level = (candidate: (name: JumpPathSetting) => SettingCandidate | undefined): JumpPathLevel =>
     Object.fromEntries(
       jumpPathSettings.flatMap((name) => {
         const found = candidate(name);
@@ -128,15 +139,15 @@ function jumpPathLevels(
       }),
     );
   return [
-    level((name) => declared(member, name, scope, report)),
+    level((name) => getDeclaredSetting(member, name, scope, report)),
     level((name) => host?.setting(name, build)),
-    level((name) => declared(circuit, name, circuitScope(scope), () => undefined)),
+    level((name) => getDeclaredSetting(circuit, name, createCircuitScope(scope), () => undefined)),
     level((name) => host?.given?.(name, build)),
   ];
 }
 
 /** One setting from the innermost block that sets it; undefined when none does. */
-export function loginSetting(
+export function resolveLoginSetting(
   name: string,
   { member, host, circuit }: LoginSources,
   scope: Scope,
@@ -144,12 +155,12 @@ export function loginSetting(
   report: Report,
 ): Expression | undefined {
   const candidates = [
-    declared(member, name, scope, report),
+    getDeclaredSetting(member, name, scope, report),
     host?.setting(name, build),
-    declared(circuit, name, circuitScope(scope), () => undefined),
+    getDeclaredSetting(circuit, name, createCircuitScope(scope), () => undefined),
     plainSettings.includes(name) ? host?.given?.(name, build) : undefined,
   ];
-  return innermost(
+  return buildFirstNonNull(
     candidates.filter((candidate) => candidate !== undefined),
     build,
   );
@@ -162,22 +173,22 @@ export function checkCircuitLogin(ssh: SshDeclaration | undefined, scope: Scope,
     ssh.form === "object"
       ? [ssh.object]
       : [...ssh.settings].flatMap(([name, value]) => (plainSettings.includes(name) ? [value] : []));
-  for (const expression of expressions) resolveExpression(expression, circuitScope(scope), report);
+  for (const expression of expressions) resolveExpression(expression, createCircuitScope(scope), report);
 }
 
-function declared(
+function getDeclaredSetting(
   ssh: SshDeclaration | undefined,
   name: string,
   scope: Scope,
   report: Report,
-): Candidate | undefined {
+): SettingCandidate | undefined {
   if (ssh === undefined) return undefined;
   if (ssh.form === "object") {
     const build = buildAt(ssh.object);
     if (ssh.attributes?.has(name) === false) return undefined;
     const object = resolveExpression(ssh.object, scope, report);
     return {
-      expression: build.call("try", build.attributeOf(object, name), build.nothing()),
+      expression: build.call("try", build.attributeOf(object, name), build.nullValue()),
       certain: false,
     };
   }
@@ -187,12 +198,15 @@ function declared(
     expression: resolveExpression(expression, scope, report),
     certain: isNeverNull(expression),
     isWritten: true,
-    jumpHostSettings: jumpHostSettingsIn(expression),
+    jumpHostSettings: findJumpHostSettings(expression),
   };
 }
 
 /** The login of one of the circuit's hosts. @param host gives the host as an expression */
-export const hostLogin = (hosts: NormalisedHosts, host: (build: Builder) => Expression): LoginHost => ({
+export const circuitHostTarget = (
+  hosts: NormalisedHosts,
+  host: (build: Builder) => Expression,
+): LoginTarget => ({
   address: (build) => build.attributeOf(host(build), "address"),
   setting: (name, build) =>
     hosts.settings.has(name)
@@ -212,7 +226,10 @@ export const hostLogin = (hosts: NormalisedHosts, host: (build: Builder) => Expr
 });
 
 /** What a host outside of the circuit starts from: it sets nothing yet. @param host the one that the instance is for */
-export const outsideLogin = (hosts: NormalisedHosts, host: (build: Builder) => Expression): LoginHost => ({
+export const externalHostTarget = (
+  hosts: NormalisedHosts,
+  host: (build: Builder) => Expression,
+): LoginTarget => ({
   address: (build) => build.broken(),
   setting: () => undefined,
   ...(hosts.areGiven && {
@@ -220,7 +237,7 @@ export const outsideLogin = (hosts: NormalisedHosts, host: (build: Builder) => E
       expression: build.call(
         "try",
         build.attributeOf(build.attributeOf(host(build), "circuit_ssh"), name),
-        build.nothing(),
+        build.nullValue(),
       ),
       certain: false,
       jumpHostSettings: hosts.jumpHostSettings,
@@ -229,14 +246,14 @@ export const outsideLogin = (hosts: NormalisedHosts, host: (build: Builder) => E
 });
 
 /** The first that is not null; null when all are. */
-function innermost(candidates: readonly Candidate[], build: Builder): Expression | undefined {
+function buildFirstNonNull(candidates: readonly SettingCandidate[], build: Builder): Expression | undefined {
   const end = candidates.findIndex((candidate) => candidate.certain);
-  const asked = end === -1 ? candidates : candidates.slice(0, end + 1);
-  const [first, second] = asked;
+  const relevant = end === -1 ? candidates : candidates.slice(0, end + 1);
+  const [first, second] = relevant;
   if (second === undefined) return first?.expression;
   // An error in a host is reported for the host; here it counts as another host.
-  const written = asked.find(({ isWritten }) => isWritten)?.expression;
+  const written = relevant.find(({ isWritten }) => isWritten)?.expression;
   const here = written === undefined ? build : buildAt(written);
-  const chosen = here.call("coalesce", ...asked.map((candidate) => candidate.expression));
-  return end === -1 ? here.call("try", chosen, here.nothing()) : chosen;
+  const chosen = here.call("coalesce", ...relevant.map((candidate) => candidate.expression));
+  return end === -1 ? here.call("try", chosen, here.nullValue()) : chosen;
 }

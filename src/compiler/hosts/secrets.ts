@@ -18,23 +18,23 @@ import {
   secretSettings,
 } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { isOurs, type LocalValues } from "../check/ours.ts";
-import { jumpHostSecretsIn, jumpHostSettingsIn } from "../declare/bastions.ts";
+import { dependsOnProvider, type LocalValues } from "../check/ours.ts";
+import { findJumpHostSecrets, findJumpHostSettings } from "../declare/bastions.ts";
 import type {
   CircuitDeclaration,
   HandlerDeclaration,
   SshDeclaration,
   StepDeclaration,
 } from "../declare/declaration.ts";
-import { runOnLogin } from "../declare/run-on.ts";
+import { resolveRunOn } from "../declare/run-on.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import { visitExpression } from "../lower/rewrite.ts";
-import { type Scope, secretScope } from "../lower/scope.ts";
+import { createSecretScope, type Scope } from "../lower/scope.ts";
 import { hostsLocalName } from "../names.ts";
 import type { NormalisedHosts } from "./hosts.ts";
-import { jumpHostSecretMaps } from "./jump-path.ts";
+import { buildJumpHostSecretMaps } from "./jump-path.ts";
 import { isNullLiteral } from "./literal.ts";
-import { hostLogin, type LoginSources, loginJumpHosts, loginSetting } from "./login.ts";
+import { circuitHostTarget, type LoginSources, resolveLoginJumpHosts, resolveLoginSetting } from "./login.ts";
 
 type Member = StepDeclaration | HandlerDeclaration;
 
@@ -66,29 +66,36 @@ export interface SecretsContext {
 
 export function planSecrets(context: SecretsContext): CircuitSecrets {
   const { circuit, isModule } = context;
-  checkWritten(context);
+  checkSecretExpressions(context);
   if (isModule || circuit.isCalled) {
-    const sharedEntry: CircuitSecrets["sharedEntry"] = (...login) => entryInModule(...login, context.report);
+    const sharedEntry: CircuitSecrets["sharedEntry"] = (...login) =>
+      buildModuleEntryName(...login, context.report);
     return { entries: [], entry: (_member, ...login) => sharedEntry(...login), sharedEntry };
   }
-  const inCircuit = mayHave(circuit.ssh) && !perHost(circuit.ssh);
+  const inCircuit = mayHaveSecrets(circuit.ssh) && !hasPerHostSecrets(circuit.ssh);
   // Entries by host would depend on what the hosts are computed from, which needs these entries to log in.
-  const byHost = !hostsAreOurs(context);
-  const inHosts = byHost && (hostsMayHave(context) || (mayHave(circuit.ssh) && perHost(circuit.ssh)));
+  const byHost = !hostsDependOnProvider(context);
+  const inHosts =
+    byHost &&
+    (hostsMayHaveSecrets(context) || (mayHaveSecrets(circuit.ssh) && hasPerHostSecrets(circuit.ssh)));
   const members = [...circuit.steps, ...circuit.handlers].filter(
-    (member) => byHost && (mayHave(member.ssh) || hasOtherSecrets(member, inCircuit || inHosts, context)),
+    (member) =>
+      byHost && (mayHaveSecrets(member.ssh) || needsRunOnEntry(member, inCircuit || inHosts, context)),
   );
   const own = new Set<Member>(members);
   return {
     entries: [
-      ...(inCircuit ? [circuitEntry(context)] : []),
-      ...(inHosts ? [hostEntries(context, undefined)] : []),
-      ...members.flatMap((member) => [...memberEntry(context, member), hostEntries(context, member)]),
+      ...(inCircuit ? [buildCircuitEntry(context)] : []),
+      ...(inHosts ? [buildHostEntries(context, undefined)] : []),
+      ...members.flatMap((member) => [
+        ...buildMemberEntry(context, member),
+        buildHostEntries(context, member),
+      ]),
     ],
     entry(member, _sources, scope, build) {
       const host = scope.hostName(build);
-      if (member !== undefined && own.has(member)) return entryOf(circuit, host, member, build);
-      return inCircuit || inHosts ? entryOf(circuit, host, undefined, build) : undefined;
+      if (member !== undefined && own.has(member)) return buildEntryName(circuit, host, member, build);
+      return inCircuit || inHosts ? buildEntryName(circuit, host, undefined, build) : undefined;
     },
     sharedEntry: (_sources, _scope, build) =>
       inCircuit ? build.string(entryNameText({ circuit: circuit.name })) : undefined,
@@ -99,63 +106,67 @@ export function planSecrets(context: SecretsContext): CircuitSecrets {
  * The caller's entry, if any. Whether `ssh = var.login` has a secret shows only with its value: the entry then has a name
  * that the provider refuses, under every engine.
  */
-function entryInModule(
+function buildModuleEntryName(
   sources: LoginSources,
   scope: Scope,
   build: Builder,
   report: Report,
 ): Expression | undefined {
-  const given = sources.host?.given?.("login", build).expression;
-  const secrets = secretsOf(sources, scope, build, report);
-  if (secrets.kind === "object" && secrets.items.length === 0) return given;
-  const isUnset = build.equal(build.path("secret"), build.nothing());
+  const inheritedEntry = sources.host?.given?.("login", build).expression;
+  const secrets = buildSecretsObject(sources, scope, build, report);
+  if (secrets.kind === "object" && secrets.items.length === 0) return inheritedEntry;
+  const isUnset = build.equal(build.path("secret"), build.nullValue());
   const hasNone = build.call(
     "alltrue",
     build.forTuple({ valueName: "secret", collection: secrets, value: isUnset }),
   );
-  return build.conditional(hasNone, given ?? build.nothing(), build.string(refusedEntry));
+  return build.conditional(hasNone, inheritedEntry ?? build.nullValue(), build.string(refusedEntry));
 }
 
-const entryOf = (
+const buildEntryName = (
   circuit: CircuitDeclaration,
   host: Expression,
   member: Member | undefined,
   build: Builder,
 ): Expression =>
-  build.template(...entryName({ circuit: circuit.name, host, member: member && memberIn(member) }));
+  build.template(...entryName({ circuit: circuit.name, host, member: member && formatMemberKey(member) }));
 
-const memberIn = (member: Member): string =>
+const formatMemberKey = (member: Member): string =>
   entryMember("notify" in member ? "step" : "handler", member.name);
 
 /** Whether it runs on another host and either of the hosts has secrets. */
-function hasOtherSecrets(member: Member, any: boolean, { circuit, hosts }: SecretsContext): boolean {
+function needsRunOnEntry(
+  member: Member,
+  circuitHasSecrets: boolean,
+  { circuit, hosts }: SecretsContext,
+): boolean {
   if (!("runOn" in member) || member.runOn === undefined) return false;
-  const scope = secretScope({ circuit, where: "the circuit" }, false);
-  const other = runOnLogin(member.runOn, hosts, scope, () => undefined);
+  const scope = createSecretScope({ circuit, where: "the circuit" }, false);
+  const other = resolveRunOn(member.runOn, hosts, scope, () => undefined);
   const build = buildAt(member.nameRange);
   const jumpHosts = other.setting("bastion", build);
   return (
-    any ||
+    circuitHasSecrets ||
     secretSettings.some((name) => other.setting(name, build) !== undefined) ||
     (jumpHosts !== undefined && jumpHostSecrets.some((name) => jumpHosts.jumpHostSettings?.has(name) ?? true))
   );
 }
 
 /** Whether it sets a secret, or may set one: the text does not show what an object has. */
-const mayHave = (ssh: SshDeclaration | undefined): boolean =>
+const mayHaveSecrets = (ssh: SshDeclaration | undefined): boolean =>
   ssh?.form === "object"
     ? [...secretSettings, "bastion"].some((name) => ssh.attributes?.has(name) ?? true)
-    : writtenSecrets(ssh).length > 0 ||
-      jumpHostSecrets.some((name) => jumpHostSettingsIn(ssh?.settings.get("bastion")).has(name));
+    : findSecretExpressions(ssh).length > 0 ||
+      jumpHostSecrets.some((name) => findJumpHostSettings(ssh?.settings.get("bastion")).has(name));
 
-const hostsMayHave = ({ hosts }: SecretsContext): boolean =>
+const hostsMayHaveSecrets = ({ hosts }: SecretsContext): boolean =>
   secretSettings.some((name) => hosts.settings.has(name)) ||
   jumpHostSecrets.some((name) => hosts.jumpHostSettings.has(name));
 
-const hostsAreOurs = ({ circuit, locals }: SecretsContext): boolean =>
-  circuit.hosts !== undefined && isOurs(circuit.hosts, locals);
+const hostsDependOnProvider = ({ circuit, locals }: SecretsContext): boolean =>
+  circuit.hosts !== undefined && dependsOnProvider(circuit.hosts, locals);
 
-const writtenSecrets = (ssh: SshDeclaration | undefined): readonly Expression[] =>
+const findSecretExpressions = (ssh: SshDeclaration | undefined): readonly Expression[] =>
   ssh?.form !== "block"
     ? []
     : [
@@ -163,12 +174,12 @@ const writtenSecrets = (ssh: SshDeclaration | undefined): readonly Expression[] 
           const value = ssh.settings.get(name);
           return value === undefined || isNullLiteral(value) ? [] : [value];
         }),
-        ...jumpHostSecretsIn(ssh.settings.get("bastion")),
+        ...findJumpHostSecrets(ssh.settings.get("bastion")),
       ];
 
 /** Whether a circuit's login refers to a host. */
-function perHost(ssh: SshDeclaration | undefined): boolean {
-  const expressions = ssh?.form === "object" ? [ssh.object] : writtenSecrets(ssh);
+function hasPerHostSecrets(ssh: SshDeclaration | undefined): boolean {
+  const expressions = ssh?.form === "object" ? [ssh.object] : findSecretExpressions(ssh);
   let found = false;
   for (const expression of expressions) {
     visitExpression(expression, (node, hidden) => {
@@ -180,86 +191,92 @@ function perHost(ssh: SshDeclaration | undefined): boolean {
 }
 
 /** `{ web = { password = … } }` */
-function circuitEntry({ circuit, report }: SecretsContext): Expression {
+function buildCircuitEntry({ circuit, report }: SecretsContext): Expression {
   const build = buildAt(circuit.ssh!.range);
-  const scope = secretScope({ circuit, where: "the circuit" }, false);
+  const scope = createSecretScope({ circuit, where: "the circuit" }, false);
   const sources = { member: undefined, host: undefined, circuit: circuit.ssh };
   return build.object({
-    [entryNameText({ circuit: circuit.name })]: secretsOf(sources, scope, build, report),
+    [entryNameText({ circuit: circuit.name })]: buildSecretsObject(sources, scope, build, report),
   });
 }
 
 /** `{ "web//MEMBER" = { password = … } }`, where nothing in it depends on the host. */
-function memberEntry({ circuit, report }: SecretsContext, member: Member): readonly Expression[] {
-  if (member.ssh === undefined || !mayHave(member.ssh) || perHost(member.ssh)) return [];
+function buildMemberEntry({ circuit, report }: SecretsContext, member: Member): readonly Expression[] {
+  if (member.ssh === undefined || !mayHaveSecrets(member.ssh) || hasPerHostSecrets(member.ssh)) return [];
   const build = buildAt(member.ssh.range);
-  const scope = secretScope({ circuit, where: `"${member.name}"` }, false);
+  const scope = createSecretScope({ circuit, where: `"${member.name}"` }, false);
   const sources = {
     member: member.ssh,
     host: undefined,
-    circuit: perHost(circuit.ssh) ? undefined : circuit.ssh,
+    circuit: hasPerHostSecrets(circuit.ssh) ? undefined : circuit.ssh,
   };
-  const key = entryNameText({ circuit: circuit.name, member: memberIn(member) });
-  return [build.object({ [key]: secretsOf(sources, scope, build, report) })];
+  const key = entryNameText({ circuit: circuit.name, member: formatMemberKey(member) });
+  return [build.object({ [key]: buildSecretsObject(sources, scope, build, report) })];
 }
 
 /** `{ for host in … : "web/${host.name}" => { password = … } }`; with a member `"web/${host.name}/MEMBER"`. */
-function hostEntries({ circuit, hosts, report }: SecretsContext, member: Member | undefined): Expression {
+function buildHostEntries(
+  { circuit, hosts, report }: SecretsContext,
+  member: Member | undefined,
+): Expression {
   const where = member === undefined ? "the circuit" : `"${member.name}"`;
   const ownKeys = member !== undefined && "forEach" in member && member.forEach !== undefined;
-  const scope = secretScope({ circuit, where }, ownKeys);
+  const scope = createSecretScope({ circuit, where }, ownKeys);
   const origin: SourceRange =
     member?.ssh?.range ?? member?.nameRange ?? circuit.ssh?.range ?? circuit.nameRange;
   const build = buildAt(origin);
   const runOn = member !== undefined && "runOn" in member ? member.runOn : undefined;
   // Errors in run_on are reported where the resource is made.
   const host =
-    runOn === undefined ? hostLogin(hosts, scope.host) : runOnLogin(runOn, hosts, scope, () => undefined);
+    runOn === undefined
+      ? circuitHostTarget(hosts, scope.host)
+      : resolveRunOn(runOn, hosts, scope, () => undefined);
   const sources = { member: member?.ssh, host, circuit: circuit.ssh };
   return build.forObject({
     valueName: "host",
     collection: build.path("local", hostsLocalName(circuit.name)),
-    key: entryOf(circuit, scope.hostName(build), member, build),
-    value: secretsOf(sources, scope, build, report),
+    key: buildEntryName(circuit, scope.hostName(build), member, build),
+    value: buildSecretsObject(sources, scope, build, report),
   });
 }
 
-function secretsOf(sources: LoginSources, scope: Scope, build: Builder, report: Report): Expression {
+function buildSecretsObject(sources: LoginSources, scope: Scope, build: Builder, report: Report): Expression {
   const found: Record<string, Expression> = {};
   for (const name of secretSettings) {
-    const value = loginSetting(name, sources, scope, build, report);
+    const value = resolveLoginSetting(name, sources, scope, build, report);
     if (value !== undefined) found[name] = value;
   }
   const own = build.object(found);
-  const jumpHosts = loginJumpHosts(sources, scope, build);
-  const ofJumpHosts = jumpHosts === undefined ? [] : jumpHostSecretMaps(jumpHosts, build);
-  return ofJumpHosts.length === 0 ? own : joined([own, ...ofJumpHosts], build);
+  const jumpHosts = resolveLoginJumpHosts(sources, scope, build);
+  const jumpHostMaps = jumpHosts === undefined ? [] : buildJumpHostSecretMaps(jumpHosts, build);
+  return jumpHostMaps.length === 0 ? own : mergeMaps([own, ...jumpHostMaps], build);
 }
 
 /** One object, if all of them are written out. */
-function joined(maps: readonly Expression[], build: Builder): Expression {
+function mergeMaps(maps: readonly Expression[], build: Builder): Expression {
   const written = maps.filter((map) => map.kind === "object");
   if (written.length < maps.length) return build.call("merge", ...maps);
   return { ...build.object({}), items: written.flatMap(({ items }) => items) };
 }
 
 /** Reports secrets in the text that depend on what they are for, and those that cannot be moved. */
-function checkWritten(context: SecretsContext): void {
+function checkSecretExpressions(context: SecretsContext): void {
   const { circuit, hosts, locals, isModule, report } = context;
-  const ofHosts = [
-    ...(perHost(circuit.ssh) ? writtenSecrets(circuit.ssh) : []),
+  const perHostSecrets = [
+    ...(hasPerHostSecrets(circuit.ssh) ? findSecretExpressions(circuit.ssh) : []),
     ...hosts.secrets,
-    ...[...circuit.steps, ...circuit.handlers].flatMap((member) => writtenSecrets(member.ssh)),
+    ...[...circuit.steps, ...circuit.handlers].flatMap((member) => findSecretExpressions(member.ssh)),
   ];
-  const ofAll = perHost(circuit.ssh) ? [] : writtenSecrets(circuit.ssh);
-  for (const secret of [...ofAll, ...ofHosts]) {
+  const sharedSecrets = hasPerHostSecrets(circuit.ssh) ? [] : findSecretExpressions(circuit.ssh);
+  for (const secret of [...sharedSecrets, ...perHostSecrets]) {
     if (isModule || circuit.isCalled) report(secretInModule({ range: secret }));
-    else if (isOurs(secret, locals)) report(fromOurs(secret));
-    else if (ofHosts.includes(secret) && hostsAreOurs(context)) report(forOurs(secret));
+    else if (dependsOnProvider(secret, locals)) report(secretFromProviderError(secret));
+    else if (perHostSecrets.includes(secret) && hostsDependOnProvider(context))
+      report(secretForComputedHostsError(secret));
   }
 }
 
-const fromOurs = (secret: Expression): Diagnostic =>
+const secretFromProviderError = (secret: Expression): Diagnostic =>
   errorDiagnostic(
     "login-secret-from-provider",
     "A login secret cannot come from a Conn3x resource or function",
@@ -267,7 +284,7 @@ const fromOurs = (secret: Expression): Diagnostic =>
     { range: secret },
   );
 
-const forOurs = (secret: Expression): Diagnostic =>
+const secretForComputedHostsError = (secret: Expression): Diagnostic =>
   errorDiagnostic(
     "login-secret-for-computed-hosts",
     "Computed hosts cannot have per-host login secrets",

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { elementShape, shapeOf } from "./shapes.ts";
+import { inferElementShape, inferShape } from "./shapes.ts";
 
 const parse = (text: string): Expression => {
   const { expression, diagnostics } = parseExpression(new SourceFile("x.tf", text));
@@ -34,7 +34,7 @@ const values = {
 };
 
 /** `text`, the attributes of objects, both, or `?` where nothing is known. */
-const shown = (shape: ReturnType<typeof shapeOf>): string =>
+const formatShape = (shape: ReturnType<typeof inferShape>): string =>
   shape === undefined
     ? "?"
     : [...(shape.mayBeText ? ["text"] : []), ...[...shape.attributes].sort()].join(" ") || "nothing";
@@ -63,7 +63,7 @@ describe("the shape of one value", () => {
     ["conn3x_command.web__a.stdout", "?"],
     ["aws_instance.web.tags.address", "?"],
   ])("%s", (text, expected) => {
-    expect(shown(shapeOf(parse(text), values))).toBe(expected);
+    expect(formatShape(inferShape(parse(text), values))).toBe(expected);
   });
 });
 
@@ -93,6 +93,6 @@ describe("the shape of a map's elements", () => {
     ["zipmap(var.any, var.any)", "?"],
     ["var.any ? var.texts : local.mixed", "text address user"],
   ])("%s", (text, expected) => {
-    expect(shown(elementShape(parse(text), values))).toBe(expected);
+    expect(formatShape(inferElementShape(parse(text), values))).toBe(expected);
   });
 });

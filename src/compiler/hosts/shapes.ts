@@ -6,9 +6,9 @@
 import type { Expression, For } from "../../lang/hcl/tree.ts";
 import type { LocalValues } from "../check/ours.ts";
 import type { Variable } from "../model.ts";
-import { isCertainString, literalKey } from "./literal.ts";
-import { answersOfLocals } from "./local-answers.ts";
-import { mapTypeShape, type Shape, typeShape, union } from "./type-shapes.ts";
+import { isKnownString, literalKey } from "./literal.ts";
+import { memoiseLocalAnalysis } from "./local-answers.ts";
+import { elementShapeFromType, shapeFromType, unionShapes, type ValueShape } from "./type-shapes.ts";
 
 export interface NamedValues {
   readonly variables: ReadonlyMap<
@@ -18,43 +18,43 @@ export interface NamedValues {
   readonly locals: LocalValues;
 }
 
-interface Context extends Pick<NamedValues, "variables"> {
-  readonly shapeOfLocal: (name: string) => Shape | undefined;
+interface InferenceContext extends Pick<NamedValues, "variables"> {
+  readonly shapeOfLocal: (name: string) => ValueShape | undefined;
   /** The shape of the elements of a map. */
-  readonly elementsOfLocal: (name: string) => Shape | undefined;
+  readonly elementsOfLocal: (name: string) => ValueShape | undefined;
   /** Shapes of the variables of `for` expressions. */
-  readonly bound: ReadonlyMap<string, Bound>;
+  readonly bound: ReadonlyMap<string, BoundValue>;
 }
 
 /** An element of a collection whose shape is known, or an instance of another provider's resource. */
-type Bound = Shape | "instance" | undefined;
+type BoundValue = ValueShape | "instance" | undefined;
 
-function start({ variables, locals }: NamedValues): Context {
-  const context: Context = {
+function createContext({ variables, locals }: NamedValues): InferenceContext {
+  const context: InferenceContext = {
     variables,
-    shapeOfLocal: answersOfLocals(locals, (local) => valueShape(local, context), undefined),
-    elementsOfLocal: answersOfLocals(locals, (local) => mapShape(local, context), undefined),
+    shapeOfLocal: memoiseLocalAnalysis(locals, (local) => inferValueShape(local, context), undefined),
+    elementsOfLocal: memoiseLocalAnalysis(locals, (local) => inferMapShape(local, context), undefined),
     bound: new Map(),
   };
   return context;
 }
 
 /** The shape of a value; undefined when it could be anything. */
-export const shapeOf = (expression: Expression, values: NamedValues): Shape | undefined =>
-  valueShape(expression, start(values));
+export const inferShape = (expression: Expression, values: NamedValues): ValueShape | undefined =>
+  inferValueShape(expression, createContext(values));
 
 /** The common shape of the elements of a map. */
-export const elementShape = (expression: Expression, values: NamedValues): Shape | undefined =>
-  mapShape(expression, start(values));
+export const inferElementShape = (expression: Expression, values: NamedValues): ValueShape | undefined =>
+  inferMapShape(expression, createContext(values));
 
 /** The shape of the values of a `for`. */
-export const forValueShape = (expression: For, values: NamedValues): Shape | undefined =>
-  valueShape(expression.value, withBound(expression, start(values)));
+export const inferForValueShape = (expression: For, values: NamedValues): ValueShape | undefined =>
+  inferValueShape(expression.value, bindForVariables(expression, createContext(values)));
 
-const text: Shape = { mayBeText: true, attributes: new Set() };
+const stringShape: ValueShape = { mayBeText: true, attributes: new Set() };
 
 /** Functions whose result is always a string. */
-const textFunctions: readonly string[] = [
+const stringFunctions: readonly string[] = [
   "chomp",
   "cidrhost",
   "format",
@@ -70,14 +70,14 @@ const textFunctions: readonly string[] = [
   "upper",
 ];
 
-function valueShape(expression: Expression, context: Context): Shape | undefined {
-  if (isCertainString(expression) || isOthersAttribute(expression, context)) return text;
+function inferValueShape(expression: Expression, context: InferenceContext): ValueShape | undefined {
+  if (isKnownString(expression) || isOtherProviderAttribute(expression, context)) return stringShape;
   switch (expression.kind) {
     case "parentheses":
-      return valueShape(expression.inner, context);
+      return inferValueShape(expression.inner, context);
     case "template": {
       const [only] = expression.parts;
-      return only?.kind === "interpolation" ? valueShape(only.expression, context) : undefined;
+      return only?.kind === "interpolation" ? inferValueShape(only.expression, context) : undefined;
     }
     case "variable": {
       const bound = context.bound.get(expression.name);
@@ -90,51 +90,64 @@ function valueShape(expression: Expression, context: Context): Shape | undefined
         : undefined;
     }
     case "attributeAccess":
-      return named(expression, context, typeShape, context.shapeOfLocal);
+      return inferNamedValueShape(expression, context, shapeFromType, context.shapeOfLocal);
     case "conditional":
-      return union([valueShape(expression.then, context), valueShape(expression.otherwise, context)]);
+      return unionShapes([
+        inferValueShape(expression.then, context),
+        inferValueShape(expression.otherwise, context),
+      ]);
     case "call":
-      return textFunctions.includes(expression.name) ? text : undefined;
+      return stringFunctions.includes(expression.name) ? stringShape : undefined;
     default:
       return undefined;
   }
 }
 
-function mapShape(expression: Expression, context: Context): Shape | undefined {
+function inferMapShape(expression: Expression, context: InferenceContext): ValueShape | undefined {
   switch (expression.kind) {
     case "parentheses":
-      return mapShape(expression.inner, context);
+      return inferMapShape(expression.inner, context);
     case "object":
-      return union(expression.items.map((item) => valueShape(item.value, context)));
+      return unionShapes(expression.items.map((item) => inferValueShape(item.value, context)));
     case "for":
-      return expression.grouped ? undefined : valueShape(expression.value, withBound(expression, context));
+      return expression.grouped
+        ? undefined
+        : inferValueShape(expression.value, bindForVariables(expression, context));
     case "attributeAccess":
-      return named(expression, context, mapTypeShape, context.elementsOfLocal);
+      return inferNamedValueShape(expression, context, elementShapeFromType, context.elementsOfLocal);
     case "conditional":
-      return union([mapShape(expression.then, context), mapShape(expression.otherwise, context)]);
+      return unionShapes([
+        inferMapShape(expression.then, context),
+        inferMapShape(expression.otherwise, context),
+      ]);
     case "call":
-      return callShape(expression, context);
+      return inferCallShape(expression, context);
     default:
       return undefined;
   }
 }
 
-function callShape(call: Expression & { readonly kind: "call" }, context: Context): Shape | undefined {
+function inferCallShape(
+  call: Expression & { readonly kind: "call" },
+  context: InferenceContext,
+): ValueShape | undefined {
   const [first, second] = call.args;
   if (call.name === "merge" && !call.expandFinal)
-    return union(call.args.map((arg) => mapShape(arg, context)));
-  if (call.name === "tomap" && first !== undefined) return mapShape(first, context);
+    return unionShapes(call.args.map((arg) => inferMapShape(arg, context)));
+  if (call.name === "tomap" && first !== undefined) return inferMapShape(first, context);
   const splat = call.name === "zipmap" && second?.kind === "splat" ? second : undefined;
-  return splat !== undefined && isOthersResource(splat.source) && splat.steps.length === 1 ? text : undefined;
+  return splat !== undefined && isOtherProviderResource(splat.source) && splat.steps.length === 1
+    ? stringShape
+    : undefined;
 }
 
 /** `var.NAME` by its type, `local.NAME` by its value. */
-function named(
+function inferNamedValueShape(
   { object, name }: Expression & { readonly kind: "attributeAccess" },
-  context: Context,
-  ofType: (type: Expression) => Shape | undefined,
-  ofLocal: (name: string) => Shape | undefined,
-): Shape | undefined {
+  context: InferenceContext,
+  ofType: (type: Expression) => ValueShape | undefined,
+  ofLocal: (name: string) => ValueShape | undefined,
+): ValueShape | undefined {
   if (object.kind !== "variable" || context.bound.has(object.name)) return undefined;
   if (object.name === "var") {
     const type = context.variables.get(name)?.type;
@@ -143,25 +156,30 @@ function named(
   return object.name === "local" ? ofLocal(name) : undefined;
 }
 
-function withBound({ collection, keyName, valueName }: For, context: Context): Context {
-  const element: Bound = isOthersResource(collection) ? "instance" : mapShape(collection, context);
+function bindForVariables(
+  { collection, keyName, valueName }: For,
+  context: InferenceContext,
+): InferenceContext {
+  const element: BoundValue = isOtherProviderResource(collection)
+    ? "instance"
+    : inferMapShape(collection, context);
   const bound = new Map(context.bound).set(valueName, element);
-  return { ...context, bound: keyName === undefined ? bound : bound.set(keyName, text) };
+  return { ...context, bound: keyName === undefined ? bound : bound.set(keyName, stringShape) };
 }
 
 /**
  * `aws_instance.web.public_ip`, `aws_instance.web[0].public_ip`, `i.public_ip` for an instance: an attribute of a
  * machine is its address. An object is written out: `{ address = … }`.
  */
-function isOthersAttribute(expression: Expression, { bound }: Context): boolean {
+function isOtherProviderAttribute(expression: Expression, { bound }: InferenceContext): boolean {
   if (expression.kind !== "attributeAccess") return false;
   const { object } = expression;
   if (object.kind === "variable") return bound.get(object.name) === "instance";
-  return isOthersResource(object.kind === "index" ? object.collection : object);
+  return isOtherProviderResource(object.kind === "index" ? object.collection : object);
 }
 
 /** `aws_instance.web`, `data.aws_instance.web`: neither a Conn3x resource nor one that can hold any value. */
-function isOthersResource(expression: Expression): boolean {
+function isOtherProviderResource(expression: Expression): boolean {
   if (expression.kind !== "attributeAccess") return false;
   const { object } = expression;
   if (object.kind === "attributeAccess") {

@@ -84,7 +84,7 @@ const inJson = JSON.stringify({
 });
 
 /** Without the header and the comments that say where something comes from. */
-const essence = (text: string): string =>
+const stripComments = (text: string): string =>
   text
     .split("\n")
     .filter((line) => !line.startsWith("#"))
@@ -163,7 +163,7 @@ describe("configuration in JSON", () => {
     const [json, hcl] = [compile(inJson, "main.circuit.hcl.json"), compile(fromHcl, "main.circuit.hcl")];
     expect([json.diagnostics, hcl.diagnostics]).toEqual([[], []]);
     const [a, b] = [json, hcl].map((configuration) => emitHcl(configuration).get("main.circuit.tf")!);
-    expect(essence(a!)).toBe(essence(b!));
+    expect(stripComments(a!)).toBe(stripComments(b!));
   });
 
   it.each<[string, string, string, string]>([
@@ -182,7 +182,7 @@ describe("configuration in JSON", () => {
     const { diagnostics } = compile(text, "main.tf.json");
     expect(diagnostics).toMatchObject([{ severity: "error", summary }]);
     expect(diagnostics[0]!.detail).toContain(detail);
-    expect(place(diagnostics[0]!).start).toBe(expected.start);
+    expect(getOffsets(diagnostics[0]!).start).toBe(expected.start);
   });
 
   it.each<[string, string, string]>([
@@ -201,7 +201,7 @@ describe("configuration in JSON", () => {
     );
     const { diagnostics } = compile(text, "main.circuit.hcl.json");
     expect(diagnostics.map((diagnostic) => diagnostic.summary)).toEqual([summary]);
-    expect(place(diagnostics[0]!)).toEqual(expected);
+    expect(getOffsets(diagnostics[0]!)).toEqual(expected);
   });
 
   it("reports mistakes inside templates where they are", () => {
@@ -209,8 +209,8 @@ describe("configuration in JSON", () => {
     const { diagnostics } = compile(text, "main.tf.json");
     expect(diagnostics).toHaveLength(1);
     expect(diagnostics[0]!.range!.file.name).toBe("main.tf.json");
-    expect(place(diagnostics[0]!).start).toBeGreaterThanOrEqual(expected.start);
-    expect(place(diagnostics[0]!).end).toBeLessThanOrEqual(text.indexOf("}") + 1);
+    expect(getOffsets(diagnostics[0]!).start).toBeGreaterThanOrEqual(expected.start);
+    expect(getOffsets(diagnostics[0]!).end).toBeLessThanOrEqual(text.indexOf("}") + 1);
   });
 
   it("takes arrays of objects for repeated blocks and labels", () => {
@@ -238,4 +238,4 @@ describe("configuration in JSON", () => {
   });
 });
 
-const place = ({ range }: Diagnostic) => ({ start: range!.start, end: range!.end });
+const getOffsets = ({ range }: Diagnostic) => ({ start: range!.start, end: range!.end });

@@ -12,10 +12,10 @@ import type { Attribute, Block, Body, Label } from "../../lang/hcl/tree.ts";
 import { invalidExpressionAt } from "../../lang/hcl/tree.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import { buildAt } from "../lower/build.ts";
-import { jsonExpression } from "./expression.ts";
-import { attributeForm } from "./forms.ts";
+import { expressionFromJson } from "./expression.ts";
+import { getAttributeForm } from "./forms.ts";
 import { parseJson } from "./parse.ts";
-import { type Shape, shapeOf, topLevelShape } from "./shape.ts";
+import { type BlockLayout, getBlockLayout, topLevelLayout } from "./shape.ts";
 import type { JsonMember, JsonNode, JsonString } from "./tree.ts";
 
 /** After errors the body has only what could be understood. */
@@ -34,7 +34,7 @@ export function parseJsonFile(
     return { body: { items: [], ...whole }, unclear: true, diagnostics: [parsed.problem] };
   const diagnostics: Diagnostic[] = [];
   const context: Context = { kinds, report: (diagnostic) => void diagnostics.push(diagnostic) };
-  const items = itemsOf(parsed.node, { type: "", path: [], shape: topLevelShape }, context);
+  const items = convertItems(parsed.node, { type: "", path: [], shape: topLevelLayout }, context);
   return { body: { items, ...whole }, unclear: false, diagnostics };
 }
 
@@ -48,26 +48,26 @@ interface BlockContext {
   readonly type: string;
   /** Types and labels, outermost first. */
   readonly path: readonly string[];
-  readonly shape: Shape;
+  readonly shape: BlockLayout;
 }
 
-function itemsOf(node: JsonNode, owner: BlockContext, context: Context): readonly (Attribute | Block)[] {
+function convertItems(node: JsonNode, owner: BlockContext, context: Context): readonly (Attribute | Block)[] {
   const seen = new Set<string>();
-  return membersOf(node, context).flatMap(({ key, value }): readonly (Attribute | Block)[] => {
+  return readMembers(node, context).flatMap(({ key, value }): readonly (Attribute | Block)[] => {
     if (key.value === "//") return [];
     const labels = owner.shape(key.value, value);
-    if (labels !== undefined) return blocks(key, value, labels, [], owner, context);
+    if (labels !== undefined) return convertBlocks(key, value, labels, [], owner, context);
     if (seen.has(key.value)) {
-      context.report(setTwice(key));
+      context.report(duplicateAttributeError(key));
       return [];
     }
     seen.add(key.value);
-    return [attribute(key, value, owner, context)];
+    return [convertAttribute(key, value, owner, context)];
   });
 }
 
 /** @param key of the later one */
-export const setTwice = (key: JsonString): Diagnostic =>
+export const duplicateAttributeError = (key: JsonString): Diagnostic =>
   errorDiagnostic(
     "duplicate-attribute",
     "Duplicate attribute",
@@ -78,7 +78,7 @@ export const setTwice = (key: JsonString): Diagnostic =>
   );
 
 /** The members of an object, or of all objects in an array. */
-function membersOf(node: JsonNode, { report }: Context): readonly JsonMember[] {
+function readMembers(node: JsonNode, { report }: Context): readonly JsonMember[] {
   const objects = node.kind === "array" ? node.items : [node];
   return objects.flatMap((object) => {
     if (object.kind === "object") return object.members;
@@ -96,7 +96,7 @@ function membersOf(node: JsonNode, { report }: Context): readonly JsonMember[] {
   });
 }
 
-function attribute(
+function convertAttribute(
   key: JsonString,
   value: JsonNode,
   { type, path }: BlockContext,
@@ -105,17 +105,21 @@ function attribute(
   // Outside of circuits, `notify` is a variable of the module like any other.
   const notifies =
     key.value === "notify" && (type === "step" || (type === "module" && path[0] === "circuit"));
-  const form = notifies ? (namesHandlers(value) ? "static" : "reference") : attributeForm(type, key.value);
-  let isUnderstood = true;
-  const parsed = jsonExpression(value, form, (diagnostic) => {
-    isUnderstood = false;
+  const form = notifies
+    ? hasPlainHandlerNames(value)
+      ? "static"
+      : "reference"
+    : getAttributeForm(type, key.value);
+  let isValid = true;
+  const parsed = expressionFromJson(value, form, (diagnostic) => {
+    isValid = false;
     context.report(diagnostic);
   });
   return {
     kind: "attribute",
     name: key.value,
     nameRange: key,
-    expression: isUnderstood ? parsed : invalidExpressionAt(value),
+    expression: isValid ? parsed : invalidExpressionAt(value),
     file: key.file,
     start: key.start,
     end: value.end,
@@ -123,28 +127,28 @@ function attribute(
 }
 
 /** `["reload"]` instead of `["handler.reload"]` */
-const namesHandlers = (value: JsonNode): boolean =>
+const hasPlainHandlerNames = (value: JsonNode): boolean =>
   value.kind === "array" && value.items.every((item) => item.kind !== "string" || !item.value.includes("."));
 
-function blocks(
+function convertBlocks(
   key: JsonString,
   value: JsonNode,
-  missing: number,
+  remainingLabels: number,
   labels: readonly JsonString[],
   owner: BlockContext,
   context: Context,
 ): readonly Block[] {
   if (value.kind === "keyword" && value.value === null) return [];
-  if (missing > 0) {
-    return membersOf(value, context).flatMap((member) =>
-      blocks(key, member.value, missing - 1, [...labels, member.key], owner, context),
+  if (remainingLabels > 0) {
+    return readMembers(value, context).flatMap((member) =>
+      convertBlocks(key, member.value, remainingLabels - 1, [...labels, member.key], owner, context),
     );
   }
   const contents = value.kind === "array" ? value.items : [value];
-  return contents.map((content) => block(key, labels, content, owner, context));
+  return contents.map((content) => convertBlock(key, labels, content, owner, context));
 }
 
-function block(
+function convertBlock(
   key: JsonString,
   labels: readonly JsonString[],
   content: JsonNode,
@@ -154,10 +158,15 @@ function block(
   const { file } = key;
   const type = key.value;
   const path = [...owner.path, type, ...labels.map((label) => label.value)];
-  const inside: BlockContext = { type, path, shape: shapeOf(type, path, context.kinds) };
+  const inside: BlockContext = { type, path, shape: getBlockLayout(type, path, context.kinds) };
   const name = labels.at(-1) ?? key;
   const header = { file, start: name.start, end: name.end };
-  const body = { items: itemsOf(content, inside, context), file, start: content.start, end: content.end };
+  const body = {
+    items: convertItems(content, inside, context),
+    file,
+    start: content.start,
+    end: content.end,
+  };
   return {
     ...buildAt(key).block(type, []),
     header,

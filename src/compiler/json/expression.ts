@@ -13,7 +13,7 @@ import { buildAt } from "../lower/build.ts";
 import type { AttributeForm } from "./forms.ts";
 import type { JsonNode, JsonString } from "./tree.ts";
 
-export function jsonExpression(node: JsonNode, form: AttributeForm, report: Report): Expression {
+export function expressionFromJson(node: JsonNode, form: AttributeForm, report: Report): Expression {
   const range: SourceRange = { file: node.file, start: node.start, end: node.end };
   switch (node.kind) {
     case "keyword":
@@ -25,16 +25,20 @@ export function jsonExpression(node: JsonNode, form: AttributeForm, report: Repo
         : literal;
     }
     case "string":
-      return stringExpression(node, form, report);
+      return expressionFromString(node, form, report);
     case "array":
-      return { kind: "tuple", items: node.items.map((item) => jsonExpression(item, form, report)), ...range };
+      return {
+        kind: "tuple",
+        items: node.items.map((item) => expressionFromJson(item, form, report)),
+        ...range,
+      };
     case "object":
       return {
         kind: "object",
         items: node.members.map(
           ({ key, value }): ObjectItem => ({
-            key: keyExpression(key, form, report),
-            value: jsonExpression(value, form, report),
+            key: expressionFromKey(key, form, report),
+            value: expressionFromJson(value, form, report),
           }),
         ),
         ...range,
@@ -42,56 +46,60 @@ export function jsonExpression(node: JsonNode, form: AttributeForm, report: Repo
   }
 }
 
-function stringExpression(node: JsonString, form: AttributeForm, report: Report): Expression {
-  const inside = new SourceFile(node.file.name, node.value);
+function expressionFromString(node: JsonString, form: AttributeForm, report: Report): Expression {
+  const stringSource = new SourceFile(node.file.name, node.value);
   if (form === "static") return buildAt(node).string(node.value);
   if (form === "reference") {
-    const { expression, diagnostics } = parseExpression(inside);
-    reportInside(diagnostics, node, inside, report);
-    return locateInFile(expression, node, inside);
+    const { expression, diagnostics } = parseExpression(stringSource);
+    reportAtFilePositions(diagnostics, node, stringSource, report);
+    return locateInFile(expression, node, stringSource);
   }
-  const { parts, diagnostics } = parseTemplate(inside);
-  reportInside(diagnostics, node, inside, report);
+  const { parts, diagnostics } = parseTemplate(stringSource);
+  reportAtFilePositions(diagnostics, node, stringSource, report);
   const { file, start, end } = node;
   const template: Template = { kind: "template", form: "quoted", parts, file, start, end };
-  const located = locateInFile(template, node, inside);
+  const located = locateInFile(template, node, stringSource);
   // "${x}" is x itself, of whatever type.
   const [only, second] = located.parts;
   return only?.kind === "interpolation" && second === undefined ? only.expression : located;
 }
 
 /** A key that HCL could write bare gives the same tree as there. */
-function keyExpression(key: JsonString, form: AttributeForm, report: Report): Expression {
+function expressionFromKey(key: JsonString, form: AttributeForm, report: Report): Expression {
   if (isIdentifier(key.value) && key.value !== "for") return buildAt(key).path(key.value);
-  const expression = stringExpression(key, form === "evaluated" ? "evaluated" : "static", report);
+  const expression = expressionFromString(key, form === "evaluated" ? "evaluated" : "static", report);
   return expression.kind === "variable" ? buildAt(key).parentheses(expression) : expression;
 }
 
 /** Moves ranges inside a string to the location of the string in the file. */
-function reportInside(
+function reportAtFilePositions(
   diagnostics: readonly Diagnostic[],
   node: JsonString,
-  inside: SourceFile,
+  stringSource: SourceFile,
   report: Report,
 ): void {
-  for (const diagnostic of diagnostics) report(locateInFile(diagnostic, node, inside));
+  for (const diagnostic of diagnostics) report(locateInFile(diagnostic, node, stringSource));
 }
 
 /** A copy of a tree or diagnostic with every range in `inside` translated to the file that contains the string. */
-function locateInFile<T>(value: T, node: JsonString, inside: SourceFile): T {
+function locateInFile<T>(value: T, node: JsonString, stringSource: SourceFile): T {
   const relocate = (part: unknown): unknown => {
     if (Array.isArray(part)) return part.map(relocate);
     if (typeof part !== "object" || part === null || part === node.file) return part;
     const copy: Record<string, unknown> = {};
     for (const [name, member] of Object.entries(part)) copy[name] = relocate(member);
-    if ("file" in part && part.file === inside) {
+    if ("file" in part && part.file === stringSource) {
       const { start, end } = part as SourceRange;
-      Object.assign(copy, { file: node.file, start: offsetIn(node, start), end: offsetIn(node, end) });
+      Object.assign(copy, {
+        file: node.file,
+        start: toFileOffset(node, start),
+        end: toFileOffset(node, end),
+      });
     }
     return copy;
   };
   return relocate(value) as T;
 }
 
-const offsetIn = (node: JsonString, offset: number): number =>
+const toFileOffset = (node: JsonString, offset: number): number =>
   node.offsets[Math.min(offset, node.offsets.length - 1)]!;

@@ -8,7 +8,7 @@
 export type AttributeForm = "reference" | "static" | "evaluated";
 
 /** Arguments that are references or types, by the type of the block that they stand in. */
-const references: Readonly<Record<string, readonly string[]>> = {
+const referenceArguments: Readonly<Record<string, readonly string[]>> = {
   circuit: ["depends_on"],
   step: ["depends_on"],
   dynamic: ["iterator"],
@@ -25,7 +25,7 @@ const references: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Arguments that are read before anything is evaluated. */
-const statics: Readonly<Record<string, readonly string[]>> = {
+const staticArguments: Readonly<Record<string, readonly string[]>> = {
   variable: ["default", "description", "deprecated"],
   output: ["description", "deprecated"],
 };
@@ -34,7 +34,7 @@ const statics: Readonly<Record<string, readonly string[]>> = {
 const staticBlocks: readonly string[] = ["terraform", "tofu", "required_providers", "backend", "cloud"];
 
 /** @param block type of the block */
-export function attributeForm(block: string, name: string): AttributeForm {
-  if (references[block]?.includes(name)) return "reference";
-  return staticBlocks.includes(block) || statics[block]?.includes(name) ? "static" : "evaluated";
+export function getAttributeForm(block: string, name: string): AttributeForm {
+  if (referenceArguments[block]?.includes(name)) return "reference";
+  return staticBlocks.includes(block) || staticArguments[block]?.includes(name) ? "static" : "evaluated";
 }

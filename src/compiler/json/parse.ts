@@ -10,13 +10,13 @@ import type { JsonMember, JsonNode, JsonString } from "./tree.ts";
 export type ParsedJson = { readonly node: JsonNode } | { readonly problem: Diagnostic };
 
 export function parseJson(file: SourceFile): ParsedJson {
-  const reading = { file, scanner: new JsonScanner(file.text) };
+  const state = { file, scanner: new JsonScanner(file.text) };
   try {
-    const node = readValue(reading);
-    reading.scanner.finish();
+    const node = readValue(state);
+    state.scanner.finish();
     return { node };
   } catch (error) {
-    if (error instanceof JsonSyntaxError) return { problem: notJson(file, error) };
+    if (error instanceof JsonSyntaxError) return { problem: invalidJsonError(file, error) };
     throw error;
   }
 }
@@ -36,32 +36,32 @@ const advice: Readonly<Record<JsonExpected, string>> = {
   end: "Extra characters follow the JSON value. Remove them.",
 };
 
-function notJson(file: SourceFile, { expected, at, start: from }: JsonSyntaxError): Diagnostic {
+function invalidJsonError(file: SourceFile, { expected, at, start: from }: JsonSyntaxError): Diagnostic {
   const end = Math.min(Math.max(at, from + 1), file.text.length);
   const range = { file, start: Math.min(from, end), end };
   return errorDiagnostic("invalid-json", "Invalid JSON", advice[expected], { range });
 }
 
-interface Reading {
+interface ParserState {
   readonly file: SourceFile;
   readonly scanner: JsonScanner;
 }
 
-function readValue(reading: Reading): JsonNode {
-  const { file, scanner } = reading;
+function readValue(state: ParserState): JsonNode {
+  const { file, scanner } = state;
   const start = scanner.position;
   const range = (): SourceRange => ({ file, start, end: scanner.end });
   switch (scanner.kind()) {
     case "object": {
       const members: JsonMember[] = [];
       scanner.object((key, from, to) => {
-        members.push({ key: stringNode(file, key, from, to), value: readValue(reading) });
+        members.push({ key: stringNode(file, key, from, to), value: readValue(state) });
       });
       return { kind: "object", members, ...range() };
     }
     case "array": {
       const items: JsonNode[] = [];
-      scanner.array(() => void items.push(readValue(reading)));
+      scanner.array(() => void items.push(readValue(state)));
       return { kind: "array", items, ...range() };
     }
     case "string":

@@ -5,14 +5,14 @@ import type { KindRegistry } from "../declare/declaration.ts";
 import type { JsonNode } from "./tree.ts";
 
 /** Number of labels by block type, for the content of one block. Everything else is an argument. */
-export type Shape = (name: string, value: JsonNode) => number | undefined;
+export type BlockLayout = (name: string, value: JsonNode) => number | undefined;
 
-const labels = (types: Readonly<Record<string, number>>): Shape => {
+const layoutFromLabelCounts = (types: Readonly<Record<string, number>>): BlockLayout => {
   const known = new Map(Object.entries(types));
   return (name) => known.get(name);
 };
 
-export const topLevelShape: Shape = labels({
+export const topLevelLayout: BlockLayout = layoutFromLabelCounts({
   circuit: 1,
   variable: 1,
   locals: 0,
@@ -31,15 +31,27 @@ export const topLevelShape: Shape = labels({
   tofu: 0,
 });
 
-const shapes: Readonly<Record<string, Shape>> = {
-  variable: labels({ validation: 0 }),
-  output: labels({ precondition: 0 }),
-  lifecycle: labels({ precondition: 0, postcondition: 0 }),
-  terraform: labels({ required_providers: 0, backend: 1, cloud: 0, encryption: 0, provider_meta: 1 }),
-  tofu: labels({ required_providers: 0, backend: 1, cloud: 0, encryption: 0, provider_meta: 1 }),
-  check: labels({ data: 2, assert: 0 }),
-  removed: labels({ lifecycle: 0, provisioner: 1 }),
-  dynamic: labels({ content: 0 }),
+const fixedLayouts: Readonly<Record<string, BlockLayout>> = {
+  variable: layoutFromLabelCounts({ validation: 0 }),
+  output: layoutFromLabelCounts({ precondition: 0 }),
+  lifecycle: layoutFromLabelCounts({ precondition: 0, postcondition: 0 }),
+  terraform: layoutFromLabelCounts({
+    required_providers: 0,
+    backend: 1,
+    cloud: 0,
+    encryption: 0,
+    provider_meta: 1,
+  }),
+  tofu: layoutFromLabelCounts({
+    required_providers: 0,
+    backend: 1,
+    cloud: 0,
+    encryption: 0,
+    provider_meta: 1,
+  }),
+  check: layoutFromLabelCounts({ data: 2, assert: 0 }),
+  removed: layoutFromLabelCounts({ lifecycle: 0, provisioner: 1 }),
+  dynamic: layoutFromLabelCounts({ content: 0 }),
 };
 
 const resourceBlocks = { lifecycle: 0, provisioner: 1, connection: 0, dynamic: 1 };
@@ -51,29 +63,31 @@ const objectArguments: readonly string[] = ["for_each", "when", "run_on", "allow
  * @param type of the block
  * @param path types and labels of the block and those around it, outermost first
  */
-export function shapeOf(type: string, path: readonly string[], kinds: KindRegistry): Shape {
+export function getBlockLayout(type: string, path: readonly string[], kinds: KindRegistry): BlockLayout {
   switch (type) {
     case "circuit":
-      return (name, value) => circuitBlocks.get(name) ?? loginBlock(name, value);
+      return (name, value) => circuitBlocks.get(name) ?? sshBlockLayout(name, value);
     case "step":
     case "handler":
       return (name, value) =>
         value.kind === "string" || objectArguments.includes(name) || !mayBeBlock(value) ? undefined : 0;
     case "provider":
-      return path[1] === "conn3x" ? labels({ ssh: 0 }) : none;
+      return path[1] === "conn3x" ? layoutFromLabelCounts({ ssh: 0 }) : argumentsOnly;
     case "resource":
-      return resourceShape(path[1] ?? "", kinds);
+      return getResourceLayout(path[1] ?? "", kinds);
     case "data":
-      return path.at(-2)?.startsWith("conn3x_") ? labels({ ...resourceBlocks, ssh: 0 }) : none;
+      return path.at(-2)?.startsWith("conn3x_")
+        ? layoutFromLabelCounts({ ...resourceBlocks, ssh: 0 })
+        : argumentsOnly;
     case "ssh":
       return (name, value) =>
         name === "dynamic" ? 1 : name === "bastion" && mayBeBlock(value) ? 0 : undefined;
     default:
-      return shapes[type] ?? kindShape(type, path, kinds);
+      return fixedLayouts[type] ?? getKindLayout(type, path, kinds);
   }
 }
 
-const none: Shape = () => undefined;
+const argumentsOnly: BlockLayout = () => undefined;
 const circuitBlocks = new Map([
   ["step", 1],
   ["module", 1],
@@ -83,21 +97,23 @@ const circuitBlocks = new Map([
 ]);
 
 /** `ssh` is a block, or an argument with a computed value. */
-const loginBlock = (name: string, value: JsonNode): number | undefined =>
+const sshBlockLayout = (name: string, value: JsonNode): number | undefined =>
   name === "ssh" && mayBeBlock(value) ? 0 : undefined;
 
 /** An object, or several of them. */
 const mayBeBlock = (value: JsonNode): boolean =>
   value.kind === "object" || (value.kind === "array" && value.items.some((item) => item.kind === "object"));
 
-function resourceShape(resourceType: string, kinds: KindRegistry): Shape {
+function getResourceLayout(resourceType: string, kinds: KindRegistry): BlockLayout {
   const blocks = Object.keys(kinds.get(resourceType)?.schema.blocks ?? {});
-  return labels({ ...resourceBlocks, ...Object.fromEntries(blocks.map((name) => [name, 0])) });
+  return layoutFromLabelCounts({ ...resourceBlocks, ...Object.fromEntries(blocks.map((name) => [name, 0])) });
 }
 
 /** The content of the block of a kind in a step or handler. */
-function kindShape(type: string, path: readonly string[], kinds: KindRegistry): Shape {
-  if (path[0] !== "circuit") return none;
+function getKindLayout(type: string, path: readonly string[], kinds: KindRegistry): BlockLayout {
+  if (path[0] !== "circuit") return argumentsOnly;
   const kind = [...kinds.values()].find((one) => one.name === type);
-  return labels(Object.fromEntries(Object.keys(kind?.schema.blocks ?? {}).map((name) => [name, 0])));
+  return layoutFromLabelCounts(
+    Object.fromEntries(Object.keys(kind?.schema.blocks ?? {}).map((name) => [name, 0])),
+  );
 }

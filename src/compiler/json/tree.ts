@@ -39,12 +39,12 @@ export interface JsonKeyword extends SourceRange {
 }
 
 /** Returns a JSON value in HCL's native syntax. Numbers keep all their digits, and strings are not templates. */
-export function nativeText(node: JsonNode): string {
+export function toNativeSyntax(node: JsonNode): string {
   switch (node.kind) {
     case "object":
-      return `{${node.members.map(({ key, value }) => `${quote(key.value)}=${nativeText(value)}`).join(",")}}`;
+      return `{${node.members.map(({ key, value }) => `${quote(key.value)}=${toNativeSyntax(value)}`).join(",")}}`;
     case "array":
-      return `[${node.items.map(nativeText).join(",")}]`;
+      return `[${node.items.map(toNativeSyntax).join(",")}]`;
     case "string":
       return quote(node.value);
     case "number":

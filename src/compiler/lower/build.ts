@@ -29,7 +29,7 @@ export interface Builder {
   number(value: number): Expression;
   keyword(value: boolean): Expression;
   /** `null` */
-  nothing(): Expression;
+  nullValue(): Expression;
   /** Replaces something wrong that was reported: nothing is known of its value. */
   broken(): Expression;
   not(operand: Expression): Expression;
@@ -76,7 +76,7 @@ export function buildAt(origin: SourceRange): Builder {
     equal: (left, right) => ({ kind: "binary", operator: "==", left, right, ...at }),
     broken: () => invalidExpressionAt(at),
     keyword: (value) => ({ kind: "keyword", value, ...at }),
-    nothing: () => ({ kind: "keyword", value: null, ...at }),
+    nullValue: () => ({ kind: "keyword", value: null, ...at }),
     conditional: (condition, then, otherwise) => ({
       kind: "conditional",
       condition,
@@ -85,7 +85,7 @@ export function buildAt(origin: SourceRange): Builder {
       ...at,
     }),
     tuple: (items) => ({ kind: "tuple", items, ...at }),
-    object: (items) => objectOf(at, items),
+    object: (items) => objectExpression(at, items),
     call: (name, ...args) => call(at, name, args, false),
     spread: (name, list) => call(at, name, [list], true),
     parentheses: (inner) => ({ kind: "parentheses", inner, ...at }),
@@ -93,7 +93,7 @@ export function buildAt(origin: SourceRange): Builder {
     forTuple: (parts) => forExpression(at, parts, undefined),
     meant: (meaning, written) => ({ kind: "meant", meaning, written, ...at }),
     attribute: (name, expression) => ({ kind: "attribute", name, nameRange: at, expression, ...at }),
-    block: (type, items) => blockOf(at, type, body(items)),
+    block: (type, items) => unlabelledBlock(at, type, body(items)),
     body,
   };
 }
@@ -118,7 +118,10 @@ const quotedTemplate = (at: SourceRange, parts: readonly (string | Expression)[]
   ...at,
 });
 
-const objectOf = (at: SourceRange, items: Readonly<Record<string, Expression>>): ObjectExpression => ({
+const objectExpression = (
+  at: SourceRange,
+  items: Readonly<Record<string, Expression>>,
+): ObjectExpression => ({
   kind: "object",
   items: Object.entries(items).map(([name, value]) => ({ key: { kind: "variable", name, ...at }, value })),
   ...at,
@@ -143,7 +146,7 @@ const forExpression = (at: SourceRange, parts: ForParts, key: Expression | undef
   ...at,
 });
 
-const blockOf = (at: SourceRange, type: string, body: Body): Block => ({
+const unlabelledBlock = (at: SourceRange, type: string, body: Body): Block => ({
   kind: "block",
   type,
   typeRange: at,

@@ -8,34 +8,39 @@ import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/tree.ts";
-import { calledHosts } from "../calls/called-side.ts";
+import { buildCalledCircuitHosts } from "../calls/called-side.ts";
 import { lowerCall } from "../calls/lower-call.ts";
-import { checkNoLists } from "../check/lists.ts";
+import { checkCollectionTypes } from "../check/lists.ts";
 import { checkNotSensitive } from "../check/sensitive-hosts.ts";
 import { checkMoves } from "../declare/circuit-moves.ts";
 import {
-  annotationsOf,
   type CircuitDeclaration,
+  getAnnotations,
   type HandlerDeclaration,
   type KindRegistry,
+  listStepsAndCalls,
   type SshDeclaration,
   type StepOrCall,
-  stepsAndCalls,
 } from "../declare/declaration.ts";
 import { checkHostsScope, type NormalisedHosts, normaliseHosts } from "../hosts/hosts.ts";
 import { checkCircuitLogin } from "../hosts/login.ts";
 import { planSecrets } from "../hosts/secrets.ts";
-import { type NamedValues, shapeOf } from "../hosts/shapes.ts";
+import { inferShape, type NamedValues } from "../hosts/shapes.ts";
 import type { Circuit, CircuitMember, ModuleCall, NamedExpression, Resource } from "../model.ts";
 import { hostsLocalName } from "../names.ts";
-import { mayHave, mayHaveOthers } from "../source/gaps.ts";
+import { mayHaveSkippedMember, mayHaveSkippedMembers } from "../source/gaps.ts";
 import { buildAt } from "./build.ts";
-import { type Circuits, circuitDependencies, outsideItems, stepDependencies } from "./dependencies.ts";
+import {
+  type Circuits,
+  findDirectDependencies,
+  resolveCircuitDependencies,
+  resolveStepDependencies,
+} from "./dependencies.ts";
 import { declareFacts, lowerFacts } from "./facts.ts";
 import { type LoweringContext, lowerHandler, lowerStep } from "./member.ts";
-import { checkLateNotifications, memberOrder, type OrderedMember } from "./member-order.ts";
+import { checkLateNotifications, type OrderedMember, orderMembers } from "./member-order.ts";
 import { lowerMoves } from "./moves.ts";
-import { hostScope } from "./scope.ts";
+import { createHostScope } from "./scope.ts";
 
 export interface LoweredCircuit {
   readonly circuit: Circuit;
@@ -48,7 +53,7 @@ export interface LoweredCircuit {
 }
 
 /** What compiling a circuit needs from the rest of the configuration. */
-export interface CircuitSurroundings {
+export interface ConfigurationContext {
   readonly circuits: Circuits;
   readonly kinds: KindRegistry;
   readonly values: NamedValues;
@@ -58,17 +63,17 @@ export interface CircuitSurroundings {
 
 export function lowerCircuit(
   declared: CircuitDeclaration,
-  { circuits, kinds, values, isModule }: CircuitSurroundings,
+  { circuits, kinds, values, isModule }: ConfigurationContext,
   report: Report,
 ): LoweredCircuit {
   const circuit = withLoginShapes(declared, values);
   // The hosts of a called circuit are checked where they are written.
   const none = buildAt(circuit.nameRange);
   const expression = circuit.hosts ?? (circuit.isCalled ? none.object({}) : none.broken());
-  checkNoLists(circuit, values, report);
+  checkCollectionTypes(circuit, values, report);
   const hosts = circuit.isCalled
-    ? calledHosts(circuit, circuits.values())
-    : ownHosts(expression, values, report);
+    ? buildCalledCircuitHosts(circuit, circuits.values())
+    : lowerOwnHosts(expression, values, report);
   const facts = declareFacts(circuit, kinds);
   const secrets = planSecrets({ circuit, hosts, locals: values.locals, isModule, report });
   const otherCircuits = () =>
@@ -76,21 +81,29 @@ export function lowerCircuit(
       .filter(({ name }) => name !== declared.name)
       .map((other) => ({ circuit: other, facts: declareFacts(other, kinds).meaning }));
   const context: LoweringContext = { circuit, hosts, facts: facts.meaning, secrets, otherCircuits, report };
-  const whole = hostScope({ circuit, where: "the circuit", steps: new Map(), facts: facts.meaning });
-  checkCircuitLogin(circuit.ssh, whole, report);
+  const loginScope = createHostScope({
+    circuit,
+    where: "the circuit",
+    steps: new Map(),
+    facts: facts.meaning,
+  });
+  checkCircuitLogin(circuit.ssh, loginScope, report);
   checkNotifications(circuit, report);
   checkLateNotifications(circuit, report);
   const moves = checkMoves(circuit, circuits, report);
-  const before = circuitDependencies(circuit, circuits, report);
-  const gathered = facts.range === undefined ? undefined : lowerFacts(facts.range, before, context);
-  const first = gathered === undefined ? before : [gathered.address];
+  const before = resolveCircuitDependencies(circuit, circuits, report);
+  const factsResource = facts.range === undefined ? undefined : lowerFacts(facts.range, before, context);
+  const first = factsResource === undefined ? before : [factsResource.address];
   const members = lowerMembers(context, first, circuits);
   const inRole = (role: OrderedMember["role"]) =>
     members
       .filter(isResource)
       .filter(({ origin }) => origin?.role === role)
-      .map(memberOf);
-  const all = withCircuitRanges(gathered === undefined ? members : [gathered, ...members], circuit);
+      .map(toCircuitMember);
+  const all = withCircuitDependencyRanges(
+    factsResource === undefined ? members : [factsResource, ...members],
+    circuit,
+  );
   const resources = all.filter(isResource);
   const calls = all.flatMap((member) => (isResource(member) ? [] : [member]));
   return {
@@ -99,13 +112,13 @@ export function lowerCircuit(
       range: circuit.block.header,
       hosts: expression,
       isCalled: circuit.isCalled,
-      sequence: members.map(addressOf),
+      sequence: members.map(getMemberAddress),
       steps: inRole("step"),
       handlers: inRole("handler"),
-      facts: gathered?.address,
+      facts: factsResource?.address,
       moved: lowerMoves(moves, circuit, resources, calls),
       ...circuit.fleet,
-      ...annotationsOf(circuit),
+      ...getAnnotations(circuit),
     },
     hosts: { name: hostsLocalName(circuit.name), expression: hosts.expression, range: expression },
     logins: secrets.entries,
@@ -114,7 +127,7 @@ export function lowerCircuit(
   };
 }
 
-function ownHosts(expression: Expression, values: NamedValues, report: Report): NormalisedHosts {
+function lowerOwnHosts(expression: Expression, values: NamedValues, report: Report): NormalisedHosts {
   checkHostsScope(expression, report);
   const isUsable = checkNotSensitive(expression, values, report);
   return normaliseHosts(isUsable ? expression : buildAt(expression).broken(), values, report);
@@ -124,16 +137,19 @@ type LoweredMember = Resource | ModuleCall;
 
 const isResource = (member: LoweredMember): member is Resource => "address" in member;
 
-const addressOf = (member: LoweredMember): string =>
+const getMemberAddress = (member: LoweredMember): string =>
   isResource(member) ? member.address : `module.${member.name}`;
 
 /** The first waits for what the circuit waits for. */
-function withCircuitRanges(
+function withCircuitDependencyRanges(
   [first, ...others]: readonly LoweredMember[],
   circuit: CircuitDeclaration,
 ): readonly LoweredMember[] {
   if (first === undefined) return [];
-  const ranges = [...outsideItems(circuit.dependsOn, circuit.calls), ...(first.dependsOnRanges ?? [])];
+  const ranges = [
+    ...findDirectDependencies(circuit.dependsOn, circuit.calls),
+    ...(first.dependsOnRanges ?? []),
+  ];
   return [{ ...first, dependsOnRanges: new Map(ranges) }, ...others];
 }
 
@@ -141,7 +157,7 @@ function withCircuitRanges(
 function withLoginShapes(circuit: CircuitDeclaration, values: NamedValues): CircuitDeclaration {
   const shaped = <D extends { readonly ssh: SshDeclaration | undefined }>(one: D): D => {
     if (one.ssh?.form !== "object") return one;
-    return { ...one, ssh: { ...one.ssh, attributes: shapeOf(one.ssh.object, values)?.attributes } };
+    return { ...one, ssh: { ...one.ssh, attributes: inferShape(one.ssh.object, values)?.attributes } };
   };
   return {
     ...shaped(circuit),
@@ -160,9 +176,9 @@ function lowerMembers(
   const members: LoweredMember[] = [];
   const earlier: StepOrCall[] = [];
   let lastStep: readonly string[] = [];
-  for (const { role, member } of memberOrder(circuit)) {
+  for (const { role, member } of orderMembers(circuit)) {
     const previous = members.at(-1);
-    const before = previous === undefined ? first : [addressOf(previous)];
+    const before = previous === undefined ? first : [getMemberAddress(previous)];
     if (role === "handler") {
       const dependsOn = [...new Set([...lastStep, ...before])];
       const notifying = earlier.filter((step) => notifies(step, member));
@@ -171,7 +187,7 @@ function lowerMembers(
       continue;
     }
     const dependsOn = [
-      ...new Set([...before, ...stepDependencies(member, earlier, circuit, circuits, report)]),
+      ...new Set([...before, ...resolveStepDependencies(member, earlier, circuit, circuits, report)]),
     ];
     const lowered =
       role === "step"
@@ -179,8 +195,8 @@ function lowerMembers(
         : lowerCall(member, dependsOn, context);
     earlier.push(member);
     if (lowered === undefined) continue;
-    members.push({ ...lowered, dependsOnRanges: outsideItems(member.dependsOn, circuit.calls) });
-    lastStep = [addressOf(lowered)];
+    members.push({ ...lowered, dependsOnRanges: findDirectDependencies(member.dependsOn, circuit.calls) });
+    lastStep = [getMemberAddress(lowered)];
   }
   return members;
 }
@@ -188,7 +204,7 @@ function lowerMembers(
 const notifies = (step: StepOrCall, handler: HandlerDeclaration): boolean =>
   step.notify.some((notification) => notification.handler === handler.name);
 
-function memberOf(resource: Resource): CircuitMember {
+function toCircuitMember(resource: Resource): CircuitMember {
   const origin = resource.origin!;
   return { name: origin.member, kind: origin.kind, resource: resource.address, range: resource.range };
 }
@@ -200,26 +216,26 @@ const mayNotify = ({ block }: StepOrCall): boolean =>
     (item) => item.kind === "attribute" && item.name === "notify" && isInvalidExpression(item.expression),
   );
 
-const ofCaller = " To notify a handler of the calling circuit, set notify in the module block.";
+const notifyCallerAdvice = " To notify a handler of the calling circuit, set notify in the module block.";
 
 /** Reports notified handlers that do not exist, and handlers that nothing notifies. */
 function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
   const names = circuit.handlers.map((handler) => handler.name);
-  const steps = stepsAndCalls(circuit);
+  const steps = listStepsAndCalls(circuit);
   const unknown = steps.flatMap((step) => step.notify.filter(({ handler }) => !names.includes(handler)));
   for (const { handler, range } of unknown) {
-    if (mayHave(circuit, "handler", handler)) continue;
+    if (mayHaveSkippedMember(circuit, "handler", handler)) continue;
     report(
       errorDiagnostic(
         "unknown-handler",
         `Unknown handler ${quoted(handler)}`,
-        `Circuit "${circuit.name}" has no handler with this name. ${suggestion(handler, names)}${circuit.isCalled ? ofCaller : ""}`,
+        `Circuit "${circuit.name}" has no handler with this name. ${suggestion(handler, names)}${circuit.isCalled ? notifyCallerAdvice : ""}`,
         { range },
       ),
     );
   }
   const known = steps.flatMap((step) => step.notify.filter(({ handler }) => names.includes(handler)));
-  for (const { handler, again } of known) {
+  for (const { handler, duplicates: again } of known) {
     for (const range of again) {
       report(
         warningDiagnostic(
@@ -234,7 +250,7 @@ function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
     }
   }
   // A misspelt name is one mistake, not two.
-  if (unknown.length > 0 || mayHaveOthers(circuit) || steps.some(mayNotify)) return;
+  if (unknown.length > 0 || mayHaveSkippedMembers(circuit) || steps.some(mayNotify)) return;
   for (const handler of circuit.handlers) {
     if (steps.some((step) => notifies(step, handler))) continue;
     report(

@@ -8,11 +8,11 @@ import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration, HandlerDeclaration, StepOrCall } from "../declare/declaration.ts";
-import { referencePath } from "../declare/reference-list.ts";
+import { getReferencePath } from "../declare/reference-list.ts";
 import { resourceName } from "../names.ts";
-import { mayHave } from "../source/gaps.ts";
-import { memberOrder } from "./member-order.ts";
-import { byName, type Earlier } from "./scope.ts";
+import { mayHaveSkippedMember } from "../source/gaps.ts";
+import { orderMembers } from "./member-order.ts";
+import { type EarlierMembers, indexEarlierMembers } from "./scope.ts";
 
 export type Circuits = ReadonlyMap<string, CircuitDeclaration>;
 
@@ -20,55 +20,66 @@ export type Circuits = ReadonlyMap<string, CircuitDeclaration>;
  * Addresses that finish last in the circuit: its last member, which waits for all others; for a circuit
  * without any, what it depends on itself.
  */
-function finalAddresses(circuit: CircuitDeclaration, circuits: Circuits): readonly string[] {
-  const last = memberOrder(circuit).at(-1)?.member;
-  if (last !== undefined) return addressOf(circuit, last);
-  return circuitDependencies(circuit, circuits, () => undefined);
+function findFinalAddresses(circuit: CircuitDeclaration, circuits: Circuits): readonly string[] {
+  const last = orderMembers(circuit).at(-1)?.member;
+  if (last !== undefined) return getMemberAddress(circuit, last);
+  return resolveCircuitDependencies(circuit, circuits, () => undefined);
 }
 
 /** Addresses for the `depends_on` of a circuit. Circuits must not depend on each other in a cycle. */
-export const circuitDependencies = (
+export const resolveCircuitDependencies = (
   circuit: CircuitDeclaration,
   circuits: Circuits,
   report: Report,
 ): readonly string[] =>
-  unique(circuit.dependsOn.flatMap((item) => dependency(item, circuits, byName([]), circuit, report)));
+  unique(
+    circuit.dependsOn.flatMap((item) =>
+      resolveDependency(item, circuits, indexEarlierMembers([]), circuit, report),
+    ),
+  );
 
 /** Addresses for the `depends_on` of a step or module. */
-export const stepDependencies = (
+export const resolveStepDependencies = (
   step: StepOrCall,
   earlier: readonly StepOrCall[],
   circuit: CircuitDeclaration,
   circuits: Circuits,
   report: Report,
 ): readonly string[] =>
-  unique(step.dependsOn.flatMap((item) => dependency(item, circuits, byName(earlier), circuit, report)));
+  unique(
+    step.dependsOn.flatMap((item) =>
+      resolveDependency(item, circuits, indexEarlierMembers(earlier), circuit, report),
+    ),
+  );
 
 /** None for a member without a usable kind, which was reported. */
-function addressOf(circuit: CircuitDeclaration, member: StepOrCall | HandlerDeclaration): readonly string[] {
+function getMemberAddress(
+  circuit: CircuitDeclaration,
+  member: StepOrCall | HandlerDeclaration,
+): readonly string[] {
   const type = "call" in member ? "module" : member.kind?.type;
   return type === undefined ? [] : [`${type}.${resourceName(circuit.name, member.name)}`];
 }
 
 /** The circuit's own module that an element of a `depends_on` names. */
-function callNamed(item: Expression, calls: CircuitDeclaration["calls"]): StepOrCall | undefined {
-  const [root, name] = referencePath(item)!;
+function findNamedCall(item: Expression, calls: CircuitDeclaration["calls"]): StepOrCall | undefined {
+  const [root, name] = getReferencePath(item)!;
   return root === "module" ? calls.find((call) => call.name === name) : undefined;
 }
 
-function dependency(
+function resolveDependency(
   item: Expression,
   circuits: Circuits,
-  { steps, modules }: Earlier,
+  { steps, modules }: EarlierMembers,
   circuit: CircuitDeclaration,
   report: Report,
 ): readonly string[] {
-  const [root, name] = referencePath(item)!;
+  const [root, name] = getReferencePath(item)!;
   const fail = (code: string, summary: string, detail: string): readonly string[] => {
     report(errorDiagnostic(code, summary, detail, { range: item }));
     return [];
   };
-  if (name === undefined || valuesOnly.includes(root!)) {
+  if (name === undefined || valueRoots.includes(root!)) {
     return fail(
       "invalid-dependency",
       `Invalid dependency on "${root}"`,
@@ -83,13 +94,13 @@ function dependency(
           `Unknown circuit ${quoted(name)}`,
           `No circuit with this name is declared in this directory. ${suggestion(name, [...circuits.keys()])}`,
         )
-      : finalAddresses(other, circuits);
+      : findFinalAddresses(other, circuits);
   }
   if (root === "step") {
     const step = steps.get(name);
-    if (step !== undefined) return addressOf(circuit, step);
+    if (step !== undefined) return getMemberAddress(circuit, step);
     const exists = circuit.steps.some((one) => one.name === name);
-    if (!exists && mayHave(circuit, "step", name)) return [];
+    if (!exists && mayHaveSkippedMember(circuit, "step", name)) return [];
     return exists
       ? fail(
           "invalid-dependency",
@@ -102,20 +113,22 @@ function dependency(
           `Circuit "${circuit.name}" has no step with this name. ${suggestion(name, [...steps.keys()])}`,
         );
   }
-  const call = callNamed(item, circuit.calls);
+  const call = findNamedCall(item, circuit.calls);
   if (call !== undefined) {
     return modules.has(name)
-      ? addressOf(circuit, call)
+      ? getMemberAddress(circuit, call)
       : fail(
           "invalid-dependency",
           `Invalid dependency on "module.${name}"`,
           "Only later steps and modules in the same circuit can depend on this module. Reorder them, or remove the dependency.",
         );
   }
-  return root === "handler" ? handlerDependency(item, name, circuit, fail) : [outsideAddress(item)];
+  return root === "handler"
+    ? resolveHandlerDependency(item, name, circuit, fail)
+    : [getReferencedAddress(item)];
 }
 
-function handlerDependency(
+function resolveHandlerDependency(
   item: Expression,
   name: string,
   circuit: CircuitDeclaration,
@@ -129,8 +142,8 @@ function handlerDependency(
     );
   }
   const handler = circuit.handlers.find((one) => one.name === name);
-  if (handler !== undefined) return addressOf(circuit, handler);
-  if (mayHave(circuit, "handler", name)) return [];
+  if (handler !== undefined) return getMemberAddress(circuit, handler);
+  if (mayHaveSkippedMember(circuit, "handler", name)) return [];
   const names = circuit.handlers.map((one) => one.name);
   return fail(
     "unknown-handler",
@@ -140,24 +153,24 @@ function handlerDependency(
 }
 
 /** Names of values, which nothing has to wait for. */
-const valuesOnly: readonly string[] = ["host", "each", "self", "count", "path", "terraform", "tofu"];
+const valueRoots: readonly string[] = ["host", "each", "self", "count", "path", "terraform", "tofu"];
 
 /** The elements of a `depends_on` that name resources and modules, by address. @param calls the circuit's own, which are left out */
-export const outsideItems = (
+export const findDirectDependencies = (
   items: readonly Expression[],
   calls: CircuitDeclaration["calls"] = [],
 ): ReadonlyMap<string, Expression> =>
   new Map(
     items.flatMap((item): (readonly [string, Expression])[] => {
-      const [root, name] = referencePath(item)!;
-      const inside = name === undefined || [...valuesOnly, "circuit", "step", "handler"].includes(root!);
-      return inside || callNamed(item, calls) !== undefined ? [] : [[outsideAddress(item), item]];
+      const [root, name] = getReferencePath(item)!;
+      const inside = name === undefined || [...valueRoots, "circuit", "step", "handler"].includes(root!);
+      return inside || findNamedCall(item, calls) !== undefined ? [] : [[getReferencedAddress(item), item]];
     }),
   );
 
 /** `aws_instance.web`, `data.aws_ami.x`, `module.network`: without what follows. */
-export function outsideAddress(item: Expression): string {
-  const path = referencePath(item)!;
+export function getReferencedAddress(item: Expression): string {
+  const path = getReferencePath(item)!;
   return path.slice(0, path[0] === "data" || path[0] === "ephemeral" ? 3 : 2).join(".");
 }
 

@@ -4,17 +4,17 @@
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration, KindRegistry } from "../declare/declaration.ts";
-import { hostLogin, loginBlock } from "../hosts/login.ts";
+import { buildLoginBlock, circuitHostTarget } from "../hosts/login.ts";
 import type { Resource } from "../model.ts";
 import { hostsLocalName, resourceName, factsType as type } from "../names.ts";
 import { type Builder, buildAt } from "./build.ts";
-import { expressionsIn } from "./expressions.ts";
+import { collectBodyExpressions } from "./expressions.ts";
 import type { LoweringContext } from "./member.ts";
 import { visitExpression } from "./rewrite.ts";
-import { hostScope, type Scope } from "./scope.ts";
+import { createHostScope, type Scope } from "./scope.ts";
 
 /** Replaces a step's name. */
-const member = "facts";
+const factsMemberName = "facts";
 
 export interface FactsDeclaration {
   /** The first use; undefined when facts are not used. */
@@ -35,8 +35,8 @@ export function declareFacts(circuit: CircuitDeclaration, kinds: KindRegistry): 
     };
   }
   return {
-    range: firstUse(circuit),
-    meaning: (build: Builder) => build.path(type, resourceName(circuit.name, member)),
+    range: findFirstFactsReference(circuit),
+    meaning: (build: Builder) => build.path(type, resourceName(circuit.name, factsMemberName)),
   };
 }
 
@@ -47,13 +47,13 @@ export function lowerFacts(
   { circuit, hosts, facts, secrets }: LoweringContext,
 ): Resource {
   const build = buildAt(range);
-  const name = resourceName(circuit.name, member);
-  const scope = hostScope({ circuit, where: "the circuit", steps: new Map(), facts });
-  const sources = { member: undefined, host: hostLogin(hosts, scope.host), circuit: circuit.ssh };
+  const name = resourceName(circuit.name, factsMemberName);
+  const scope = createHostScope({ circuit, where: "the circuit", steps: new Map(), facts });
+  const sources = { member: undefined, host: circuitHostTarget(hosts, scope.host), circuit: circuit.ssh };
   const entry = secrets.entry(undefined, sources, scope, build);
-  const login = loginBlock(sources, entry, scope, circuit.ssh?.range ?? range, () => undefined);
+  const login = buildLoginBlock(sources, entry, scope, circuit.ssh?.range ?? range, () => undefined);
   const decidesInstances = [...circuit.steps, ...circuit.calls].some(
-    ({ forEach }) => forEach && useIn(forEach),
+    ({ forEach }) => forEach && findFactsReference(forEach),
   );
   const settings = decidesInstances ? [build.attribute("known_in_plan", build.keyword(true))] : [];
   return {
@@ -65,22 +65,22 @@ export function lowerFacts(
     body: build.body([...settings, login]),
     dependsOn,
     lifecycle: undefined,
-    origin: { circuit: circuit.name, member, role: "step", kind: "facts", ownKeys: false },
+    origin: { circuit: circuit.name, member: factsMemberName, role: "step", kind: "facts", ownKeys: false },
     range,
   };
 }
 
-function firstUse({ steps, calls, handlers }: CircuitDeclaration): SourceRange | undefined {
+function findFirstFactsReference({ steps, calls, handlers }: CircuitDeclaration): SourceRange | undefined {
   for (const { block } of [...steps, ...calls, ...handlers]) {
-    for (const expression of expressionsIn(block.body)) {
-      const found = useIn(expression);
+    for (const expression of collectBodyExpressions(block.body)) {
+      const found = findFactsReference(expression);
       if (found !== undefined) return found;
     }
   }
   return undefined;
 }
 
-function useIn(expression: Expression): SourceRange | undefined {
+function findFactsReference(expression: Expression): SourceRange | undefined {
   let found: SourceRange | undefined;
   visitExpression(expression, (node, hidden) => {
     if (found !== undefined || node.kind !== "attributeAccess" || node.name !== "facts") return;

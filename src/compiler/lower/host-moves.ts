@@ -8,7 +8,7 @@ import type { Address, ModuleCall, Moved, Resource } from "../model.ts";
 type RenamedHost = Required<Pick<Moved, "hosts" | "range">>;
 
 /** @param modules the module instances that lead to the resource */
-export function resourceHostMoves(
+export function expandHostMoveForResource(
   { hosts, range }: RenamedHost,
   { type, name, origin }: Resource,
   modules: Address["modules"] = [],
@@ -24,7 +24,7 @@ export function resourceHostMoves(
 }
 
 /** Where the text does not show which instances there are, one move stands for all that is in the module. */
-export function callHostMoves(
+export function expandHostMoveForCall(
   renamed: RenamedHost,
   { name, forEach, configuration, member }: ModuleCall,
   outer: Address["modules"] = [],
@@ -39,8 +39,8 @@ export function callHostMoves(
   return keys.flatMap((key) => {
     const modules = [...outer, { name, key }];
     return [
-      ...resources.flatMap((resource) => resourceHostMoves(renamed, resource, modules)),
-      ...calls.flatMap((call) => callHostMoves(renamed, call, modules)),
+      ...resources.flatMap((resource) => expandHostMoveForResource(renamed, resource, modules)),
+      ...calls.flatMap((call) => expandHostMoveForCall(renamed, call, modules)),
     ];
   });
 }

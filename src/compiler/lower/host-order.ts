@@ -8,12 +8,12 @@ import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName } from "../names.ts";
 import type { Builder } from "./build.ts";
 
-const hostsOf = ({ name }: CircuitDeclaration, build: Builder): Expression =>
+const buildHostsReference = ({ name }: CircuitDeclaration, build: Builder): Expression =>
   build.path("local", hostsLocalName(name));
 
 /** The names of the hosts: those of `rollout.first`, then the others by name. A called circuit keeps its caller's order. */
-export function orderedNames(circuit: CircuitDeclaration, build: Builder): Expression {
-  const hosts = hostsOf(circuit, build);
+export function buildOrderedHostNames(circuit: CircuitDeclaration, build: Builder): Expression {
+  const hosts = buildHostsReference(circuit, build);
   // A circuit that the call does not choose has no hosts.
   if (circuit.isCalled)
     return build.call(
@@ -25,14 +25,14 @@ export function orderedNames(circuit: CircuitDeclaration, build: Builder): Expre
   const byName = build.call("keys", hosts);
   const first = circuit.fleet.rollout?.first;
   if (first === undefined) return byName;
-  const fitting = build.forTuple({
+  const matchingNames = build.forTuple({
     keyName: "name",
     valueName: "host",
     collection: hosts,
     value: build.path("name"),
-    condition: fitsPattern(build),
+    condition: buildPatternMatch(build),
   });
-  const named = build.forTuple({ valueName: "pattern", collection: first, value: fitting });
+  const named = build.forTuple({ valueName: "pattern", collection: first, value: matchingNames });
   // Null names nothing, and what else is wrong with it is reported with the rollout.
   const orNone = build.call("try", named, build.tuple([]));
   return build.call("distinct", build.call("flatten", build.tuple([orNone, byName])));
@@ -47,14 +47,14 @@ const globToRegex = [
 ] as const;
 
 /** Whether `pattern` fits `name` or a group of `host`, as `isOfHost` of the engine says. */
-function fitsPattern(build: Builder): Expression {
+function buildPatternMatch(build: Builder): Expression {
   const pattern = build.path("pattern");
   const regex = globToRegex.reduce(
     (text, [from, to]) => build.call("replace", text, build.string(from), build.string(to)),
     pattern,
   );
   const groups = build.call("try", build.path("host", "groups"), build.tuple([]));
-  const fits = build.forTuple({
+  const matches = build.forTuple({
     valueName: "one",
     collection: build.call("flatten", build.tuple([build.path("name"), groups])),
     value: build.call("can", build.call("regex", build.template("^", regex, "$"), build.path("one"))),
@@ -62,21 +62,21 @@ function fitsPattern(build: Builder): Expression {
   return build.conditional(
     build.equal(pattern, build.string("all")),
     build.keyword(true),
-    build.call("anytrue", fits),
+    build.call("anytrue", matches),
   );
 }
 
 /** `["web1"]`: the name of the first host; empty without hosts. */
-export function firstName(circuit: CircuitDeclaration, build: Builder): Expression {
-  const count = build.call("min", build.number(1), build.call("length", hostsOf(circuit, build)));
-  return build.call("slice", orderedNames(circuit, build), build.number(0), count);
+export function buildFirstHostName(circuit: CircuitDeclaration, build: Builder): Expression {
+  const count = build.call("min", build.number(1), build.call("length", buildHostsReference(circuit, build)));
+  return build.call("slice", buildOrderedHostNames(circuit, build), build.number(0), count);
 }
 
 /** `{ web1 = … }` with only the first host; empty without hosts. */
-export const firstHost = (circuit: CircuitDeclaration, build: Builder): Expression =>
+export const buildFirstHost = (circuit: CircuitDeclaration, build: Builder): Expression =>
   build.forObject({
     valueName: "name",
-    collection: firstName(circuit, build),
+    collection: buildFirstHostName(circuit, build),
     key: build.path("name"),
-    value: build.index(hostsOf(circuit, build), build.path("name")),
+    value: build.index(buildHostsReference(circuit, build), build.path("name")),
   });

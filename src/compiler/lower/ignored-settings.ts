@@ -13,14 +13,14 @@ export function withIgnoredSettings(
   lifecycle: Block | undefined,
   schema: BlockSchema,
 ): Block | undefined {
-  const ignoreChanges = attributeOf(lifecycle, "ignore_changes")?.expression;
+  const ignoreChanges = findAttribute(lifecycle, "ignore_changes")?.expression;
   if (ignoreChanges === undefined || schema.blocks.drift === undefined) return drift;
   // To an engine a write-only setting never has a change that could be ignored.
   const names = ownableSettings(schema).filter(
     (name) => isIgnored(name, ignoreChanges) && schema.attributes[name]!.writeOnly === undefined,
   );
   if (names.length === 0) return drift;
-  const own = attributeOf(drift, "ignore");
+  const own = findAttribute(drift, "ignore");
   const build = buildAt(own?.expression ?? ignoreChanges);
   const added = build.tuple(names.map(build.string));
   const ignore =
@@ -31,14 +31,14 @@ export function withIgnoredSettings(
   return build.block("drift", [...others, build.attribute("ignore", ignore)]);
 }
 
-const attributeOf = (block: Block | undefined, name: string): Attribute | undefined =>
+const findAttribute = (block: Block | undefined, name: string): Attribute | undefined =>
   block?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name);
 
-const isWord = (expression: Expression, word: string): boolean =>
+const isBareName = (expression: Expression, word: string): boolean =>
   expression.kind === "variable" && expression.name === word;
 
 /** Whether the whole setting is ignored, and not just an element of it. */
 const isIgnored = (name: string, ignoreChanges: Expression): boolean =>
   ignoreChanges.kind === "tuple"
-    ? ignoreChanges.items.some((item) => isWord(item, name))
-    : isWord(ignoreChanges, "all");
+    ? ignoreChanges.items.some((item) => isBareName(item, name))
+    : isBareName(ignoreChanges, "all");

@@ -12,45 +12,46 @@ import { type Builder, buildAt } from "./build.ts";
 import { resolveExpression } from "./resolve.ts";
 import type { Scope } from "./scope.ts";
 
-const setting = "removed_later";
+const settingName = "removed_later";
 
 /** Variables of the generated expressions: no user can choose these names. */
-const ownKey = "conn3x_key";
-const ownValue = "conn3x_value";
-const ownName = "conn3x_name";
+const keyVariable = "conn3x_key";
+const valueVariable = "conn3x_value";
+const nameVariable = "conn3x_name";
 
-const gone: readonly unknown[] = ["absent", "purged"];
+const removedStates: readonly unknown[] = ["absent", "purged"];
 
 /**
  * @param scope of the step's own settings
  * @returns undefined where there is nothing of the kind
  */
-export function laterRemovals(
+export function buildLaterRemovals(
   step: StepDeclaration,
   scope: Scope,
   circuit: CircuitDeclaration,
 ): Attribute | undefined {
-  if (step.kind?.schema.attributes[setting] === undefined || step.settings === undefined) return undefined;
+  if (step.kind?.schema.attributes[settingName] === undefined || step.settings === undefined)
+    return undefined;
   const build = buildAt(step.settings);
   const from = circuit.steps.indexOf(step) + (step.forEach === undefined ? 1 : 0);
   const lists = circuit.steps
     .slice(from)
-    .flatMap((other) => (other.runOn === undefined ? (removedBy(other, scope, build) ?? []) : []));
+    .flatMap((other) => (other.runOn === undefined ? (buildRemovedNames(other, scope, build) ?? []) : []));
   if (lists.length === 0) return undefined;
-  return build.attribute(setting, build.call("flatten", build.tuple(lists)));
+  return build.attribute(settingName, build.call("flatten", build.tuple(lists)));
 }
 
-const argument = ({ settings }: StepDeclaration, name: string): Expression | undefined =>
+const findArgument = ({ settings }: StepDeclaration, name: string): Expression | undefined =>
   settings?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name)
     ?.expression;
 
 /** A list of the names that a step removes on the same host; undefined for one that removes none. */
-function removedBy(other: StepDeclaration, scope: Scope, build: Builder): Expression | undefined {
-  const state = other.kind?.schema.attributes[setting] && argument(other, "state");
+function buildRemovedNames(other: StepDeclaration, scope: Scope, build: Builder): Expression | undefined {
+  const state = other.kind?.schema.attributes[settingName] && findArgument(other, "state");
   if (state === undefined) return undefined;
   const text = literalString(state);
-  if (text !== undefined && !gone.includes(text)) return undefined;
-  const [name, names] = [argument(other, "name"), argument(other, "names")];
+  if (text !== undefined && !removedStates.includes(text)) return undefined;
+  const [name, names] = [findArgument(other, "name"), findArgument(other, "names")];
   const list = names ?? (name && build.tuple([name]));
   if (list === undefined) return undefined;
   const problems: unknown[] = [];
@@ -58,33 +59,36 @@ function removedBy(other: StepDeclaration, scope: Scope, build: Builder): Expres
   const each =
     forEach === undefined
       ? { key: scope.hostName, value: scope.host }
-      : { key: (at: Builder) => at.path(ownKey), value: (at: Builder) => at.path(ownValue) };
+      : { key: (at: Builder) => at.path(keyVariable), value: (at: Builder) => at.path(valueVariable) };
   const resolve = (expression: Expression) =>
     resolveExpression(expression, { ...scope, where: `step "${other.name}"`, each }, (problem) =>
       problems.push(problem),
     );
-  const isGone =
+  const stateConditions =
     text === undefined
       ? [
           build.call(
             "contains",
-            build.tuple(gone.map((word) => build.string(String(word)))),
+            build.tuple(removedStates.map((word) => build.string(String(word)))),
             build.call("coalesce", resolve(state), build.string("present")),
           ),
         ]
       : [];
-  const conditions = [...isGone, ...(other.when === undefined ? [] : [resolve(other.when.expression)])];
+  const conditions = [
+    ...stateConditions,
+    ...(other.when === undefined ? [] : [resolve(other.when.expression)]),
+  ];
   const removed = conditions.reduce(
     (collection, condition) =>
-      build.forTuple({ valueName: ownName, collection, value: build.path(ownName), condition }),
+      build.forTuple({ valueName: nameVariable, collection, value: build.path(nameVariable), condition }),
     resolve(list),
   );
   const all =
     forEach === undefined
       ? removed
       : build.forTuple({
-          keyName: ownKey,
-          valueName: ownValue,
+          keyName: keyVariable,
+          valueName: valueVariable,
           collection: resolve(forEach),
           value: removed,
         });

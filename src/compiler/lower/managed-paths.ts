@@ -17,11 +17,11 @@ import { literalString } from "../hosts/literal.ts";
 import { hostsLocalName } from "../names.ts";
 import { type Builder, buildAt } from "./build.ts";
 import { resolveExpression } from "./resolve.ts";
-import { foreignHost, membersBefore, type Scope } from "./scope.ts";
+import { findMembersBefore, generatedHostVariable, type Scope } from "./scope.ts";
 
 /** Variables of the generated expressions: no user can choose these names. */
-const ownKey = "conn3x_key";
-const ownValue = "conn3x_value";
+const keyVariable = "conn3x_key";
+const valueVariable = "conn3x_value";
 
 /** A circuit, with the facts that its steps may refer to. */
 export interface OtherCircuit {
@@ -29,7 +29,7 @@ export interface OtherCircuit {
   readonly facts: Scope["facts"];
 }
 
-interface Surroundings {
+interface ManagedPathsContext {
   readonly circuit: CircuitDeclaration;
   readonly otherCircuits: () => readonly OtherCircuit[];
   readonly report: Report;
@@ -39,39 +39,43 @@ interface Surroundings {
  * @param scope of the step's own settings
  * @returns undefined for a step that does neither, or when there is nothing to spare
  */
-export function managedPaths(
+export function buildManagedPaths(
   step: StepDeclaration,
   scope: Scope,
-  { circuit, otherCircuits, report }: Surroundings,
+  { circuit, otherCircuits, report }: ManagedPathsContext,
 ): Attribute | undefined {
-  const search = searchOf(step);
+  const search = findScanArgument(step);
   if (search === undefined) return undefined;
   const build = buildAt(search);
-  const here = circuit.steps
+  const sameCircuit = circuit.steps
     .filter((other) => other !== step || other.forEach !== undefined)
-    .flatMap((other) => ownPaths(other, scope, build, reportedOf(step, other, report)));
-  const there = otherCircuits().flatMap((other) => foreignPaths(other, scope, build));
-  const single = here.filter(({ form }) => form === "one").map(({ expression }) => expression);
-  const lists = [...here, ...there].filter(({ form }) => form === "list").map(({ expression }) => expression);
+    .flatMap((other) =>
+      collectSameCircuitPaths(other, scope, build, createPathReporter(step, other, report)),
+    );
+  const fromOtherCircuits = otherCircuits().flatMap((other) => collectOtherCircuitPaths(other, scope, build));
+  const single = sameCircuit.filter(({ form }) => form === "one").map(({ expression }) => expression);
+  const lists = [...sameCircuit, ...fromOtherCircuits]
+    .filter(({ form }) => form === "list")
+    .map(({ expression }) => expression);
   const all = [...(single.length > 0 ? [build.tuple(single)] : []), ...lists];
   if (all.length === 0) return undefined;
   return build.attribute("managed", all.length === 1 ? all[0]! : build.call("concat", ...all));
 }
 
-interface Paths {
+interface PathExpression {
   /** Whether the expression is a path, or a list of them. */
   readonly form: "one" | "list";
   readonly expression: Expression;
 }
 
 /** The first argument for which a directory is searched, unless it is `false` or the kind has none. */
-function searchOf(step: StepDeclaration): Attribute | undefined {
+function findScanArgument(step: StepDeclaration): Attribute | undefined {
   if (step.kind?.schema.attributes.managed === undefined) return undefined;
-  return possible(step, "purge") ?? possible(step, "recurse");
+  return findPossiblyTrueArgument(step, "purge") ?? findPossiblyTrueArgument(step, "recurse");
 }
 
 /** An argument that may be true. */
-function possible({ settings }: StepDeclaration, name: string): Attribute | undefined {
+function findPossiblyTrueArgument({ settings }: StepDeclaration, name: string): Attribute | undefined {
   const found = settings?.body.items.find(
     (item): item is Attribute => item.kind === "attribute" && item.name === name,
   );
@@ -80,35 +84,40 @@ function possible({ settings }: StepDeclaration, name: string): Attribute | unde
 }
 
 /** The paths on the host that a step's kind declares, in terms of the step. */
-function occupiedPaths(step: StepDeclaration): readonly Expression[] {
+function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
   const { kind, settings } = step;
   if (kind === undefined || settings === undefined) return [];
   const build = buildAt(settings.header);
   const written = new Map(
     settings.body.items.flatMap((item) => (item.kind === "attribute" ? [[item.name, item.expression]] : [])),
   );
-  const named = Object.entries(kind.schema.attributes).flatMap(([name, { occupies, default: standard }]) => {
-    const path = written.get(name) ?? (typeof standard === "string" ? build.string(standard) : undefined);
-    return occupies === undefined || path === undefined ? [] : marked(step, occupies, path, build);
-  });
+  const named = Object.entries(kind.schema.attributes).flatMap(
+    ([name, { occupies, default: defaultValue }]) => {
+      const path =
+        written.get(name) ?? (typeof defaultValue === "string" ? build.string(defaultValue) : undefined);
+      return occupies === undefined || path === undefined
+        ? []
+        : encodeManagedPath(step, occupies, path, build);
+    },
+  );
   const derived = (kind.schema.paths ?? []).flatMap((declared) => {
     const pieces = fillPath(kind.schema, declared, (name) => written.get(name));
     if (pieces === undefined) return [];
     const texts = pieces.map((piece) => (typeof piece === "string" ? piece : literalString(piece)));
     if (!texts.includes(undefined))
-      return marked(step, declared.occupies, build.string(texts.join("")), build);
+      return encodeManagedPath(step, declared.occupies, build.string(texts.join("")), build);
     // A setting may turn out to be null, which no template takes.
     const otherwise = fillPath(kind.schema, declared, (name) =>
       kind.schema.attributes[name]?.required ? written.get(name) : null,
     );
     const path = build.call("try", build.template(...pieces), build.template(...(otherwise ?? [])));
-    return marked(step, declared.occupies, path, build);
+    return encodeManagedPath(step, declared.occupies, path, build);
   });
   return [...named, ...derived];
 }
 
 /** A directory that sets what is in it as well is marked by a slash at its end; one that its step fills is named twice. */
-function marked(
+function encodeManagedPath(
   step: StepDeclaration,
   occupies: Occupies,
   path: Expression,
@@ -116,7 +125,8 @@ function marked(
 ): readonly Expression[] {
   if (occupies(() => undefined)?.fills) return [path, withSuffix(path, allBelow, build)];
   const recurses =
-    step.kind?.schema.attributes.managed !== undefined && possible(step, "recurse") !== undefined;
+    step.kind?.schema.attributes.managed !== undefined &&
+    findPossiblyTrueArgument(step, "recurse") !== undefined;
   return [recurses ? withSuffix(path, "/", build) : path];
 }
 
@@ -126,71 +136,86 @@ function withSuffix(path: Expression, suffix: string, build: Builder): Expressio
 }
 
 /** Paths of a step of the same circuit on the same host; on any host for a step with `run_on`. */
-function ownPaths(
+function collectSameCircuitPaths(
   other: StepDeclaration,
   scope: Scope,
   build: Builder,
   report: (scope: Scope) => Report,
-): readonly Paths[] {
-  const isElsewhere = other.runOn !== undefined;
-  const view = { ...(isElsewhere ? onAnyHost(scope) : scope), where: `step "${other.name}"` };
-  const found = pathsIn(other, view, build, report(view));
-  return isElsewhere ? found.map((paths) => forHosts(scope.circuit, paths, build)) : found;
+): readonly PathExpression[] {
+  const isDelegated = other.runOn !== undefined;
+  const pathScope = { ...(isDelegated ? withHostVariable(scope) : scope), where: `step "${other.name}"` };
+  const found = resolveStepPaths(other, pathScope, build, report(pathScope));
+  return isDelegated ? found.map((paths) => repeatForHosts(scope.circuit, paths, build)) : found;
 }
 
 /** Paths of the steps of another circuit, if that has the same host. */
-function foreignPaths({ circuit, facts }: OtherCircuit, scope: Scope, build: Builder): readonly Paths[] {
+function collectOtherCircuitPaths(
+  { circuit, facts }: OtherCircuit,
+  scope: Scope,
+  build: Builder,
+): readonly PathExpression[] {
   const isSameHost = build.equal(
-    build.path(foreignHost, "address"),
+    build.path(generatedHostVariable, "address"),
     build.attributeOf(scope.host(build), "address"),
   );
   return circuit.steps.flatMap((step) => {
-    const earlier = membersBefore(step, circuit);
-    const view = { ...onAnyHost(scope), circuit, facts, ...earlier, where: `step "${step.name}"` };
+    const earlier = findMembersBefore(step, circuit);
+    const pathScope = {
+      ...withHostVariable(scope),
+      circuit,
+      facts,
+      ...earlier,
+      where: `step "${step.name}"`,
+    };
     // Errors in it are reported where it is compiled.
-    const found = pathsIn(step, view, build, () => undefined);
-    return found.map((paths) => forHosts(circuit, paths, build, isSameHost));
+    const found = resolveStepPaths(step, pathScope, build, () => undefined);
+    return found.map((paths) => repeatForHosts(circuit, paths, build, isSameHost));
   });
 }
 
-const onAnyHost = (scope: Scope): Scope => ({
+const withHostVariable = (scope: Scope): Scope => ({
   ...scope,
-  carrier: foreignHost,
-  host: (build) => build.path(foreignHost),
-  hostName: (build) => build.path(foreignHost, "name"),
+  carrier: generatedHostVariable,
+  host: (build) => build.path(generatedHostVariable),
+  hostName: (build) => build.path(generatedHostVariable, "name"),
 });
 
 /** A step's paths on the host of `view`. */
-function pathsIn(step: StepDeclaration, view: Scope, build: Builder, report: Report): readonly Paths[] {
+function resolveStepPaths(
+  step: StepDeclaration,
+  pathScope: Scope,
+  build: Builder,
+  report: Report,
+): readonly PathExpression[] {
   const { forEach } = step;
   if (forEach === undefined) {
-    const each = { key: view.hostName, value: view.host };
-    return occupiedPaths(step).map((path) => ({
+    const each = { key: pathScope.hostName, value: pathScope.host };
+    return listOccupiedPaths(step).map((path) => ({
       form: "one",
-      expression: resolveExpression(path, { ...view, each }, report),
+      expression: resolveExpression(path, { ...pathScope, each }, report),
     }));
   }
-  const each = { key: (at: Builder) => at.path(ownKey), value: (at: Builder) => at.path(ownValue) };
-  return occupiedPaths(step).map((path) => ({
+  const each = { key: (at: Builder) => at.path(keyVariable), value: (at: Builder) => at.path(valueVariable) };
+  return listOccupiedPaths(step).map((path) => ({
     form: "list",
     expression: build.forTuple({
-      keyName: ownKey,
-      valueName: ownValue,
-      collection: resolveExpression(forEach, { ...view, each }, report),
-      value: resolveExpression(path, { ...view, each }, report),
+      keyName: keyVariable,
+      valueName: valueVariable,
+      collection: resolveExpression(forEach, { ...pathScope, each }, report),
+      value: resolveExpression(path, { ...pathScope, each }, report),
     }),
   }));
 }
 
 /** The paths for each host of a circuit. */
-function forHosts(
+function repeatForHosts(
   circuit: CircuitDeclaration,
-  { form, expression }: Paths,
+  { form, expression }: PathExpression,
   build: Builder,
   condition?: Expression,
-): Paths {
+): PathExpression {
   const all = build.forTuple({
-    valueName: foreignHost,
+    valueName: generatedHostVariable,
     collection: build.path("local", hostsLocalName(circuit.name)),
     value: expression,
     ...(condition && { condition }),
@@ -202,23 +227,23 @@ function forHosts(
  * Errors in the path of another step are reported where that is compiled. Only what is valid there and not here is
  * reported here: a reference to a step that does not come before this one.
  */
-const reportedOf =
+const createPathReporter =
   (step: StepDeclaration, other: StepDeclaration, report: Report) =>
-  (view: Scope): Report =>
+  (pathScope: Scope): Report =>
   () => {
-    const earlier = membersBefore(other, view.circuit);
+    const earlier = findMembersBefore(other, pathScope.circuit);
     const own: unknown[] = [];
-    for (const path of occupiedPaths(other)) {
-      const each = { key: view.hostName, value: view.host };
-      resolveExpression(path, { ...view, ...earlier, each }, (problem) => own.push(problem));
+    for (const path of listOccupiedPaths(other)) {
+      const each = { key: pathScope.hostName, value: pathScope.host };
+      resolveExpression(path, { ...pathScope, ...earlier, each }, (problem) => own.push(problem));
     }
     if (own.length > 0) return;
     report(
       errorDiagnostic(
         "unknown-managed-paths",
         `Step "${step.name}" cannot determine the path of step "${other.name}"`,
-        `Step "${step.name}" ${possible(step, "purge") === undefined ? "manages the contents of a directory" : "purges a directory"} and must exclude the paths that other steps manage. However, the path of "${other.name}" refers to a step that does not run before "${step.name}". Move "${step.name}" after the steps that the path refers to.`,
-        { range: searchOf(step)! },
+        `Step "${step.name}" ${findPossiblyTrueArgument(step, "purge") === undefined ? "manages the contents of a directory" : "purges a directory"} and must exclude the paths that other steps manage. However, the path of "${other.name}" refers to a step that does not run before "${step.name}". Move "${step.name}" after the steps that the path refers to.`,
+        { range: findScanArgument(step)! },
       ),
     );
   };

@@ -10,7 +10,7 @@ const circuit = (name: string, ...members: string[]): string =>
   `circuit "${name}" {\nhosts = { h = "h" }\n${members.join("")}}\n`;
 
 /** `member: what it waits for`, in the order of the resources. */
-function waits(text: string): readonly string[] {
+function listDependencies(text: string): readonly string[] {
   const compiled = compileFiles([new SourceFile("main.circuit.hcl", text)], { directory: ".", kinds });
   expect(compiled.diagnostics).toEqual([]);
   const short = (address: string) => address.split("__")[1];
@@ -25,13 +25,13 @@ test("C6: handlers run before the first step that waits for them, as they are wr
     step("c", "depends_on = [handler.y]"),
     ...["x", "y", "z"].map((name) => handler(name)),
   );
-  expect(waits(text)).toEqual(["a: ", "b: z,y", "c: b,y", "x: c", "y: a", "z: a,y"]);
+  expect(listDependencies(text)).toEqual(["a: ", "b: z,y", "c: b,y", "x: c", "y: a", "z: a,y"]);
 });
 
 test("a circuit that waits for another one waits for the step after its last handler", () => {
   const members = [step("a", "notify = [handler.x]"), step("b", "depends_on = [handler.x]"), handler("x")];
   const text = circuit("c", ...members) + circuit("d", "depends_on = [circuit.c]\n", step("next"));
-  expect(waits(text).at(-1)).toBe("next: b");
+  expect(listDependencies(text).at(-1)).toBe("next: b");
 });
 
 const notifying = step("a", "notify = [handler.reload]");

@@ -8,11 +8,11 @@ import {
   type CallDeclaration,
   type CircuitDeclaration,
   type HandlerDeclaration,
+  listStepsAndCalls,
   type StepDeclaration,
   type StepOrCall,
-  stepsAndCalls,
 } from "../declare/declaration.ts";
-import { referencePath } from "../declare/reference-list.ts";
+import { getReferencePath } from "../declare/reference-list.ts";
 
 export type OrderedMember =
   | { readonly role: "step"; readonly member: StepDeclaration }
@@ -23,10 +23,10 @@ export type OrderedMember =
  * Steps and modules run as they are written. A handler runs right before the first that names it in `depends_on`, otherwise
  * after the last; handlers at the same position run as they are written.
  */
-export function memberOrder(circuit: CircuitDeclaration): readonly OrderedMember[] {
+export function orderMembers(circuit: CircuitDeclaration): readonly OrderedMember[] {
   const { handlers } = circuit;
-  const steps = stepsAndCalls(circuit);
-  const waiting = firstWaiting(steps);
+  const steps = listStepsAndCalls(circuit);
+  const waiting = findFirstDependents(steps);
   const handlersBefore = (step: StepOrCall | undefined): OrderedMember[] =>
     handlers.filter(({ name }) => waiting.get(name) === step).map((member) => ({ role: "handler", member }));
   return [
@@ -39,11 +39,11 @@ export function memberOrder(circuit: CircuitDeclaration): readonly OrderedMember
 }
 
 /** By the name of a handler, the first step that waits for it. */
-function firstWaiting(steps: readonly StepOrCall[]): ReadonlyMap<string, StepOrCall> {
+function findFirstDependents(steps: readonly StepOrCall[]): ReadonlyMap<string, StepOrCall> {
   const waiting = new Map<string, StepOrCall>();
   for (const step of steps) {
     for (const item of step.dependsOn) {
-      const [root, name] = referencePath(item)!;
+      const [root, name] = getReferencePath(item)!;
       if (root === "handler" && name !== undefined && !waiting.has(name)) waiting.set(name, step);
     }
   }
@@ -52,8 +52,8 @@ function firstWaiting(steps: readonly StepOrCall[]): ReadonlyMap<string, StepOrC
 
 /** Reports notifications of handlers that have run by then: they would be lost. */
 export function checkLateNotifications(circuit: CircuitDeclaration, report: Report): void {
-  const steps = stepsAndCalls(circuit);
-  for (const [name, waiting] of firstWaiting(steps)) {
+  const steps = listStepsAndCalls(circuit);
+  for (const [name, waiting] of findFirstDependents(steps)) {
     if (!circuit.handlers.some((handler) => handler.name === name)) continue;
     for (const step of steps.slice(steps.indexOf(waiting))) {
       const range = step.notify.find(({ handler }) => handler === name)?.range;

@@ -5,32 +5,38 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block, Body, Expression } from "../../lang/hcl/tree.ts";
-import { withinCaller } from "../calls/interface.ts";
+import { combineWithCallerCondition } from "../calls/interface.ts";
 import { checkSettings } from "../check/settings.ts";
 import {
-  annotationsOf,
   type CircuitDeclaration,
+  getAnnotations,
   type HandlerDeclaration,
   type KindDeclaration,
   type StepDeclaration,
   type StepOrCall,
 } from "../declare/declaration.ts";
 import { checkDrift } from "../declare/drift.ts";
-import { runOnLogin } from "../declare/run-on.ts";
+import { resolveRunOn } from "../declare/run-on.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { literalKeys } from "../hosts/literal.ts";
-import { hostLogin, type LoginHost, loginBlock } from "../hosts/login.ts";
+import { buildLoginBlock, circuitHostTarget, type LoginTarget } from "../hosts/login.ts";
 import type { CircuitSecrets } from "../hosts/secrets.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
 import { hostsLocalName, resourceName } from "../names.ts";
 import { buildAt } from "./build.ts";
-import { firstHost } from "./host-order.ts";
+import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
-import { laterRemovals } from "./later-removals.ts";
-import { managedPaths, type OtherCircuit } from "./managed-paths.ts";
+import { buildLaterRemovals } from "./later-removals.ts";
+import { buildManagedPaths, type OtherCircuit } from "./managed-paths.ts";
 import { resolveBody, resolveExpression } from "./resolve.ts";
-import { byName, forEachScope, hostScope, pairScope, type Scope } from "./scope.ts";
-import { handlerCondition, triggerEntry } from "./triggers.ts";
+import {
+  createForEachScope,
+  createHostKeyScope,
+  createHostScope,
+  indexEarlierMembers,
+  type Scope,
+} from "./scope.ts";
+import { buildHandlerCondition, buildTriggerEntry } from "./triggers.ts";
 
 export interface LoweringContext {
   readonly circuit: CircuitDeclaration;
@@ -71,8 +77,8 @@ export function lowerStep(
   const { kind, settings } = step;
   if (kind === undefined || settings === undefined) return undefined;
   const { circuit, hosts, report } = context;
-  const setting = settingIn(context, `step "${step.name}"`, position);
-  const scope = step.forEach === undefined ? hostScope(setting) : pairScope(setting);
+  const setting = createScopeBase(context, `step "${step.name}"`, position);
+  const scope = step.forEach === undefined ? createHostScope(setting) : createHostKeyScope(setting);
   const written = withOnRemove(settings.body, step, kind, report);
   const body = checkSettings(written, kind.schema, { what: kind.name, block: settings, elsewhere }, report);
   const drift = withIgnoredSettings(
@@ -81,60 +87,77 @@ export function lowerStep(
     kind.schema,
   );
   const host =
-    step.runOn === undefined ? hostLogin(hosts, scope.host) : runOnLogin(step.runOn, hosts, scope, report);
-  const resolved = resolveBody(withOwnSettings(body, conditionOf(step, circuit), drift), scope, report);
-  const meaning = (written: Expression | undefined) => written && resolveExpression(written, scope, report);
+    step.runOn === undefined
+      ? circuitHostTarget(hosts, scope.host)
+      : resolveRunOn(step.runOn, hosts, scope, report);
+  const resolved = resolveBody(
+    withStepSettings(body, buildStepCondition(step, circuit), drift),
+    scope,
+    report,
+  );
+  const resolveOptional = (written: Expression | undefined) =>
+    written && resolveExpression(written, scope, report);
   return {
-    ...identity(circuit, step, kind, {
+    ...buildResourceIdentity(circuit, step, kind, {
       role: "step",
       ownKeys: step.forEach !== undefined,
       literalKeys: step.forEach && literalKeys(step.forEach),
       runOnce: step.runOnce,
-      runOn: meaning(step.runOn),
+      runOn: resolveOptional(step.runOn),
       retries: step.retries && {
-        attempts: meaning(step.retries.attempts),
-        interval: meaning(step.retries.interval),
+        attempts: resolveOptional(step.retries.attempts),
+        interval: resolveOptional(step.retries.interval),
       },
-      ignoreErrors: meaning(step.ignoreErrors),
+      ignoreErrors: resolveOptional(step.ignoreErrors),
       ...(step.tags.length === 0 ? {} : { tags: step.tags }),
     }),
-    forEach: instancesOf(step, setting, context),
-    body: withLogin(withOthers(resolved, step, scope, context), step, host, scope, context),
+    forEach: buildForEach(step, setting, context),
+    body: withLogin(withCrossStepArgument(resolved, step, scope, context), step, host, scope, context),
     dependsOn: position.dependsOn,
     lifecycle: step.lifecycle === undefined ? undefined : resolveBody(step.lifecycle.body, scope, report),
   };
 }
 
 /** The step's `when`, before names are resolved. In a called circuit every step has one: the caller may. */
-function conditionOf(
+function buildStepCondition(
   { when, nameRange }: StepDeclaration,
   { isCalled }: CircuitDeclaration,
 ): Attribute | undefined {
   if (!isCalled) return when;
   const build = buildAt(when?.expression ?? nameRange);
-  return build.attribute("when", withinCaller(when?.expression, build.path("host", "name"), build));
+  return build.attribute(
+    "when",
+    combineWithCallerCondition(when?.expression, build.path("host", "name"), build),
+  );
 }
 
 /** An argument about other steps: the paths that a purge spares, the packages that go later. */
-function withOthers(body: Body, step: StepDeclaration, scope: Scope, context: LoweringContext): Body {
-  const found = managedPaths(step, scope, context) ?? laterRemovals(step, scope, context.circuit);
+function withCrossStepArgument(
+  body: Body,
+  step: StepDeclaration,
+  scope: Scope,
+  context: LoweringContext,
+): Body {
+  const found = buildManagedPaths(step, scope, context) ?? buildLaterRemovals(step, scope, context.circuit);
   return found === undefined ? body : withAttribute(body, found);
 }
 
 /** The `for_each` of a step: its hosts, or its hosts and keys. */
-function instancesOf(
+function buildForEach(
   step: StepDeclaration,
-  setting: ReturnType<typeof settingIn>,
+  setting: ReturnType<typeof createScopeBase>,
   { circuit, report }: LoweringContext,
 ): Expression {
   const build = buildAt(step.nameRange);
-  const hosts = step.runOnce ? firstHost(circuit, build) : build.path("local", hostsLocalName(circuit.name));
+  const hosts = step.runOnce
+    ? buildFirstHost(circuit, build)
+    : build.path("local", hostsLocalName(circuit.name));
   if (step.forEach === undefined) return hosts;
-  return pairs(hosts, resolveExpression(step.forEach, forEachScope(setting), report));
+  return buildHostKeyPairs(hosts, resolveExpression(step.forEach, createForEachScope(setting), report));
 }
 
 /** Settings outside of the kind's block that become arguments and blocks of the resource. */
-function withOwnSettings(body: Body, when: Attribute | undefined, drift: Block | undefined): Body {
+function withStepSettings(body: Body, when: Attribute | undefined, drift: Block | undefined): Body {
   return {
     ...body,
     items: [...(when === undefined ? [] : [when]), ...body.items, ...(drift === undefined ? [] : [drift])],
@@ -151,35 +174,36 @@ export function lowerHandler(
   const { kind, settings } = handler;
   if (kind === undefined || settings === undefined) return undefined;
   const { circuit, hosts, report } = context;
-  const scope = hostScope(settingIn(context, `handler "${handler.name}"`, position));
+  const scope = createHostScope(createScopeBase(context, `handler "${handler.name}"`, position));
   const advice = { ...elsewhere, triggers: "A handler is triggered by the steps that notify it." };
   const setting = { what: kind.name, block: settings, elsewhere: advice };
   const written = checkSettings(settings.body, kind.schema, setting, report);
   const build = buildAt(handler.nameRange);
   const triggers = build.attribute(
     "triggers",
-    build.tuple(notifying.flatMap((step) => triggerEntry(circuit, step, handler) ?? [])),
+    build.tuple(notifying.flatMap((step) => buildTriggerEntry(circuit, step, handler) ?? [])),
   );
   const resolved = withAttribute(resolveBody(written, scope, report), triggers);
-  const condition = handlerCondition(circuit, notifying, handler);
-  const body = condition === undefined ? resolved : withFirst(resolved, build.attribute("when", condition));
+  const condition = buildHandlerCondition(circuit, notifying, handler);
+  const body =
+    condition === undefined ? resolved : prependAttribute(resolved, build.attribute("when", condition));
   return {
-    ...identity(circuit, handler, kind, { role: "handler", ownKeys: false }),
+    ...buildResourceIdentity(circuit, handler, kind, { role: "handler", ownKeys: false }),
     forEach: build.path("local", hostsLocalName(circuit.name)),
-    body: withLogin(body, handler, hostLogin(hosts, scope.host), scope, context),
+    body: withLogin(body, handler, circuitHostTarget(hosts, scope.host), scope, context),
     dependsOn: position.dependsOn,
     lifecycle: undefined,
   };
 }
 
-const settingIn = ({ circuit, facts }: LoweringContext, where: string, position: MemberPosition) => ({
+const createScopeBase = ({ circuit, facts }: LoweringContext, where: string, position: MemberPosition) => ({
   circuit,
   facts,
   where,
-  ...byName(position.earlier),
+  ...indexEarlierMembers(position.earlier),
 });
 
-function identity(
+function buildResourceIdentity(
   circuit: CircuitDeclaration,
   member: StepDeclaration | HandlerDeclaration,
   kind: KindDeclaration,
@@ -195,7 +219,7 @@ function identity(
       circuit: circuit.name,
       member: member.name,
       kind: kind.name,
-      ...annotationsOf(member),
+      ...getAnnotations(member),
       ...origin,
     },
     range: member.block.header,
@@ -203,7 +227,7 @@ function identity(
 }
 
 /** `HOST/KEY` → `{ host, key, value }`, for each host and key of the step's own `for_each`. */
-function pairs(hosts: Expression, own: Expression): Expression {
+function buildHostKeyPairs(hosts: Expression, own: Expression): Expression {
   const build = buildAt(own);
   const perHost = build.forObject({
     keyName: "key",
@@ -220,18 +244,18 @@ function withOnRemove(body: Body, step: StepDeclaration, kind: KindDeclaration, 
   const { onRemove } = step;
   if (onRemove === undefined) return body;
   if (!Object.hasOwn(kind.schema.attributes, onRemove.name)) {
-    report(nothingToRemove(onRemove, kind));
+    report(unsupportedOnRemoveError(onRemove, kind));
     return body;
   }
   for (const item of body.items) {
     if (item.kind !== "attribute" || item.name !== onRemove.name) continue;
-    report(givenTwice(item));
+    report(duplicateOnRemoveError(item));
     return body;
   }
   return withAttribute(body, onRemove);
 }
 
-const withFirst = (body: Body, attribute: Attribute): Body => ({
+const prependAttribute = (body: Body, attribute: Attribute): Body => ({
   ...body,
   items: [attribute, ...body.items],
 });
@@ -245,18 +269,18 @@ function withAttribute(body: Body, attribute: Attribute): Body {
 function withLogin(
   body: Body,
   member: StepDeclaration | HandlerDeclaration,
-  host: LoginHost,
+  host: LoginTarget,
   scope: Scope,
   { circuit, secrets, report }: LoweringContext,
 ): Body {
   const origin = member.ssh?.range ?? circuit.ssh?.range ?? member.nameRange;
   const sources = { member: member.ssh, host, circuit: circuit.ssh };
   const entry = secrets.entry(member, sources, scope, buildAt(origin));
-  const login: Block = loginBlock(sources, entry, scope, origin, report);
+  const login: Block = buildLoginBlock(sources, entry, scope, origin, report);
   return { ...body, items: [...body.items, login] };
 }
 
-const nothingToRemove = (onRemove: Attribute, kind: KindDeclaration): Diagnostic =>
+const unsupportedOnRemoveError = (onRemove: Attribute, kind: KindDeclaration): Diagnostic =>
   errorDiagnostic(
     "unsupported-on-remove",
     `"on_remove" is not supported for "${kind.name}"`,
@@ -264,7 +288,7 @@ const nothingToRemove = (onRemove: Attribute, kind: KindDeclaration): Diagnostic
     { range: onRemove.nameRange },
   );
 
-const givenTwice = (second: Attribute): Diagnostic =>
+const duplicateOnRemoveError = (second: Attribute): Diagnostic =>
   errorDiagnostic(
     "duplicate-setting",
     'Duplicate setting "on_remove"',

@@ -5,7 +5,7 @@ import { kinds } from "../../resources/index.ts";
 import { formatAddress } from "../../values/address.ts";
 import { emitHcl } from "../emit/hcl.ts";
 import type { Address } from "../model.ts";
-import { embeddedOnly } from "../source/embedded-only.ts";
+import { findEmbeddedOnlyFeatures } from "../source/embedded-only.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 
 const circuit = (moved: string) => `variable "sites" {
@@ -97,7 +97,7 @@ test("plain OpenTofu is told what can be told, and who compiles what cannot", ()
     'moved { from = conn3x_directory.web__sites["old.one/b"] to = conn3x_directory.web__sites["new/b"] }',
     'moved { from = conn3x_service_action.web__reload["old.one"] to = conn3x_service_action.web__reload["new"] }',
   ]);
-  expect(embeddedOnly(configuration).map(({ detail }) => detail)).toEqual([
+  expect(findEmbeddedOnlyFeatures(configuration).map(({ detail }) => detail)).toEqual([
     expect.stringContaining('from = conn3x_directory.web__more["old.one/KEY"]'),
   ]);
 });

@@ -4,7 +4,7 @@
 import type { CircuitDeclaration, CircuitMove, HostMove, MemberName } from "../declare/declaration.ts";
 import type { Address, ModuleCall, Moved, Resource } from "../model.ts";
 import { resourceName } from "../names.ts";
-import { callHostMoves, resourceHostMoves } from "./host-moves.ts";
+import { expandHostMoveForCall, expandHostMoveForResource } from "./host-moves.ts";
 
 /**
  * For a series of names each move leads to the next one: of two moves to the same
@@ -18,27 +18,27 @@ export function lowerMoves(
   resources: readonly Resource[],
   calls: readonly ModuleCall[],
 ): readonly Moved[] {
-  const ofHosts = moves.filter((move) => move.of === "host");
+  const hostMoves = moves.filter((move) => move.of === "host");
   const next = ({ to }: HostMove, at: number): string =>
-    ofHosts.slice(at + 1).find((later) => later.to === to)?.from ?? to;
+    hostMoves.slice(at + 1).find((later) => later.to === to)?.from ?? to;
   const members = [
     ...resources.map(({ type, name, origin }) => ({ type, name, member: origin!.member })),
     ...calls.map(({ name, member }) => ({ type: "module", name, member: member!.name })),
   ];
   return [
-    ...members.flatMap((member) => renamings(formerNames(member, moves, circuit), member)),
-    ...ofHosts.flatMap((move, at) => {
+    ...members.flatMap((member) => chainRenames(listFormerNames(member, moves, circuit), member)),
+    ...hostMoves.flatMap((move, at) => {
       const renamed = { hosts: { from: move.from, to: next(move, at) }, range: move.block.header };
       return [
-        ...resources.flatMap((resource) => resourceHostMoves(renamed, resource)),
-        ...calls.flatMap((call) => callHostMoves(renamed, call)),
+        ...resources.flatMap((resource) => expandHostMoveForResource(renamed, resource)),
+        ...calls.flatMap((call) => expandHostMoveForCall(renamed, call)),
       ];
     }),
   ];
 }
 
 /** A member with what it compiles to. */
-interface Compiled {
+interface CompiledMember {
   /** A resource type, or `module`. */
   readonly type: string;
   readonly name: string;
@@ -52,42 +52,45 @@ interface FormerName {
 }
 
 /** Every former name of the circuit combined with every former name of the member. */
-function formerNames(
-  { type, member }: Compiled,
+function listFormerNames(
+  { type, member }: CompiledMember,
   moves: readonly CircuitMove[],
   circuit: CircuitDeclaration,
 ): readonly FormerName[] {
-  const ofCircuit = moves.filter((move) => move.of === "circuit");
+  const circuitRenames = moves.filter((move) => move.of === "circuit");
   // A step that is renamed keeps its kind: another kind makes another object.
-  const ofMember = moves.filter(
-    (move) => move.of === "member" && move.to.name === member && typeOf(move.to, circuit) === type,
+  const memberRenames = moves.filter(
+    (move) => move.of === "member" && move.to.name === member && getResourceType(move.to, circuit) === type,
   );
   const names = (own: string, range: Moved["range"] | undefined): FormerName[] =>
-    [...ofMember, undefined].flatMap((move) => {
+    [...memberRenames, undefined].flatMap((move) => {
       const written = range ?? move?.block.header;
       const name = move?.of === "member" ? move.from.name : member;
       return written === undefined ? [] : [{ name: resourceName(own, name), range: written }];
     });
   return [
-    ...ofCircuit.flatMap((move) => names(move.from, move.block.header)),
+    ...circuitRenames.flatMap((move) => names(move.from, move.block.header)),
     ...names(circuit.name, undefined),
   ];
 }
 
-function typeOf({ role, name }: MemberName, { steps, handlers }: CircuitDeclaration): string | undefined {
+function getResourceType(
+  { role, name }: MemberName,
+  { steps, handlers }: CircuitDeclaration,
+): string | undefined {
   if (role === "module") return role;
   const members = role === "step" ? steps : handlers;
   return members.find((member) => member.name === name)?.kind?.type;
 }
 
-const renamings = (former: readonly FormerName[], { type, name }: Compiled): readonly Moved[] =>
+const chainRenames = (former: readonly FormerName[], { type, name }: CompiledMember): readonly Moved[] =>
   former.map(({ name: from, range }, at) => ({
-    from: address(type, from),
-    to: address(type, former[at + 1]?.name ?? name),
+    from: toAddress(type, from),
+    to: toAddress(type, former[at + 1]?.name ?? name),
     range,
   }));
 
-const address = (type: string, name: string): Address =>
+const toAddress = (type: string, name: string): Address =>
   type === "module"
     ? { modules: [{ name, key: undefined }], resource: undefined }
     : { modules: [], resource: { type, name, key: undefined } };

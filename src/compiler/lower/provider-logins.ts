@@ -8,7 +8,7 @@ import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { buildAt } from "./build.ts";
 
 /** @param maps expressions that each give a map of entries */
-export function circuitLogins(maps: readonly Expression[]): Expression | undefined {
+export function mergeCircuitLogins(maps: readonly Expression[]): Expression | undefined {
   const [first, second] = maps;
   return first === undefined || second === undefined ? first : buildAt(first).call("merge", ...maps);
 }
@@ -21,9 +21,9 @@ export function withCircuitLogins(
 ): readonly Block[] {
   if (logins === undefined) return providers;
   const attribute = buildAt(logins).attribute("circuit_logins", logins);
-  const main = providers.find((block) => !has(block, "alias"));
-  if (main === undefined) return [...providers, providerBlock(attribute)];
-  const own = has(main, "circuit_logins");
+  const main = providers.find((block) => !findAttribute(block, "alias"));
+  if (main === undefined) return [...providers, buildProviderBlock(attribute)];
+  const own = findAttribute(main, "circuit_logins");
   if (own !== undefined) {
     report(
       errorDiagnostic(
@@ -39,12 +39,12 @@ export function withCircuitLogins(
 }
 
 /** `provider "conn3x" { … }` */
-export function providerBlock(...items: readonly Attribute[]): Block {
+export function buildProviderBlock(...items: readonly Attribute[]): Block {
   const build = buildAt(items[0]!);
   const block = build.block("provider", items);
   const { file, start, end } = block;
   return { ...block, labels: [{ value: "conn3x", quoted: true, file, start, end }] };
 }
 
-const has = ({ body }: Block, name: string): Attribute | undefined =>
+const findAttribute = ({ body }: Block, name: string): Attribute | undefined =>
   body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name);

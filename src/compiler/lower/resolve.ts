@@ -7,39 +7,39 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { suggestion } from "../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { AttributeAccess, Body, Expression, IndexAccess } from "../../lang/hcl/tree.ts";
-import { wrongKey } from "../check/step-keys.ts";
+import { checkStepKey } from "../check/step-keys.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal.ts";
 import { resourceName } from "../names.ts";
-import { mayHave } from "../source/gaps.ts";
+import { mayHaveSkippedMember } from "../source/gaps.ts";
 import { type Builder, buildAt } from "./build.ts";
-import { type Replace, rewriteBody, rewriteExpression } from "./rewrite.ts";
-import type { Meaningless, Scope } from "./scope.ts";
-import { instancesOnHost, instanceWithKey } from "./step-instances.ts";
+import { type Replacer, rewriteBody, rewriteExpression } from "./rewrite.ts";
+import type { Scope, UnavailableName } from "./scope.ts";
+import { buildInstancesOnHost, buildInstanceWithKey } from "./step-instances.ts";
 
 /** Attributes of `host` in the language. The compiled value of a host also has login settings. */
 const hostAttributes: readonly string[] = ["name", "address", "port", "vars", "groups", "facts"];
 
 export const resolveExpression = (expression: Expression, scope: Scope, report: Report): Expression =>
-  rewriteExpression(expression, resolver(scope, report));
+  rewriteExpression(expression, createResolver(scope, report));
 
 export const resolveBody = (body: Body, scope: Scope, report: Report): Body =>
   rewriteBody(body, (expression) => resolveExpression(expression, scope, report));
 
-function resolver(scope: Scope, report: Report): Replace {
-  const replace: Replace = (node, hidden) => {
-    const root = rootOf(node);
+function createResolver(scope: Scope, report: Report): Replacer {
+  const replace: Replacer = (node, hidden) => {
+    const root = getRoot(node);
     if (root === undefined || hidden.has(root.name)) return undefined;
     const resolved = resolve(node, scope, report, (inner) => rewriteExpression(inner, replace, hidden));
     if (resolved !== undefined && root.name !== "module" && hidden.has(scope.carrier))
-      report(hiddenCarrier(root, scope.carrier));
+      report(shadowedRootError(root, scope.carrier));
     return resolved;
   };
   return replace;
 }
 
 /** The root name if the node has one of the forms that are resolved: `x`, `x.a`, `x.a[key]`, `x.a.b`. */
-function rootOf(node: Expression): { readonly name: string; readonly range: SourceRange } | undefined {
+function getRoot(node: Expression): { readonly name: string; readonly range: SourceRange } | undefined {
   const inner =
     node.kind === "index" ? node.collection : node.kind === "attributeAccess" ? node.object : node;
   const root = inner.kind === "attributeAccess" && inner !== node ? inner.object : inner;
@@ -50,7 +50,7 @@ function resolve(
   node: Expression,
   scope: Scope,
   report: Report,
-  inside: (expression: Expression) => Expression,
+  resolveInner: (expression: Expression) => Expression,
 ): Expression | undefined {
   const build = buildAt(node);
   if (node.kind === "variable") return resolveRoot(node.name, node, scope, build, report);
@@ -59,7 +59,7 @@ function resolve(
   if (object.kind === "variable" && node.kind === "attributeAccess") {
     return resolveAttribute(object.name, node, scope, build, report);
   }
-  return resolveOwnKey(object, node, scope, build, inside, report);
+  return resolveStepKey(object, node, scope, build, resolveInner, report);
 }
 
 function resolveRoot(
@@ -84,7 +84,7 @@ function resolveRoot(
     return build.broken();
   }
   if (name === "handler" || name === "circuit") {
-    report(misplaced(name, range));
+    report(notAValueError(name, range));
     return build.broken();
   }
   return undefined;
@@ -103,14 +103,14 @@ function resolveAttribute(
     case "host":
       return resolveHost(node, scope, build, report);
     case "step": {
-      const step = earlierStep(node, scope, report);
-      return step === undefined ? build.broken() : instancesOnHost(step, scope, build);
+      const step = findEarlierStep(node, scope, report);
+      return step === undefined ? build.broken() : buildInstancesOnHost(step, scope, build);
     }
     case "module":
       return resolveModule(node, scope, build, report);
     case "handler":
     case "circuit":
-      report(misplaced(root, node));
+      report(notAValueError(root, node));
       return build.broken();
     default:
       return undefined;
@@ -128,7 +128,7 @@ function resolveModule(
   if (modules === undefined) {
     const detail =
       "The module runs after the login, so its outputs are not available yet. Use a variable or a local value instead.";
-    return meaningless(
+    return reportUnavailable(
       { code: "reference-not-allowed", summary: `Module "${name}" cannot be used to log in`, detail },
       range,
       build,
@@ -157,7 +157,7 @@ function resolveEach(
   build: Builder,
   report: Report,
 ): Expression | undefined {
-  if ("summary" in scope.each) return meaningless(scope.each, node, build, report);
+  if ("summary" in scope.each) return reportUnavailable(scope.each, node, build, report);
   return node.name === "key" || node.name === "value" ? scope.each[node.name](build) : undefined;
 }
 
@@ -165,10 +165,10 @@ function resolveHost(node: AttributeAccess, scope: Scope, build: Builder, report
   if (node.name === "name") return scope.hostName(build);
   if (node.name === "facts") {
     return "summary" in scope.facts
-      ? meaningless(scope.facts, node, build, report)
+      ? reportUnavailable(scope.facts, node, build, report)
       : build.index(scope.facts(build), scope.hostName(build));
   }
-  if (node.name === "groups") return groupsOf(scope.host(build), build);
+  if (node.name === "groups") return buildGroups(scope.host(build), build);
   if (hostAttributes.includes(node.name)) return build.attributeOf(scope.host(build), node.name);
   report(
     errorDiagnostic(
@@ -182,11 +182,11 @@ function resolveHost(node: AttributeAccess, scope: Scope, build: Builder, report
 }
 
 /** Hosts of which none has groups have no such attribute. */
-const groupsOf = (host: Expression, build: Builder): Expression =>
+const buildGroups = (host: Expression, build: Builder): Expression =>
   build.call("try", build.attributeOf(host, "groups"), build.tuple([]));
 
-function meaningless(
-  { code, summary, detail }: Meaningless,
+function reportUnavailable(
+  { code, summary, detail }: UnavailableName,
   range: SourceRange,
   build: Builder,
   report: Report,
@@ -196,12 +196,12 @@ function meaningless(
 }
 
 /** One instance of a step with keys of its own: `step.tools["curl"]` or `step.tools.curl`. */
-function resolveOwnKey(
+function resolveStepKey(
   object: Expression,
   node: AttributeAccess | IndexAccess,
   scope: Scope,
   build: Builder,
-  inside: (expression: Expression) => Expression,
+  resolveInner: (expression: Expression) => Expression,
   report: Report,
 ): Expression | undefined {
   if (
@@ -213,22 +213,23 @@ function resolveOwnKey(
   }
   const step = scope.steps.get(object.name);
   if (step?.kind === undefined) return undefined;
-  const problem = wrongKey(step, node);
+  const problem = checkStepKey(step, node);
   if (problem !== undefined) {
     report(problem);
     return build.broken();
   }
   if (step.forEach === undefined) return undefined;
-  const key = node.kind === "attributeAccess" ? node.name : (literalString(node.key) ?? inside(node.key));
-  return instanceWithKey(step, key, scope, build);
+  const key =
+    node.kind === "attributeAccess" ? node.name : (literalString(node.key) ?? resolveInner(node.key));
+  return buildInstanceWithKey(step, key, scope, build);
 }
 
-function earlierStep(node: AttributeAccess, scope: Scope, report: Report): StepDeclaration | undefined {
+function findEarlierStep(node: AttributeAccess, scope: Scope, report: Report): StepDeclaration | undefined {
   const found = scope.steps.get(node.name);
   if (found !== undefined) return found;
   const exists = scope.circuit.steps.some((step) => step.name === node.name);
   const range = node.nameRange;
-  if (!exists && mayHave(scope.circuit, "step", node.name)) return undefined;
+  if (!exists && mayHaveSkippedMember(scope.circuit, "step", node.name)) return undefined;
   if (!exists) {
     report(
       errorDiagnostic(
@@ -262,7 +263,7 @@ function earlierStep(node: AttributeAccess, scope: Scope, report: Report): StepD
   return undefined;
 }
 
-const misplaced = (root: "handler" | "circuit", range: SourceRange): Diagnostic =>
+const notAValueError = (root: "handler" | "circuit", range: SourceRange): Diagnostic =>
   root === "handler"
     ? errorDiagnostic(
         "reference-not-allowed",
@@ -277,7 +278,7 @@ const misplaced = (root: "handler" | "circuit", range: SourceRange): Diagnostic 
         { range },
       );
 
-const hiddenCarrier = (
+const shadowedRootError = (
   root: { readonly name: string; readonly range: SourceRange },
   carrier: string,
 ): Diagnostic =>

@@ -23,109 +23,124 @@ import type {
  * @param hidden names that are variables of an enclosing `for` here
  * @returns the replacement, which is not searched again; undefined to go on to the parts of the expression
  */
-export type Replace = (expression: Expression, hidden: BoundNames) => Expression | undefined;
+export type Replacer = (expression: Expression, bound: BoundNames) => Expression | undefined;
 
 /** A copy of the expression with every replacement made. */
 export function rewriteExpression(
   expression: Expression,
-  replace: Replace,
-  hidden: BoundNames = noBoundNames,
+  replace: Replacer,
+  bound: BoundNames = noBoundNames,
 ): Expression {
-  const replaced = replace(expression, hidden);
+  const replaced = replace(expression, bound);
   if (replaced !== undefined) return replaced;
-  const go = (part: Expression): Expression => rewriteExpression(part, replace, hidden);
+  const rewriteChild = (part: Expression): Expression => rewriteExpression(part, replace, bound);
   switch (expression.kind) {
     case "number":
     case "keyword":
     case "variable":
       return expression;
     case "template":
-      return { ...expression, parts: rewriteParts(expression.parts, replace, hidden) };
+      return { ...expression, parts: rewriteParts(expression.parts, replace, bound) };
     case "attributeAccess":
-      return { ...expression, object: go(expression.object) };
+      return { ...expression, object: rewriteChild(expression.object) };
     case "index":
-      return { ...expression, collection: go(expression.collection), key: go(expression.key) };
+      return {
+        ...expression,
+        collection: rewriteChild(expression.collection),
+        key: rewriteChild(expression.key),
+      };
     case "splat":
-      return { ...expression, source: go(expression.source), steps: rewriteSteps(expression.steps, go) };
+      return {
+        ...expression,
+        source: rewriteChild(expression.source),
+        steps: rewriteSteps(expression.steps, rewriteChild),
+      };
     case "call":
-      return { ...expression, args: expression.args.map(go) };
+      return { ...expression, args: expression.args.map(rewriteChild) };
     case "unary":
-      return { ...expression, operand: go(expression.operand) };
+      return { ...expression, operand: rewriteChild(expression.operand) };
     case "binary":
-      return { ...expression, left: go(expression.left), right: go(expression.right) };
+      return { ...expression, left: rewriteChild(expression.left), right: rewriteChild(expression.right) };
     case "conditional":
       return {
         ...expression,
-        condition: go(expression.condition),
-        then: go(expression.then),
-        otherwise: go(expression.otherwise),
+        condition: rewriteChild(expression.condition),
+        then: rewriteChild(expression.then),
+        otherwise: rewriteChild(expression.otherwise),
       };
     case "parentheses":
-      return { ...expression, inner: go(expression.inner) };
+      return { ...expression, inner: rewriteChild(expression.inner) };
     case "tuple":
-      return { ...expression, items: expression.items.map(go) };
+      return { ...expression, items: expression.items.map(rewriteChild) };
     case "object":
-      return { ...expression, items: expression.items.map((item) => rewriteItem(item, go)) };
+      return { ...expression, items: expression.items.map((item) => rewriteItem(item, rewriteChild)) };
     case "for":
-      return rewriteFor(expression, replace, hidden);
+      return rewriteFor(expression, replace, bound);
     case "meant":
-      return { ...expression, meaning: go(expression.meaning), written: go(expression.written) };
+      return {
+        ...expression,
+        meaning: rewriteChild(expression.meaning),
+        written: rewriteChild(expression.written),
+      };
   }
 }
 
 /** A bare name as key is the string of that name, whatever else the name means. */
-const rewriteItem = ({ key, value }: ObjectItem, go: (part: Expression) => Expression): ObjectItem => ({
-  key: key.kind === "variable" ? key : go(key),
-  value: go(value),
+const rewriteItem = (
+  { key, value }: ObjectItem,
+  rewriteChild: (part: Expression) => Expression,
+): ObjectItem => ({
+  key: key.kind === "variable" ? key : rewriteChild(key),
+  value: rewriteChild(value),
 });
 
 const rewriteSteps = (
   steps: readonly SplatStep[],
-  go: (part: Expression) => Expression,
+  rewriteChild: (part: Expression) => Expression,
 ): readonly SplatStep[] =>
   steps.map((step): SplatStep => {
-    if (step.kind === "index") return { ...step, key: go(step.key) };
-    return step.kind === "splat" ? { ...step, steps: rewriteSteps(step.steps, go) } : step;
+    if (step.kind === "index") return { ...step, key: rewriteChild(step.key) };
+    return step.kind === "splat" ? { ...step, steps: rewriteSteps(step.steps, rewriteChild) } : step;
   });
 
-function rewriteFor(expression: For, replace: Replace, hidden: BoundNames): For {
-  const inner = addBoundNames(hidden, expression);
-  const go = (part: Expression): Expression => rewriteExpression(part, replace, inner);
+function rewriteFor(expression: For, replace: Replacer, bound: BoundNames): For {
+  const inner = addBoundNames(bound, expression);
+  const rewriteChild = (part: Expression): Expression => rewriteExpression(part, replace, inner);
   return {
     ...expression,
-    collection: rewriteExpression(expression.collection, replace, hidden),
-    key: expression.key === undefined ? undefined : go(expression.key),
-    value: go(expression.value),
-    condition: expression.condition === undefined ? undefined : go(expression.condition),
+    collection: rewriteExpression(expression.collection, replace, bound),
+    key: expression.key === undefined ? undefined : rewriteChild(expression.key),
+    value: rewriteChild(expression.value),
+    condition: expression.condition === undefined ? undefined : rewriteChild(expression.condition),
   };
 }
 
 function rewriteParts(
   parts: readonly TemplatePart[],
-  replace: Replace,
-  hidden: BoundNames,
+  replace: Replacer,
+  bound: BoundNames,
 ): readonly TemplatePart[] {
-  return parts.map((part) => rewritePart(part, replace, hidden));
+  return parts.map((part) => rewritePart(part, replace, bound));
 }
 
-function rewritePart(part: TemplatePart, replace: Replace, hidden: BoundNames): TemplatePart {
+function rewritePart(part: TemplatePart, replace: Replacer, bound: BoundNames): TemplatePart {
   switch (part.kind) {
     case "literal":
       return part;
     case "interpolation":
-      return { ...part, expression: rewriteExpression(part.expression, replace, hidden) };
+      return { ...part, expression: rewriteExpression(part.expression, replace, bound) };
     case "if":
       return {
         ...part,
-        condition: rewriteExpression(part.condition, replace, hidden),
-        then: rewriteParts(part.then, replace, hidden),
-        otherwise: part.otherwise === undefined ? undefined : rewriteParts(part.otherwise, replace, hidden),
+        condition: rewriteExpression(part.condition, replace, bound),
+        then: rewriteParts(part.then, replace, bound),
+        otherwise: part.otherwise === undefined ? undefined : rewriteParts(part.otherwise, replace, bound),
       };
     case "for":
       return {
         ...part,
-        collection: rewriteExpression(part.collection, replace, hidden),
-        body: rewriteParts(part.body, replace, addBoundNames(hidden, part)),
+        collection: rewriteExpression(part.collection, replace, bound),
+        body: rewriteParts(part.body, replace, addBoundNames(bound, part)),
       };
   }
 }

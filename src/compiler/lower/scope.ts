@@ -4,20 +4,20 @@
 import type { Expression } from "../../lang/hcl/tree.ts";
 import {
   type CircuitDeclaration,
+  listStepsAndCalls,
   type StepDeclaration,
   type StepOrCall,
-  stepsAndCalls,
 } from "../declare/declaration.ts";
 import type { Builder } from "./build.ts";
 
 /** The error for a name without a meaning where it is written. */
-export interface Meaningless {
+export interface UnavailableName {
   readonly code: string;
   readonly summary: string;
   readonly detail: string;
 }
 
-export interface EachMeaning {
+export interface EachBuilders {
   readonly key: (build: Builder) => Expression;
   readonly value: (build: Builder) => Expression;
 }
@@ -32,41 +32,41 @@ export interface Scope {
   /** Names of the circuit's modules that may be referred to: the earlier ones. Absent in the circuit's login and in secrets. */
   readonly modules?: ReadonlySet<string> | undefined;
   /** The root name in {@link host} and {@link hostName}. */
-  readonly carrier: "each" | "host" | typeof foreignHost;
+  readonly carrier: "each" | "host" | typeof generatedHostVariable;
   /** The instance's host: `{ name, address, port, …, vars }`. */
   readonly host: (build: Builder) => Expression;
   /** The name of the instance's host. */
   readonly hostName: (build: Builder) => Expression;
-  readonly each: EachMeaning | Meaningless;
+  readonly each: EachBuilders | UnavailableName;
   /** The resource with the facts of the hosts, by their names. */
-  readonly facts: ((build: Builder) => Expression) | Meaningless;
+  readonly facts: ((build: Builder) => Expression) | UnavailableName;
 }
 
 /** Name of the variable for a host in generated expressions: no user can choose it. */
-export const foreignHost = "conn3x_host";
+export const generatedHostVariable = "conn3x_host";
 
 type ScopeBase = Pick<Scope, "circuit" | "where" | "steps" | "modules" | "facts">;
 
 /** The steps and modules that something may refer to. */
-export type Earlier = Pick<Scope, "steps"> & { readonly modules: ReadonlySet<string> };
+export type EarlierMembers = Pick<Scope, "steps"> & { readonly modules: ReadonlySet<string> };
 
-export const byName = (earlier: readonly StepOrCall[]): Earlier => ({
+export const indexEarlierMembers = (earlier: readonly StepOrCall[]): EarlierMembers => ({
   steps: new Map(earlier.flatMap((one) => ("call" in one ? [] : [[one.name, one] as const]))),
   modules: new Set(earlier.flatMap((one) => ("call" in one ? [one.name] : []))),
 });
 
-export const membersBefore = ({ block }: StepOrCall, circuit: CircuitDeclaration): Earlier =>
-  byName(stepsAndCalls(circuit).filter((one) => one.block.start < block.start));
+export const findMembersBefore = ({ block }: StepOrCall, circuit: CircuitDeclaration): EarlierMembers =>
+  indexEarlierMembers(listStepsAndCalls(circuit).filter((one) => one.block.start < block.start));
 
 /** The scope of what has one instance for each host. */
-export function hostScope(base: ScopeBase): Scope {
+export function createHostScope(base: ScopeBase): Scope {
   const host = (build: Builder) => build.path("each", "value");
   const hostName = (build: Builder) => build.path("each", "key");
   return { ...base, carrier: "each", host, hostName, each: { key: hostName, value: host } };
 }
 
 /** The scope of a step whose instances have the keys `HOST/KEY`: `each.value` is `{ host, key, value }`. */
-export const pairScope = (base: ScopeBase): Scope => ({
+export const createHostKeyScope = (base: ScopeBase): Scope => ({
   ...base,
   carrier: "each",
   host: (build) => build.path("each", "value", "host"),
@@ -84,7 +84,7 @@ const hostVariable = {
 } as const;
 
 /** The scope of a step's `for_each`: it is compiled into a `for` over the hosts with the variable `host`. */
-export const forEachScope = (base: ScopeBase): Scope => ({
+export const createForEachScope = (base: ScopeBase): Scope => ({
   ...base,
   ...hostVariable,
   each: {
@@ -99,7 +99,7 @@ export const forEachScope = (base: ScopeBase): Scope => ({
  * The scope of a host's login secrets. They go to the provider's configuration, which exists before any resource, for each
  * host with the variable `host`.
  */
-export const secretScope = (base: Pick<ScopeBase, "circuit" | "where">, ownKeys: boolean): Scope => ({
+export const createSecretScope = (base: Pick<ScopeBase, "circuit" | "where">, ownKeys: boolean): Scope => ({
   ...base,
   ...hostVariable,
   steps: new Map(),
@@ -119,7 +119,7 @@ export const secretScope = (base: Pick<ScopeBase, "circuit" | "where">, ownKeys:
 });
 
 /** The scope of a circuit's settings that are compiled into its members: `each` is the host, whatever it is in the member. */
-export const circuitScope = (member: Scope): Scope => ({
+export const createCircuitScope = (member: Scope): Scope => ({
   ...member,
   where: "the circuit",
   steps: new Map(),

@@ -14,73 +14,80 @@ import type { Scope } from "./scope.ts";
  * The root of `instances on host["conn3x_package.web__tools"]["web1"]`: a map of the instances on a host by their own keys.
  * HCL has no such name. It occurs only in the meaning of a `DualFormExpression` expression, and the embedded engine resolves it.
  */
-export const onHostRoot = "instances on host";
+export const instancesOnHostRoot = "instances on host";
 
 /** `instances by own key["conn3x_package.web__tools"]`: of a step that is on one host only. */
-export const byOwnKeyRoot = "instances by own key";
+export const runOnceInstancesRoot = "instances by own key";
 
 /** @param resource its address within the module */
-const instancesMeant = (resource: string, host: Expression, build: Builder): Expression =>
-  build.index(build.index(build.path(onHostRoot), build.string(resource)), host);
+const buildHostLookup = (resource: string, host: Expression, build: Builder): Expression =>
+  build.index(build.index(build.path(instancesOnHostRoot), build.string(resource)), host);
 
 /** @param resource its address within the module */
-const onlyInstancesMeant = (resource: string, build: Builder): Expression =>
-  build.index(build.path(byOwnKeyRoot), build.string(resource));
+const buildRunOnceLookup = (resource: string, build: Builder): Expression =>
+  build.index(build.path(runOnceInstancesRoot), build.string(resource));
 
 /** What resolving references to steps needs. */
-type Viewpoint = Pick<Scope, "circuit" | "hostName">;
+type ReferenceScope = Pick<Scope, "circuit" | "hostName">;
 
 /**
  * The instance on the same host; for a step with keys of its own a map of them. For a step that runs once it is the only
  * one, whatever its host.
  */
-export function instancesOnHost(step: StepDeclaration, view: Viewpoint, build: Builder): Expression {
-  const resource = resourceOf(step, view);
+export function buildInstancesOnHost(
+  step: StepDeclaration,
+  scope: ReferenceScope,
+  build: Builder,
+): Expression {
+  const resource = getResourceAddress(step, scope);
   if (resource === undefined) return build.broken();
-  const all = pathTo(resource, build);
+  const all = buildResourceReference(resource, build);
   if (step.forEach === undefined) {
     return step.runOnce
       ? build.index(build.call("values", all), build.number(0))
-      : build.index(all, view.hostName(build));
+      : build.index(all, scope.hostName(build));
   }
   const parts = { ...eachInstance, collection: all, value: build.path("v") };
   const key = build.path("k");
   if (step.runOnce) {
     const own = build.call("replace", key, build.string("/^[^/]*[/]/"), build.string(""));
-    return build.meant(onlyInstancesMeant(resource, build), build.forObject({ ...parts, key: own }));
+    return build.meant(buildRunOnceLookup(resource, build), build.forObject({ ...parts, key: own }));
   }
-  const host = view.hostName(build);
+  const host = scope.hostName(build);
   return build.meant(
-    instancesMeant(resource, host, build),
+    buildHostLookup(resource, host, build),
     build.forObject({
       ...parts,
       key: build.call("trimprefix", key, build.template(host, "/")),
-      condition: isOnHost(host, build),
+      condition: buildOnHostCondition(host, build),
     }),
   );
 }
 
 /** One instance of a step with keys of its own. @param key a string, or an expression for it */
-export function instanceWithKey(
+export function buildInstanceWithKey(
   step: StepDeclaration,
   key: string | Expression,
-  view: Viewpoint,
+  scope: ReferenceScope,
   build: Builder,
 ): Expression {
   if (step.runOnce) {
-    return build.index(instancesOnHost(step, view, build), typeof key === "string" ? build.string(key) : key);
+    return build.index(
+      buildInstancesOnHost(step, scope, build),
+      typeof key === "string" ? build.string(key) : key,
+    );
   }
-  const resource = resourceOf(step, view);
+  const resource = getResourceAddress(step, scope);
   if (resource === undefined) return build.broken();
-  const host = view.hostName(build);
+  const host = scope.hostName(build);
   return build.index(
-    pathTo(resource, build),
+    buildResourceReference(resource, build),
     typeof key === "string" ? build.template(host, `/${key}`) : build.template(host, "/", key),
   );
 }
 
 /** What a handler on the host `each.key` watches of a step's instances there. */
-export interface Watched {
+export interface TriggerExpressions {
   /** Their revisions: one, or a map by the instances' whole keys. */
   readonly revisions: Expression;
   /** Whether one of them is in effect. */
@@ -94,31 +101,37 @@ export interface Watched {
  *
  * @returns undefined when the step has no usable kind
  */
-export function watchedInstances(
+export function buildStepTriggers(
   step: StepDeclaration,
-  view: Pick<Scope, "circuit">,
+  scope: Pick<Scope, "circuit">,
   build: Builder,
-): Watched | undefined {
-  const resource = resourceOf(step, view);
+): TriggerExpressions | undefined {
+  const resource = getResourceAddress(step, scope);
   if (resource === undefined) return undefined;
   const host = build.path("each", "key");
   if (step.forEach === undefined && !step.runOnce) {
-    const instance = build.index(pathTo(resource, build), host);
+    const instance = build.index(buildResourceReference(resource, build), host);
     return {
       revisions: build.attributeOf(instance, "revision"),
       applied: build.attributeOf(instance, "applied"),
       present: undefined,
     };
   }
-  const isThere = step.forEach === undefined ? build.equal(build.path("k"), host) : isOnHost(host, build);
-  const written = watchedIn(pathTo(resource, build), build.path("k"), isThere, build);
+  const onHost =
+    step.forEach === undefined ? build.equal(build.path("k"), host) : buildOnHostCondition(host, build);
+  const written = buildCollectionTriggers(
+    buildResourceReference(resource, build),
+    build.path("k"),
+    onHost,
+    build,
+  );
   if (step.forEach === undefined) return written;
-  const whole = build.template(host, "/", build.path("k"));
-  const meant = watchedIn(instancesMeant(resource, host, build), whole, undefined, build);
+  const fullKey = build.template(host, "/", build.path("k"));
+  const direct = buildCollectionTriggers(buildHostLookup(resource, host, build), fullKey, undefined, build);
   return {
-    revisions: build.meant(meant.revisions, written.revisions),
-    applied: build.meant(meant.applied, written.applied),
-    present: build.meant(meant.present, written.present),
+    revisions: build.meant(direct.revisions, written.revisions),
+    applied: build.meant(direct.applied, written.applied),
+    present: build.meant(direct.present, written.present),
   };
 }
 
@@ -126,12 +139,12 @@ export function watchedInstances(
  * @param key of an instance, as an expression of `k`
  * @param condition for `k` to be on the host; undefined where all of the collection are
  */
-function watchedIn(
+function buildCollectionTriggers(
   collection: Expression,
   key: Expression,
   condition: Expression | undefined,
   build: Builder,
-): Watched & { readonly present: Expression } {
+): TriggerExpressions & { readonly present: Expression } {
   const parts = { ...eachInstance, collection };
   const some = condition === undefined ? parts : { ...parts, condition };
   const any = (value: Expression, of = some): Expression =>
@@ -146,16 +159,16 @@ function watchedIn(
 const eachInstance = { keyName: "k", valueName: "v" };
 
 /** Whether `k` is the key of an instance on a host. */
-const isOnHost = (host: Expression, build: Builder): Expression =>
+const buildOnHostCondition = (host: Expression, build: Builder): Expression =>
   build.call("startswith", build.path("k"), build.template(host, "/"));
 
 /** `conn3x_file.web__config`; undefined when the step has no usable kind, which was reported. */
-const resourceOf = (
+const getResourceAddress = (
   { kind, name }: StepDeclaration,
   { circuit }: Pick<Scope, "circuit">,
 ): string | undefined => kind && `${kind.type}.${resourceName(circuit.name, name)}`;
 
-function pathTo(resource: string, build: Builder): Expression {
+function buildResourceReference(resource: string, build: Builder): Expression {
   const [type = "", name = ""] = resource.split(".");
   return build.path(type, name);
 }

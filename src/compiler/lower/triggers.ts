@@ -3,11 +3,11 @@
  * and whether any of them is there.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { callChanges } from "../calls/changes.ts";
-import { withinCaller } from "../calls/interface.ts";
+import { buildCallChanges } from "../calls/changes.ts";
+import { combineWithCallerCondition } from "../calls/interface.ts";
 import type { CircuitDeclaration, HandlerDeclaration, StepOrCall } from "../declare/declaration.ts";
 import { buildAt } from "./build.ts";
-import { type Watched, watchedInstances } from "./step-instances.ts";
+import { buildStepTriggers, type TriggerExpressions } from "./step-instances.ts";
 
 /**
  * `conn3x_file.web__config[each.key].revision`; for a step with keys of its own a map of its instances' revisions by
@@ -15,12 +15,12 @@ import { type Watched, watchedInstances } from "./step-instances.ts";
  *
  * @returns undefined when the step has no usable kind
  */
-export function triggerEntry(
+export function buildTriggerEntry(
   circuit: CircuitDeclaration,
   step: StepOrCall,
   handler: HandlerDeclaration,
 ): Expression | undefined {
-  return watchedOf(circuit, step, handler)?.revisions;
+  return buildTriggers(circuit, step, handler)?.revisions;
 }
 
 /**
@@ -30,43 +30,43 @@ export function triggerEntry(
  *
  * @returns undefined when that is certain: one of them is on every host, without a `when`
  */
-export function handlerCondition(
+export function buildHandlerCondition(
   circuit: CircuitDeclaration,
   steps: readonly StepOrCall[],
   handler: HandlerDeclaration,
 ): Expression | undefined {
   const build = buildAt(handler.nameRange);
   if (steps.length === 0) return build.keyword(false);
-  const conditions = steps.some(isEverywhere)
+  const conditions = steps.some(runsOnEveryHost)
     ? []
-    : steps.flatMap((step) => applies(circuit, step, handler) ?? []);
+    : steps.flatMap((step) => buildAppliesCondition(circuit, step, handler) ?? []);
   const own = conditions.length > 1 ? build.call("anytrue", build.tuple(conditions)) : conditions[0];
-  return circuit.isCalled ? withinCaller(own, build.path("each", "key"), build) : own;
+  return circuit.isCalled ? combineWithCallerCondition(own, build.path("each", "key"), build) : own;
 }
 
-function applies(
+function buildAppliesCondition(
   circuit: CircuitDeclaration,
   step: StepOrCall,
   handler: HandlerDeclaration,
 ): Expression | undefined {
-  const watched = watchedOf(circuit, step, handler);
-  return step.when === undefined ? (watched?.present ?? watched?.applied) : watched?.applied;
+  const triggers = buildTriggers(circuit, step, handler);
+  return step.when === undefined ? (triggers?.present ?? triggers?.applied) : triggers?.applied;
 }
 
 /** Whether it is in effect on every host of its circuit. */
-const isEverywhere = (step: StepOrCall): boolean =>
+const runsOnEveryHost = (step: StepOrCall): boolean =>
   !("call" in step) && step.when === undefined && step.forEach === undefined && !step.runOnce;
 
-function watchedOf(
+function buildTriggers(
   circuit: CircuitDeclaration,
   step: StepOrCall,
   handler: HandlerDeclaration,
-): Watched | undefined {
-  const build = buildAt(notificationOf(step, handler));
+): TriggerExpressions | undefined {
+  const build = buildAt(findNotificationRange(step, handler));
   return "call" in step
-    ? { ...callChanges(build.path("each", "key"), step, circuit, build), present: undefined }
-    : watchedInstances(step, { circuit }, build);
+    ? { ...buildCallChanges(build.path("each", "key"), step, circuit, build), present: undefined }
+    : buildStepTriggers(step, { circuit }, build);
 }
 
-const notificationOf = (step: StepOrCall, handler: HandlerDeclaration) =>
+const findNotificationRange = (step: StepOrCall, handler: HandlerDeclaration) =>
   step.notify.find((one) => one.handler === handler.name)?.range ?? step.nameRange;

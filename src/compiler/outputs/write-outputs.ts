@@ -17,14 +17,14 @@ export async function checkOutputs(
   outputs: ReadonlyMap<string, string>,
 ): Promise<OutputPlan> {
   const existing = new Map<string, string>();
-  let reading = directory;
+  let currentPath = directory;
   try {
     for (const name of (await readdir(directory)).sort()) {
-      reading = join(directory, name);
-      if (mayBeOutput(name)) existing.set(name, String(await readRegular(reading)));
+      currentPath = join(directory, name);
+      if (mayBeOutput(name)) existing.set(name, String(await readRegular(currentPath)));
     }
   } catch (error) {
-    return { actions: [], diagnostics: [cannot("read", reading, error)] };
+    return { actions: [], diagnostics: [fileOperationError("read", currentPath, error)] };
   }
   return planOutputs(outputs, existing);
 }
@@ -50,11 +50,11 @@ export async function writeOutputs(
     );
     return { actions: [], diagnostics: [problem] };
   }
-  return carryOut(directory, await checkOutputs(directory, outputs));
+  return applyOutputPlan(directory, await checkOutputs(directory, outputs));
 }
 
 /** @returns the part of the plan that was carried out, with what went wrong */
-export async function carryOut(directory: string, plan: OutputPlan): Promise<OutputPlan> {
+export async function applyOutputPlan(directory: string, plan: OutputPlan): Promise<OutputPlan> {
   if (hasErrors(plan.diagnostics)) return { ...plan, actions: [] };
   const done: FileAction[] = [];
   const diagnostics: Diagnostic[] = [...plan.diagnostics];
@@ -65,17 +65,17 @@ export async function carryOut(directory: string, plan: OutputPlan): Promise<Out
       else await replaceFile(path, action.text);
       done.push(action);
     } catch (error) {
-      diagnostics.push(cannot(action.action, path, error));
+      diagnostics.push(fileOperationError(action.action, path, error));
     }
   }
   return { actions: done, diagnostics };
 }
 
-const cannot = (what: string, path: string, error: unknown): Diagnostic =>
+const fileOperationError = (operation: string, path: string, error: unknown): Diagnostic =>
   errorDiagnostic(
     "generated-file-update-failed",
-    `Failed to ${what} ${path}`,
-    sentence(systemErrorSentence(error)),
+    `Failed to ${operation} ${path}`,
+    capitalise(systemErrorSentence(error)),
   );
 
-const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+const capitalise = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { compileText, goodStep, inCircuit } from "../testing/marked.ts";
-import { embeddedOnly, noEffectWithEngines } from "./embedded-only.ts";
+import { compileText, inCircuit, validStep } from "../testing/marked.ts";
+import { findEmbeddedOnlyFeatures, findSettingsIgnoredByExternalEngines } from "./embedded-only.ts";
 
 test("what plain OpenTofu does not know of is named, circuit by circuit and step by step", () => {
   const configuration = compileText(
@@ -8,25 +8,25 @@ test("what plain OpenTofu does not know of is named, circuit by circuit and step
   rollout {
     batch = 1
   }
-  ${goodStep("a", "    ignore_errors = true\n    retries {\n      attempts = 2\n    }")}`),
+  ${validStep("a", "    ignore_errors = true\n    retries {\n      attempts = 2\n    }")}`),
   );
   expect(configuration.diagnostics).toEqual([]);
   const ofStep = expect.stringContaining("conn3x_file.web__a sets retries and ignore_errors,");
-  expect(embeddedOnly(configuration).map(({ detail }) => detail)).toEqual([
+  expect(findEmbeddedOnlyFeatures(configuration).map(({ detail }) => detail)).toEqual([
     expect.stringContaining('Circuit "web" sets rollout and order,'),
     ofStep,
   ]);
   // Batch after batch is what conn3x does with other engines, too.
-  expect(noEffectWithEngines(configuration).map(({ detail }) => detail)).toEqual([
+  expect(findSettingsIgnoredByExternalEngines(configuration).map(({ detail }) => detail)).toEqual([
     expect.stringContaining('Circuit "web" sets order,'),
     ofStep,
   ]);
 });
 
 test("what OpenTofu does by itself is not", () => {
-  const configuration = compileText(inCircuit(`  on_failure = "stop"\n  ${goodStep("a")}`));
+  const configuration = compileText(inCircuit(`  on_failure = "stop"\n  ${validStep("a")}`));
   expect(configuration.diagnostics).toEqual([]);
-  expect(embeddedOnly(configuration)).toEqual([]);
+  expect(findEmbeddedOnlyFeatures(configuration)).toEqual([]);
 });
 
 test("instances in removed blocks", () => {
@@ -40,6 +40,9 @@ test("instances in removed blocks", () => {
   ];
   const configuration = compileText(froms.map(removed).join(""));
   expect(
-    embeddedOnly(configuration).map(({ summary, range }) => [summary, range?.file.lineOf(range.start)]),
+    findEmbeddedOnlyFeatures(configuration).map(({ summary, range }) => [
+      summary,
+      range?.file.lineOf(range.start),
+    ]),
   ).toEqual([7, 10, 13].map((line) => ["OpenTofu does not support instance keys in removed blocks", line]));
 });

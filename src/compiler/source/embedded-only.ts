@@ -7,32 +7,32 @@ import { formatAddress, moduleText } from "../../values/address.ts";
 import type { AnalyzerBlock, Circuit, Configuration, Removed, Resource } from "../model.ts";
 
 /** A warning for each circuit and each step with settings that have no effect after compiling. */
-export const embeddedOnly = ({
+export const findEmbeddedOnlyFeatures = ({
   circuits,
   resources,
   removed,
   analyzers,
 }: Configuration): readonly Diagnostic[] => [
-  ...circuits.flatMap(ofCircuit),
-  ...circuits.flatMap(ofMoves),
-  ...resources.flatMap(ofStep),
-  ...removed.flatMap(ofRemoved),
-  ...analyzers.map(ofAnalyzer),
+  ...circuits.flatMap(checkCircuit),
+  ...circuits.flatMap(checkHostMoves),
+  ...resources.flatMap(checkStep),
+  ...removed.flatMap(checkRemoved),
+  ...analyzers.map(analyzerWarning),
 ];
 
 /** The same for what has no effect with `conn3x -engine` either, which rolls out and forgets gone hosts by itself. */
-export const noEffectWithEngines = ({
+export const findSettingsIgnoredByExternalEngines = ({
   circuits,
   resources,
 }: Pick<Configuration, "circuits" | "resources">): readonly Diagnostic[] => [
   ...circuits.flatMap((circuit) =>
-    ofCircuit({ ...circuit, rollout: undefined, onHostGone: "fail", skipsUnreachable: false }),
+    checkCircuit({ ...circuit, rollout: undefined, onHostGone: "fail", skipsUnreachable: false }),
   ),
-  ...circuits.flatMap(ofMoves),
-  ...resources.flatMap(ofStep),
+  ...circuits.flatMap(checkHostMoves),
+  ...resources.flatMap(checkStep),
 ];
 
-function ofCircuit({
+function checkCircuit({
   name,
   range,
   rollout,
@@ -47,26 +47,28 @@ function ofCircuit({
     ...(skipsUnreachable ? ["on_unreachable"] : []),
   ];
   // Other engines always stop, so on_failure = "stop" has no effect there.
-  return noEffect(`Circuit "${name}"`, settings, range);
+  return warnAboutIgnoredSettings(`Circuit "${name}"`, settings, range);
 }
 
 /** OpenTofu can move a step's own keys only if they are literals. */
-const ofMoves = ({ moved }: Circuit): readonly Diagnostic[] =>
+const checkHostMoves = ({ moved }: Circuit): readonly Diagnostic[] =>
   moved.flatMap(({ from, hosts, range }) => {
     if (hosts === undefined) return [];
     const { modules, resource } = from;
-    const what = resource === undefined ? moduleText(from) : formatAddress({ modules, ...resource });
+    const subject = resource === undefined ? moduleText(from) : formatAddress({ modules, ...resource });
     const instance =
-      resource === undefined ? `${what}["KEY"].TYPE.NAME["${hosts.from}"]` : `${what}["${hosts.from}/KEY"]`;
+      resource === undefined
+        ? `${subject}["KEY"].TYPE.NAME["${hosts.from}"]`
+        : `${subject}["${hosts.from}/KEY"]`;
     return warningDiagnostic(
       "host-move-requires-embedded-engine",
       "OpenTofu cannot move all instances of a renamed host",
-      `The instance keys of ${what} on ${hosts.from} are not known until its for_each is evaluated, so plain OpenTofu and Terraform would destroy and recreate these instances. Add a moved block for each instance, with from = ${instance}.`,
+      `The instance keys of ${subject} on ${hosts.from} are not known until its for_each is evaluated, so plain OpenTofu and Terraform would destroy and recreate these instances. Add a moved block for each instance, with from = ${instance}.`,
       { range },
     );
   });
 
-function ofRemoved({ from: { modules, resource }, range }: Removed): readonly Diagnostic[] {
+function checkRemoved({ from: { modules, resource }, range }: Removed): readonly Diagnostic[] {
   if (resource?.key === undefined && modules.every(({ key }) => key === undefined)) return [];
   const detail =
     "Plain OpenTofu and Terraform accept only whole resources and modules in a removed block, and will reject this one. To remove a single instance, take it out of its for_each or count.";
@@ -80,7 +82,7 @@ function ofRemoved({ from: { modules, resource }, range }: Removed): readonly Di
   ];
 }
 
-const ofAnalyzer = ({ name, range }: AnalyzerBlock): Diagnostic =>
+const analyzerWarning = ({ name, range }: AnalyzerBlock): Diagnostic =>
   warningDiagnostic(
     "analyzers-require-embedded-engine",
     "OpenTofu does not run analyzers",
@@ -88,16 +90,16 @@ const ofAnalyzer = ({ name, range }: AnalyzerBlock): Diagnostic =>
     { range },
   );
 
-function ofStep({ address, origin, range }: Resource): readonly Diagnostic[] {
+function checkStep({ address, origin, range }: Resource): readonly Diagnostic[] {
   const settings = [
     ...(origin?.retries === undefined ? [] : ["retries"]),
     ...(origin?.ignoreErrors === undefined ? [] : ["ignore_errors"]),
   ];
-  return noEffect(address, settings, range);
+  return warnAboutIgnoredSettings(address, settings, range);
 }
 
-const noEffect = (
-  what: string,
+const warnAboutIgnoredSettings = (
+  subject: string,
   settings: readonly string[],
   range: Circuit["range"],
 ): readonly Diagnostic[] =>
@@ -107,7 +109,7 @@ const noEffect = (
         warningDiagnostic(
           "setting-requires-embedded-engine",
           `${settings.join(" and ")} ${settings.length === 1 ? "has" : "have"} no effect with OpenTofu`,
-          `${what} sets ${settings.join(" and ")}, which only the embedded engine supports. Plain OpenTofu and Terraform ignore ${settings.length === 1 ? "this setting" : "these settings"}.`,
+          `${subject} sets ${settings.join(" and ")}, which only the embedded engine supports. Plain OpenTofu and Terraform ignore ${settings.length === 1 ? "this setting" : "these settings"}.`,
           { range },
         ),
       ];

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
-import { whyForeign } from "./foreign.ts";
+import { explainUnsupportedBlock } from "./foreign.ts";
 
-function why(text: string): string | undefined {
+function explain(text: string): string | undefined {
   const [block] = parseFile(new SourceFile("main.tf", text)).body.items;
   if (block?.kind !== "block") throw new Error("a block");
-  return whyForeign(block);
+  return explainUnsupportedBlock(block);
 }
 
 test.each([
@@ -15,7 +15,7 @@ test.each([
   'import {\n to = conn3x_file.a\n id = "x"\n}',
   'check "a" {\n assert {\n condition = true\n error_message = "x"\n }\n}',
   "removed {\n from = module.a\n}",
-])("is for the embedded engine as well: %s", (text) => expect(why(text)).toBe(undefined));
+])("is for the embedded engine as well: %s", (text) => expect(explain(text)).toBe(undefined));
 
 test.each([
   ['module "a" {\n source = "hashicorp/consul/aws"\n}', "does not download modules"],
@@ -33,4 +33,4 @@ test.each([
   ],
   ['import {\n to = conn3x_file.a\n id = "x"\n provider = conn3x.b\n}', "Multiple provider configurations"],
   ['check "a" {\n data "http" "b" {\n }\n}', "another provider (http)"],
-])("is not: %s", (text, reason) => expect(why(text)).toContain(reason));
+])("is not: %s", (text, reason) => expect(explain(text)).toContain(reason));

@@ -14,7 +14,7 @@ ${file}    when   = step.lost.changed || step.nope.changed
 `;
 
 /** What is said of names in a circuit with the blocks, and of a circuit's resources. */
-function unknown(blocks: string): readonly string[] {
+function listUnknownNameErrors(blocks: string): readonly string[] {
   const text = `circuit "web" {\n  hosts = { a = "10.0.0.1" }\n${blocks}${users}}\noutput "o" {\n  value = [conn3x_file.web__lost, conn3x_file.web__nope]\n}\n`;
   const { diagnostics } = compileFiles([new SourceFile("main.circuit.hcl", text)], {
     directory: ".",
@@ -58,7 +58,7 @@ it.each<[what: string, blocks: string, ...wanted: string[]]>([
     'Undeclared conn3x_file "web__nope"',
   ],
 ])("%s", (_, blocks, ...wanted) => {
-  expect([...unknown(blocks)].sort()).toEqual([...wanted].sort());
+  expect([...listUnknownNameErrors(blocks)].sort()).toEqual([...wanted].sort());
 });
 
 it("a handler of which a misspelt step may tell is not said to be told by nobody", () => {

@@ -11,7 +11,7 @@ import type { CircuitDeclaration } from "../declare/declaration.ts";
 const containers: readonly string[] = ["circuit", "locals"];
 
 /** The ranges in a file about which nothing more is reported. */
-export function gapsIn(body: Body): readonly SourceRange[] {
+export function findGaps(body: Body): readonly SourceRange[] {
   const found: SourceRange[] = [...(body.gaps ?? [])];
   const visit = (inner: Body, headers: readonly SourceRange[]): void => {
     for (const item of inner.items) {
@@ -33,22 +33,26 @@ export function gapsIn(body: Body): readonly SourceRange[] {
 }
 
 /** Whether a circuit may have steps, modules or handlers that were not understood. */
-export function mayHaveOthers({ block, steps, calls, handlers }: CircuitDeclaration): boolean {
+export function mayHaveSkippedMembers({ block, steps, calls, handlers }: CircuitDeclaration): boolean {
   const modules = block.body.items.filter((item) => item.kind === "block" && item.type === "module");
   return (
     block.body.gaps !== undefined ||
     calls.length < modules.length ||
-    steps.length + handlers.length < maybeMembers(block).length
+    steps.length + handlers.length < findPossibleMembers(block).length
   );
 }
 
 /** Whether a circuit may have a step or handler of this name that was not understood. */
-export function mayHave(circuit: CircuitDeclaration, role: "step" | "handler", name: string): boolean {
-  const { labels, isOpen } = lostNames(circuit, role);
+export function mayHaveSkippedMember(
+  circuit: CircuitDeclaration,
+  role: "step" | "handler",
+  name: string,
+): boolean {
+  const { labels, isOpen } = findSkippedNames(circuit, role);
   return isOpen || labels.has(name);
 }
 
-export interface LostNames {
+export interface SkippedNames {
   readonly labels: ReadonlySet<string>;
   /** Whether there may be any others. */
   readonly isOpen: boolean;
@@ -59,12 +63,12 @@ export interface LostNames {
  *
  * @param role of the one kind only
  */
-export function lostNames(
+export function findSkippedNames(
   { block, steps, handlers }: CircuitDeclaration,
   role?: "step" | "handler",
-): LostNames {
+): SkippedNames {
   const other = role === "step" ? "handler" : role === "handler" ? "step" : undefined;
-  const written = maybeMembers(block).filter(({ type }) => type !== other);
+  const written = findPossibleMembers(block).filter(({ type }) => type !== other);
   const known = { step: steps, handler: handlers };
   const isKnown = (type: string, name: string) =>
     (type === "step" || type === "handler") && known[type].some((member) => member.name === name);
@@ -81,7 +85,7 @@ export function lostNames(
 }
 
 /** Steps, handlers, and blocks of unknown types, which may be meant as either. */
-const maybeMembers = ({ body }: Block): readonly Block[] =>
+const findPossibleMembers = ({ body }: Block): readonly Block[] =>
   body.items.filter((item): item is Block => item.kind === "block" && !otherBlocks.includes(item.type));
 
 /** Block types of a circuit other than steps and handlers. */

@@ -15,15 +15,15 @@ import type { Configuration } from "../model.ts";
 import { readHeader } from "../outputs/generated.ts";
 import {
   checkReadyMade,
-  compiledSource,
+  findSourceExpression,
   isLocalSource,
-  moduleSource,
+  readModuleSource,
   readyMadeDirectory,
   readyMadeName,
-  sourceOf,
+  toCompiledSource,
 } from "./module-source.ts";
 import { parseSources } from "./parse-sources.ts";
-import { isOverride, sourceForm, sourceNames } from "./source-set.ts";
+import { getSourceType, isOverride, selectSourceNames } from "./source-set.ts";
 
 export interface LoadOptions {
   readonly kinds: KindRegistry;
@@ -60,10 +60,10 @@ async function loadDirectory(
   const parsed = parseSources(files, kinds);
   const trail = [...callers, await realpath(directory).catch(() => resolve(directory))];
   const modules = new Map<string, Configuration>();
-  for (const block of parsed.sources.flatMap(({ body }) => moduleBlocks(body))) {
-    const source = moduleSource(block);
+  for (const block of parsed.sources.flatMap(({ body }) => findModuleBlocks(body))) {
+    const source = readModuleSource(block);
     if (source === undefined || !isLocalSource(source) || modules.has(source)) continue;
-    const [name, target] = [readyMadeName(source), join(directory, compiledSource(source))];
+    const [name, target] = [readyMadeName(source), join(directory, toCompiledSource(source))];
     const loaded = await (name === undefined
       ? loadModule(target, block, trail, loader)
       : loadReadyMade(name, target, block, trail, loader));
@@ -71,11 +71,11 @@ async function loadDirectory(
     else modules.set(source, loaded.configuration);
   }
   // What a module's sensitive variable is given is as secret where it is written.
-  for (const file of files) for (const module of modules.values()) file.conceal(secretVariables(module));
+  for (const file of files) for (const module of modules.values()) file.conceal(listSecretVariables(module));
   return compileSources(parsed, { directory, kinds, diagnostics, incomplete, modules, isModule });
 }
 
-const secretVariables = ({ variables }: Configuration): readonly string[] =>
+const listSecretVariables = ({ variables }: Configuration): readonly string[] =>
   [...variables.values()].filter((one) => one.sensitive || one.ephemeral).map(({ name }) => name);
 
 type LoadedModule = { readonly configuration: Configuration } | { readonly problem: Diagnostic };
@@ -88,7 +88,7 @@ async function loadReadyMade(
   trail: readonly string[],
   loader: Loader,
 ): Promise<LoadedModule> {
-  const problem = await checkReadyMade(name, sourceOf(block));
+  const problem = await checkReadyMade(name, findSourceExpression(block));
   if (problem !== undefined) return { problem };
   grantAccess(readyMadeDirectory("."), "read", "directory");
   return { configuration: { ...(await loadDirectory(readyMadeDirectory(name), trail, loader)), directory } };
@@ -100,7 +100,7 @@ async function loadModule(
   trail: readonly string[],
   loader: Loader,
 ): Promise<LoadedModule> {
-  const range = sourceOf(block) ?? block.header;
+  const range = findSourceExpression(block) ?? block.header;
   try {
     checkConfiguredPath(directory, "read");
   } catch (error) {
@@ -123,10 +123,10 @@ async function loadModule(
 }
 
 /** At the top of a file, and in its circuits. */
-const moduleBlocks = ({ items }: Body): readonly Block[] =>
+const findModuleBlocks = ({ items }: Body): readonly Block[] =>
   items.flatMap((item) => {
     if (item.kind !== "block") return [];
-    return item.type === "circuit" ? moduleBlocks(item.body) : item.type === "module" ? [item] : [];
+    return item.type === "circuit" ? findModuleBlocks(item.body) : item.type === "module" ? [item] : [];
   });
 
 interface Sources {
@@ -140,12 +140,12 @@ interface Sources {
 async function readSources(directory: string, mayBeEmpty: boolean): Promise<Sources> {
   const diagnostics: Diagnostic[] = [];
   const files: SourceFile[] = [];
-  const names = await namesIn(directory, diagnostics);
+  const names = await readSourceNames(directory, diagnostics);
   let incomplete = diagnostics.length > 0;
   const compiled: string[] = [];
   for (const name of names) {
-    if (names.includes(`${name}.json`) && sourceForm(name) === "circuit") {
-      diagnostics.push(sameOutput(name, directory));
+    if (names.includes(`${name}.json`) && getSourceType(name) === "circuit") {
+      diagnostics.push(outputCollisionError(name, directory));
     }
     const file = await readSource(join(directory, name), diagnostics);
     incomplete ||= file === undefined;
@@ -156,15 +156,15 @@ async function readSources(directory: string, mayBeEmpty: boolean): Promise<Sour
     else if (problem?.severity !== "error") files.push(file);
   }
   if (!mayBeEmpty && files.length === 0 && diagnostics.length === 0) {
-    diagnostics.push(noConfiguration(directory, compiled));
+    diagnostics.push(noConfigurationError(directory, compiled));
   }
   return { files, diagnostics, incomplete };
 }
 
-async function namesIn(directory: string, diagnostics: Diagnostic[]): Promise<readonly string[]> {
+async function readSourceNames(directory: string, diagnostics: Diagnostic[]): Promise<readonly string[]> {
   try {
     const entries = await readdir(directory, { withFileTypes: true });
-    return sourceNames(entries.filter((entry) => !entry.isDirectory()).map((entry) => entry.name));
+    return selectSourceNames(entries.filter((entry) => !entry.isDirectory()).map((entry) => entry.name));
   } catch (error) {
     diagnostics.push(unreadable(directory, error));
     return [];
@@ -202,10 +202,10 @@ function checkSource(name: string, file: SourceFile): Diagnostic | undefined {
   return undefined;
 }
 
-function noConfiguration(directory: string, compiled: readonly string[]): Diagnostic {
-  const isWorkedIn = directory === ".";
-  const where = isWorkedIn ? "this directory" : directory;
-  const advice = isWorkedIn ? " Run `conn3x init -example` to create an example configuration." : "";
+function noConfigurationError(directory: string, compiled: readonly string[]): Diagnostic {
+  const isCurrentDirectory = directory === ".";
+  const where = isCurrentDirectory ? "this directory" : directory;
+  const advice = isCurrentDirectory ? " Run `conn3x init -example` to create an example configuration." : "";
   return errorDiagnostic(
     "no-configuration",
     "No configuration files",
@@ -215,7 +215,7 @@ function noConfiguration(directory: string, compiled: readonly string[]): Diagno
   );
 }
 
-const sameOutput = (name: string, directory: string): Diagnostic =>
+const outputCollisionError = (name: string, directory: string): Diagnostic =>
   errorDiagnostic(
     "output-file-collision",
     `${name} and ${name}.json compile to the same file`,

@@ -15,19 +15,19 @@ import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 
 /** The expression of `source` in a `module` block. */
-export function sourceOf(block: Block): Expression | undefined {
+export function findSourceExpression(block: Block): Expression | undefined {
   const source = block.body.items.find((item) => item.kind === "attribute" && item.name === "source");
   return source?.kind === "attribute" ? source.expression : undefined;
 }
 
 /** The `source` of a `module` block, if it is a string without `${…}`. */
-export function moduleSource(block: Block): string | undefined {
-  const source = sourceOf(block);
+export function readModuleSource(block: Block): string | undefined {
+  const source = findSourceExpression(block);
   return source && literalString(source);
 }
 
 /** Whether a source needs no fetching: a directory relative to the calling module (`./`, `../`), or a ready-made circuit. */
-export const isLocalSource = (source: string): boolean => /^\.\.?\//.test(compiledSource(source));
+export const isLocalSource = (source: string): boolean => /^\.\.?\//.test(toCompiledSource(source));
 
 const prefix = "conn3x//";
 
@@ -36,7 +36,7 @@ export const readyMadeName = (source: string): string | undefined =>
   source.startsWith(prefix) ? source.slice(prefix.length) : undefined;
 
 /** The source as OpenTofu and Terraform get it: for a ready-made circuit, the directory of its compiled files. */
-export function compiledSource(source: string): string {
+export function toCompiledSource(source: string): string {
   const name = readyMadeName(source);
   return name === undefined ? source : `./conn3x_circuits/${name}`;
 }

@@ -17,7 +17,7 @@ const constraintSyntax =
  *
  * @returns a sentence that explains why the embedded engine does not satisfy it, or undefined if it does or is not set
  */
-export function requiredVersionProblem({ body }: Block): string | undefined {
+export function checkRequiredVersion({ body }: Block): string | undefined {
   const expression = body.items.find(
     (item): item is Attribute => item.kind === "attribute" && item.name === "required_version",
   )?.expression;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isOverride, sourceForm, sourceNames } from "./source-set.ts";
+import { getSourceType, isOverride, selectSourceNames } from "./source-set.ts";
 
 describe("files of a configuration", () => {
   it.each([
@@ -19,12 +19,21 @@ describe("files of a configuration", () => {
     ["main.tf~", undefined],
     ["deep/.main.tf", undefined],
   ])("%s is %s", (name, form) => {
-    expect(sourceForm(name)).toBe(form);
+    expect(getSourceType(name)).toBe(form);
   });
 
   it("prefers .tofu to .tf, in HCL and in JSON, and sorts", () => {
     expect(
-      sourceNames(["z.tf", "a.tf", "a.tofu", "b.tf.json", "b.tofu.json", "c.tf", "c.tofu.json", "README.md"]),
+      selectSourceNames([
+        "z.tf",
+        "a.tf",
+        "a.tofu",
+        "b.tf.json",
+        "b.tofu.json",
+        "c.tf",
+        "c.tofu.json",
+        "README.md",
+      ]),
     ).toEqual(["a.tofu", "b.tofu.json", "c.tf", "c.tofu.json", "z.tf"]);
   });
 

@@ -4,16 +4,16 @@
 import { basename } from "node:path";
 
 /** Files of circuits are compiled; OpenTofu reads the others. */
-export type SourceForm = "circuit" | "tofu";
+export type SourceType = "circuit" | "tofu";
 
-const endings: readonly (readonly [string, SourceForm])[] = [
+const endings: readonly (readonly [string, SourceType])[] = [
   [".circuit.hcl", "circuit"],
   [".tf", "tofu"],
   [".tofu", "tofu"],
 ];
 
 /** The form of a file by its name, with or without its directory; undefined for files that do not belong to a configuration. */
-export function sourceForm(name: string): SourceForm | undefined {
+export function getSourceType(name: string): SourceType | undefined {
   const base = basename(name);
   if (base.startsWith(".") || base.endsWith("~") || (base.startsWith("#") && base.endsWith("#")))
     return undefined;
@@ -29,8 +29,8 @@ export const isJsonSource = (name: string): boolean => name.endsWith(".json");
  *
  * @param names of all files of the directory
  */
-export function sourceNames(names: Iterable<string>): readonly string[] {
-  const all = [...names].filter((name) => sourceForm(name) !== undefined);
+export function selectSourceNames(names: Iterable<string>): readonly string[] {
+  const all = [...names].filter((name) => getSourceType(name) !== undefined);
   const present = new Set(all);
   return all
     .filter((name) => !present.has(name.replace(/\.tf(\.json)?$/, ".tofu$1")) || !/\.tf(\.json)?$/.test(name))

@@ -16,16 +16,16 @@ export const inCircuit = (content: string): string =>
   `circuit "web" {\n  hosts = { web1 = "10.0.0.1" }\n${content}\n}\n`;
 
 /** A valid step. */
-export const goodStep = (name: string, more = ""): string =>
+export const validStep = (name: string, more = ""): string =>
   `step "${name}" {\n    file {\n      path = "/srv/${name}"\n    }\n${more}\n  }`;
 
-export interface Marked {
+export interface MarkedSource {
   readonly text: string;
   /** The text between the marks, and its position. */
   readonly expected: { readonly start: number; readonly end: number };
 }
 
-export function readMarks(marked: string): Marked {
+export function readMarks(marked: string): MarkedSource {
   const start = marked.indexOf("«");
   const end = marked.indexOf("»") - 1;
   return { text: marked.replace(/[«»]/g, ""), expected: { start, end } };
@@ -34,7 +34,7 @@ export function readMarks(marked: string): Marked {
 /** The diagnostics of a marked text, and the location where one is expected. */
 export function diagnose(
   marked: string,
-): Pick<Marked, "expected"> & { readonly diagnostics: readonly Diagnostic[] } {
+): Pick<MarkedSource, "expected"> & { readonly diagnostics: readonly Diagnostic[] } {
   const { text, expected } = readMarks(marked);
   return { diagnostics: compileText(text).diagnostics, expected };
 }

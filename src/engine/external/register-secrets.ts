@@ -1,7 +1,7 @@
 /**
  * @module Finds the sensitive values of a configuration for OpenTofu and Terraform, which do not report them to providers.
  */
-import { allDirectories, type Configuration } from "../../compiler/index.ts";
+import { type Configuration, collectConfigurations } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { markPaths } from "../../values/marks.ts";
@@ -17,7 +17,7 @@ export function registerConfiguredSecrets(
   configuration: Configuration,
   variables: readonly VariableInput[],
 ): void {
-  const files = allDirectories(configuration).flatMap((directory) => directory.files);
+  const files = collectConfigurations(configuration).flatMap((directory) => directory.files);
   if (!files.some(({ text }) => /sensitive|ephemeral/.test(text))) return;
   const provider = createProvider({ sessions: createSessionPool() });
   validateConfiguration(

@@ -3,7 +3,7 @@
  * variables and module outputs.
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation (`relevant_attributes`)
  */
-import { type Configuration, expressionsOf, type ModuleCall } from "../../compiler/index.ts";
+import { type Configuration, collectResourceExpressions, type ModuleCall } from "../../compiler/index.ts";
 import { findReferences, type Reference } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { formatAddress, inModule, type ModuleStep, parseAddress, withKey } from "../../values/address.ts";
@@ -80,7 +80,7 @@ function* changing(plan: Plan, origins: ReadonlyMap<string, Origin>) {
   for (const origin of origins.values())
     for (const resource of origin.configuration.resources)
       if (changed.has(inModule(origin.address, resource.address)))
-        for (const expression of expressionsOf(resource)) yield { expression, origin };
+        for (const expression of collectResourceExpressions(resource)) yield { expression, origin };
   const root = origins.get("")!;
   for (const { name, before, after } of plan.outputs) {
     const output = root.configuration.outputs.get(name);

@@ -9,7 +9,7 @@ import { declareModule } from "../../compiler/declare/module.ts";
 import { declareImport, declareMoved, declareRemoved } from "../../compiler/declare/moves.ts";
 import { declareOutput } from "../../compiler/declare/values.ts";
 import type { Configuration, Resource, Variable } from "../../compiler/model.ts";
-import { moduleSource } from "../../compiler/source/module-source.ts";
+import { readModuleSource } from "../../compiler/source/module-source.ts";
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
@@ -42,7 +42,7 @@ function configurationIn(
       () => configurationIn(`${source}/main.tf`, module, modules),
     ]),
   );
-  const sources = of("module").map((block) => moduleSource(block) ?? "");
+  const sources = of("module").map((block) => readModuleSource(block) ?? "");
   const known = new Map(
     [...new Set(sources)].flatMap((source) => {
       const made = called.get(source);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { givenText } from "../../compiler/hosts/given-text.ts";
+import { toValidatorInput } from "../../compiler/hosts/given-text.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { createScope } from "../../lang/eval/scope.ts";
 import { parseTestExpression } from "../../lang/eval/testing.ts";
@@ -17,7 +17,7 @@ function found(given: Given) {
   return { problems, unusable: [...unusable] };
 }
 
-const asText = (host: string) => found(givenText(parseTestExpression(host)));
+const asText = (host: string) => found(toValidatorInput(parseTestExpression(host)));
 const asValue = (host: string) => {
   const expression = parseTestExpression(host);
   return found(givenValue(evaluate(expression, scope).value, expression));

@@ -4,7 +4,7 @@
 
 import type { PlanSource } from "../../analyzers/input/deployment.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
-import { loadConfiguration, nativeText, parseJson } from "../../compiler/index.ts";
+import { loadConfiguration, parseJson, toNativeSyntax } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
@@ -135,7 +135,7 @@ function inputOf([name, value]: [string, unknown]): VariableInput {
   // What JSON.stringify writes is JSON.
   if ("problem" in parsed)
     throw new RangeError(`The value of the variable "${name}" cannot be encoded as JSON.`);
-  return { name, text: nativeText(parsed.node), form: "expression", source };
+  return { name, text: toNativeSyntax(parsed.node), form: "expression", source };
 }
 
 /** Where the values are from, in messages. */

@@ -3,7 +3,7 @@
  * TypeScript and HCL cannot disagree about that.
  */
 import type { IConstruct } from "constructs";
-import { attributeForm, BlockTree, expressionJson, sourceJson } from "../../compiler/index.ts";
+import { BlockTree, expressionToJson, getAttributeForm, referenceToJson } from "../../compiler/index.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { Element } from "./element.ts";
 import { expressions, hasPlaceholder } from "./placeholder.ts";
@@ -52,13 +52,13 @@ function memberJson(type: string, name: string, value: unknown, scope: Element):
   const isBlockOfReferences =
     name === "moved" ? type === "circuit" : name === "lifecycle" && type !== "locals";
   if (isBlockOfReferences) return bodyJson(name, Object(value), scope);
-  switch (name === "notify" && scope.owner instanceof Element ? "reference" : attributeForm(type, name)) {
+  switch (name === "notify" && scope.owner instanceof Element ? "reference" : getAttributeForm(type, name)) {
     case "reference":
       return addressJson(value, scope);
     case "static":
       return constantJson(name, value, scope);
     case "evaluated":
-      return expressionJson(treeOf(value, scope));
+      return expressionToJson(treeOf(value, scope));
   }
 }
 
@@ -66,7 +66,7 @@ function addressJson(value: unknown, scope: IConstruct): Json<number> {
   if (Array.isArray(value)) return value.map((one) => addressJson(one, scope));
   if (value instanceof Element) return value.addressFrom(scope);
   const object = Object(value);
-  return sourceJson(treeOf(!expressions.has(object) && "fqn" in object ? object.fqn : value, scope));
+  return referenceToJson(treeOf(!expressions.has(object) && "fqn" in object ? object.fqn : value, scope));
 }
 
 /** Here an engine would take an expression for literal text. */

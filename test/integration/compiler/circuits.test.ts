@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "../../../src/compiler/emit/hcl.ts";
 import { emitJson } from "../../../src/compiler/emit/json.ts";
-import { blockJson } from "../../../src/compiler/emit/json-body.ts";
-import { expressionJson } from "../../../src/compiler/emit/json-expression.ts";
+import { blockToJson } from "../../../src/compiler/emit/json-body.ts";
+import { expressionToJson } from "../../../src/compiler/emit/json-expression.ts";
 import { resourceBlock } from "../../../src/compiler/emit/resource-block.ts";
 import type { Configuration } from "../../../src/compiler/model.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
@@ -65,9 +65,9 @@ function inJson({ resources, locals, variables, outputs }: Configuration): reado
   const named = [...locals.values(), ...outputs.values()];
   const defaults = [...variables.values()].flatMap((one) => (one.default === undefined ? [] : [one.default]));
   return [
-    ...resources.map((resource) => JSON.stringify(blockJson(resourceBlock(resource)))),
-    ...named.map(({ name, expression }) => JSON.stringify([name, expressionJson(expression)])),
-    ...defaults.map((value) => JSON.stringify(expressionJson(value))),
+    ...resources.map((resource) => JSON.stringify(blockToJson(resourceBlock(resource)))),
+    ...named.map(({ name, expression }) => JSON.stringify([name, expressionToJson(expression)])),
+    ...defaults.map((value) => JSON.stringify(expressionToJson(value))),
   ].sort();
 }
 

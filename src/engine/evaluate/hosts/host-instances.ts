@@ -4,7 +4,12 @@
  * time, so the embedded engine uses the equivalent direct lookup that the compiler attaches as the expression's
  * `meaning`.
  */
-import { byOwnKeyRoot, onHostRoot, rewriteBody, rewriteExpression } from "../../../compiler/index.ts";
+import {
+  instancesOnHostRoot,
+  rewriteBody,
+  rewriteExpression,
+  runOnceInstancesRoot,
+} from "../../../compiler/index.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { Body, Expression } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
@@ -33,7 +38,8 @@ export function meaningOf(expression: Expression): Expression {
  * Checks whether a root name is one of the internal names used by direct lookups. Such a name is followed by a resource
  * address.
  */
-export const isMeaningRoot = (root: string): boolean => root === onHostRoot || root === byOwnKeyRoot;
+export const isMeaningRoot = (root: string): boolean =>
+  root === instancesOnHostRoot || root === runOnceInstancesRoot;
 
 /**
  * Resolves a direct lookup of a step's instances, and records the access in `accesses`.
@@ -49,7 +55,7 @@ export function resolveMeaning(
 ): Resolution {
   const [local, host] = steps.map((step) => ("key" in step ? step.key : undefined));
   const address = inModule(module.address, local!);
-  if (root === byOwnKeyRoot) {
+  if (root === runOnceInstancesRoot) {
     accesses?.push({ resource: address, of: "all", key: undefined });
     return { value: resources.byOwnKey(address), consumed: 1 };
   }

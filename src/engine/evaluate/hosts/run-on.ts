@@ -1,5 +1,5 @@
 /** @module Checks that a computed `run_on` value names one of the circuit's hosts. */
-import { givenHostsLocalName, hostsLocalName } from "../../../compiler/index.ts";
+import { hostsLocalName, inheritedHostsLocalName } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
@@ -23,7 +23,7 @@ export function unknownRunOn(
   const { value, diagnostics } = evaluate(origin.runOn, scope);
   if (hasErrors(diagnostics)) return diagnostics;
   const [, circuit] = circuitNames(origin.circuit);
-  const local = module.caller?.call.member === undefined ? hostsLocalName(circuit) : givenHostsLocalName;
+  const local = module.caller?.call.member === undefined ? hostsLocalName(circuit) : inheritedHostsLocalName;
   const hosts = scope.resolve?.("local", [{ attribute: local }]);
   if (typeof value.data !== "string" || hosts === undefined || !("value" in hosts)) return [];
   const { data } = hosts.value;

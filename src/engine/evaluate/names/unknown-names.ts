@@ -3,7 +3,11 @@
  * to a declaration that the compiler has already reported as invalid.
  */
 
-import { type Configuration, isLost, type Lost } from "../../../compiler/index.ts";
+import {
+  type Configuration,
+  mayBeSkippedDeclaration,
+  type SkippedDeclarations,
+} from "../../../compiler/index.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { Block } from "../../../lang/hcl/tree.ts";
 import { invalidExpressionRoot } from "../../../lang/hcl/tree.ts";
@@ -48,7 +52,7 @@ const ownRoots: ReadonlySet<string> = new Set(["each", "count", "self", "path", 
  */
 function missingNames(
   { variables, locals, modules, resources }: Configuration,
-  lost: Lost,
+  lost: SkippedDeclarations,
 ): (root: string, name: string) => boolean {
   const values: Readonly<Record<string, ReadonlyMap<string, unknown>>> = {
     var: variables,
@@ -58,7 +62,7 @@ function missingNames(
   const understood = resources.filter(({ name }) => !lost.members.has(name));
   const addresses = new Set(understood.map(({ address }) => address));
   return (root, name) => {
-    if (ownRoots.has(root) || !isLost(root, name, lost)) return false;
+    if (ownRoots.has(root) || !mayBeSkippedDeclaration(root, name, lost)) return false;
     return Object.hasOwn(values, root) ? !values[root]!.has(name) : !addresses.has(`${root}.${name}`);
   };
 }

@@ -4,7 +4,7 @@
  * Source: OpenTofu's documentation, "dynamic Blocks".
  */
 
-import { readDynamic, typeOfBlocks } from "../../../compiler/index.ts";
+import { getEffectiveBlockType, readDynamicBlock } from "../../../compiler/index.ts";
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
@@ -41,7 +41,7 @@ export interface BlockPart extends Pick<Decoder, "problems" | "expressions"> {
 
 /** Checks whether a block, or the block that a `dynamic` block generates, is repeatable according to the schema. */
 export const isRepeated = ({ blocks }: BlockSchema, item: Block): boolean => {
-  const type = typeOfBlocks(item);
+  const type = getEffectiveBlockType(item);
   return Object.hasOwn(blocks, type) && blocks[type]!.repeated === true;
 };
 
@@ -84,7 +84,7 @@ function dynamicPart(
   decodeBody: DecodeBody,
   problems: Diagnostic[],
 ): BlockPart | undefined {
-  const read = readDynamic(item, (problem) => problems.push(problem));
+  const read = readDynamicBlock(item, (problem) => problems.push(problem));
   if (read === undefined) return undefined;
   const { type, forEach, iterator, content } = read;
   const decoder = decodeBody(content.body, schema.blocks[type]!, content.header);

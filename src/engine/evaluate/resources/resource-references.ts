@@ -1,5 +1,5 @@
 /** @module Finds the resources that a resource refers to, and classifies the references by purpose. */
-import { expressionsIn, type Resource } from "../../../compiler/index.ts";
+import { collectBodyExpressions, type Resource } from "../../../compiler/index.ts";
 import type { Body } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
@@ -33,7 +33,7 @@ export function resourceReferences(
   if (origin?.role !== "handler")
     return { references, uses: withTriggers(index.valuesOf(module, expressions)), notifiers: [] };
   const part = (which: HandlerPart) =>
-    expressionsIn({ ...body, items: body.items.filter((item) => partOf(item) === which) });
+    collectBodyExpressions({ ...body, items: body.items.filter((item) => partOf(item) === which) });
   const notifiers = index.valuesOf(module, part("triggers"));
   // Inside a module, `when` also includes the condition of the module call. The resources in that condition are
   // ordinary dependencies and do not notify the handler.

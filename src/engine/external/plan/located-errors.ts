@@ -2,7 +2,7 @@
  * @module An engine reports a mistake in an expression at a line of a compiled file, and for no host in particular. Our own
  * evaluation finds the same mistake where it is written, with the hosts that it shows on.
  */
-import { type Configuration, failedWhenText } from "../../../compiler/index.ts";
+import { type Configuration, failedWhenPlaceholder } from "../../../compiler/index.ts";
 import { createProvider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
@@ -54,7 +54,9 @@ function moduleConditions(
   return [...modules.values()].flatMap(({ member, configuration }) => {
     const ranges = member?.when === undefined ? outer : [...outer, member.when];
     return [
-      ...(member === undefined || ranges.length === 0 ? [] : [{ text: failedWhenText(member), ranges }]),
+      ...(member === undefined || ranges.length === 0
+        ? []
+        : [{ text: failedWhenPlaceholder(member), ranges }]),
       ...(configuration === undefined ? [] : moduleConditions(configuration, ranges)),
     ];
   });

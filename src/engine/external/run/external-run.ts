@@ -3,7 +3,7 @@
  * plans and asks for approval need not know which of them it is.
  */
 
-import { type Configuration, noEffectWithEngines } from "../../../compiler/index.ts";
+import { type Configuration, findSettingsIgnoredByExternalEngines } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
 import type { Loaded } from "../../evaluate/load.ts";
@@ -135,7 +135,9 @@ function chosenPlan(
 }
 
 const noEffectIn = (configuration: Configuration): readonly Diagnostic[] =>
-  [...configurationsOf(configuration)].flatMap((one) => noEffectWithEngines(one.configuration));
+  [...configurationsOf(configuration)].flatMap((one) =>
+    findSettingsIgnoredByExternalEngines(one.configuration),
+  );
 
 const noFileForRollout = errorDiagnostic(
   "rollout-plan-not-savable",

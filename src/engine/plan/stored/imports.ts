@@ -3,7 +3,7 @@
  * is then refreshed like any other stored instance.
  */
 
-import { type Address, type Import, readAddress } from "../../../compiler/index.ts";
+import { type Address, type Import, parseAddress } from "../../../compiler/index.ts";
 import { type ImportedInstance, namedTarget, type Provider } from "../../../core/index.ts";
 import {
   type Diagnostic,
@@ -107,7 +107,7 @@ function isOpen({ forEach }: Import, scope: Scope): boolean {
 }
 
 function targetOf({ to, id, range }: Import, scope: Scope, problems: Problems): ImportTarget | undefined {
-  const address = readAddress(to, (expression) => {
+  const address = parseAddress(to, (expression) => {
     const { value, diagnostics } = evaluate(expression, scope);
     problems.reportAll(diagnostics);
     const { data } = value;

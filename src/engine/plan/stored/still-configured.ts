@@ -5,7 +5,7 @@
  * Source: the errors "Moved object still exists" and "Removed resource still exists" from `plan` in OpenTofu 1.12 and
  * Terraform 1.11.
  */
-import { fileAndLine } from "../../../compiler/index.ts";
+import { formatFileAndLine } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { type InstanceAddress, parseAddress } from "../../../values/address.ts";
@@ -69,7 +69,7 @@ function stillThere(
   { subject, loaded }: PlannedInstance,
   range: SourceRange,
 ): Diagnostic {
-  const location = loaded === undefined ? "" : ` at ${fileAndLine(loaded.resource.range)}`;
+  const location = loaded === undefined ? "" : ` at ${formatFileAndLine(loaded.resource.range)}`;
   return errorDiagnostic(
     code,
     summary,

@@ -1,7 +1,7 @@
 /**
  * @module Settings that forbid the embedded engine to read or write a state, wherever that state is stored.
  */
-import { type Configuration, isOverride, requiredVersionProblem } from "../../../compiler/index.ts";
+import { type Configuration, checkRequiredVersion, isOverride } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Block } from "../../../lang/hcl/tree.ts";
 
@@ -20,7 +20,7 @@ export function stateRestriction(
     return unsupportedEncryption("The environment variable TF_ENCRYPTION");
   if (hasSettingsBlock(configuration, "encryption")) return unsupportedEncryption("An encryption block");
   for (const block of settingsBlocks(configuration)) {
-    const problem = requiredVersionProblem(block);
+    const problem = checkRequiredVersion(block);
     if (problem !== undefined)
       return errorDiagnostic("unsupported-required-version", "Unsupported required_version", problem, {
         range: block.header,
