@@ -8,8 +8,8 @@ import { type Diagnostic, errorDiagnostic, hasErrors, inFileOrder } from "../dia
 import { quoted } from "../diagnostics/quoted.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { touching } from "../diagnostics/touching.ts";
-import { generateModuleInterface } from "./calls/called-side.ts";
 import { checkTopLevelCalls, warnAboutUncalledCircuits } from "./calls/check-calls.ts";
+import { generateModuleInterface } from "./calls/module-interface.ts";
 import { removeCircuitCycles } from "./check/circuit-cycles.ts";
 import { type Cycles, findCycles } from "./check/cycles.ts";
 import { findInvalidInstanceReferences } from "./check/instance-references.ts";

@@ -3,7 +3,7 @@ import { SourceFile } from "../diagnostics/source.ts";
 import { compileFiles } from "./testing/compile-files.ts";
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
 import { testKinds } from "./testing/kinds.ts";
-import { compileText, diagnose, inCircuit, validStep } from "./testing/marked.ts";
+import { compileText, diagnose, inCircuit, validStep } from "./testing/marked-source.ts";
 
 const reload = 'handler "reload" {\n    service {\n      name = "nginx"\n      action = "reload"\n    }\n  }';
 const step = (content: string) => inCircuit(`  step "a" {\n${content}\n  }`);

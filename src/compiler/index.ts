@@ -29,8 +29,8 @@ export { checkReadyMade, readyMadeDirectory, readyMadeNames } from "./source/mod
 export { emitHcl, providerSource } from "./emit/hcl.ts";
 export { emitJson } from "./emit/json.ts";
 export { collectConfigurations, type DirectoryOutputs, emitTree } from "./emit/tree.ts";
-export { readHeader, relocateHeaderSource } from "./outputs/generated.ts";
-export { removeOrphanedOutputs } from "./outputs/left-outputs.ts";
+export { readHeader, relocateHeaderSource } from "./outputs/header.ts";
+export { removeOrphanedOutputs } from "./outputs/orphaned-outputs.ts";
 export { type FileAction, type OutputPlan, planOutputs } from "./outputs/outputs.ts";
 export { checkOutputs, writeOutputs } from "./outputs/write-outputs.ts";
 export { findEmbeddedOnlyFeatures, findSettingsIgnoredByExternalEngines } from "./source/embedded-only.ts";

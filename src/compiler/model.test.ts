@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { compileText, inCircuit, validStep } from "./testing/marked.ts";
+import { compileText, inCircuit, validStep } from "./testing/marked-source.ts";
 
 const reload = 'handler "reload" {\n    service {\n      name = "nginx"\n      action = "reload"\n    }\n  }';
 

@@ -3,7 +3,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "./emit/hcl.ts";
-import { compileText, inCircuit, validStep } from "./testing/marked.ts";
+import { compileText, inCircuit, validStep } from "./testing/marked-source.ts";
 
 const body = (text: string): string | undefined => {
   const configuration = compileText(text);

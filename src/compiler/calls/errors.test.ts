@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 import { testKinds as kinds } from "../testing/kinds.ts";
-import { inCircuit, readMarks, validStep } from "../testing/marked.ts";
+import { inCircuit, readMarks, validStep } from "../testing/marked-source.ts";
 
 const values = 'variable "port" {\n default = 80\n}\noutput "url" {\n value = var.port\n}\n';
 const role = (more = "", header = 'circuit "role"') => `${header} {\n${more}\n${validStep("a")}\n}\n`;

@@ -5,7 +5,7 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { sensitiveHosts } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { memoiseLocalAnalysis } from "../hosts/local-answers.ts";
+import { memoiseLocalAnalysis } from "../hosts/local-analysis.ts";
 import type { NamedValues } from "../hosts/shapes.ts";
 
 /** @returns whether they are not sensitive, as far as the text shows; otherwise that was reported */

@@ -26,9 +26,9 @@ import type {
   Variable,
 } from "../model.ts";
 import { resourceName } from "../names.ts";
-import { explainUnsupportedBlock, isBackend, topLevelTypes } from "../source/foreign.ts";
 import { findSkippedNames, hasGap } from "../source/gaps.ts";
 import { getSourceType } from "../source/source-set.ts";
+import { explainUnsupportedBlock, isBackend, topLevelTypes } from "../source/unsupported-blocks.ts";
 import { declareAnalyzer } from "./analyzer.ts";
 import { declareCheck } from "./check.ts";
 import { declareCircuit } from "./circuit.ts";

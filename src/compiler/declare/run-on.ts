@@ -9,7 +9,7 @@ import { quoted } from "../../diagnostics/quoted.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { buildAllHosts } from "../calls/interface.ts";
 import { describeLiteral } from "../check/literal-values.ts";
-import { readHostObject } from "../hosts/host-text.ts";
+import { readHostObject } from "../hosts/host-definition.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
 import { isKnownString, isNeverNull, isNullLiteral, literalKey, literalString } from "../hosts/literal.ts";
 import { circuitHostTarget, externalHostTarget, type LoginTarget } from "../hosts/login.ts";

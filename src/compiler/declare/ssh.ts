@@ -14,8 +14,8 @@ import {
   warnOfRepeatedJumpHosts,
 } from "../../host/login/index.ts";
 import type { Attribute, Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
-import { toValidatorEntries, toValidatorInput } from "../hosts/given-text.ts";
 import { literalKey } from "../hosts/literal.ts";
+import { toValidatorEntries, toValidatorInput } from "../hosts/validator-input.ts";
 import { jumpHostsFromBlocks } from "./bastions.ts";
 import { readBody, readSingleBlock } from "./body-reader.ts";
 import type { SshDeclaration } from "./declaration.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 import { testKinds } from "../testing/kinds.ts";
-import { validStep } from "../testing/marked.ts";
+import { validStep } from "../testing/marked-source.ts";
 import { emitHcl } from "./hcl.ts";
 import { emitJson } from "./json.ts";
 

@@ -8,9 +8,9 @@ import type { Block } from "../../lang/hcl/tree.ts";
 import { buildAt } from "../lower/build.ts";
 import { buildProviderBlock } from "../lower/provider-logins.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
-import { overrideFileName, withHeader } from "../outputs/generated.ts";
+import { overrideFileName, withHeader } from "../outputs/header.ts";
 import { isJsonSource } from "../source/source-set.ts";
-import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./circuit-parts.ts";
+import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
 import { getOverrideSource } from "./override.ts";
 import { wrapInBody } from "./resource-block.ts";
 

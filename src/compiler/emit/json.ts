@@ -3,8 +3,8 @@
  */
 import { basename } from "node:path";
 import type { Configuration, ParsedFile } from "../model.ts";
-import { overrideFileName, withJsonHeader } from "../outputs/generated.ts";
-import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./circuit-parts.ts";
+import { overrideFileName, withJsonHeader } from "../outputs/header.ts";
+import { getOutputName, listCircuitFiles, listCompiledBlocks, needsCompiling } from "./compiled-blocks.ts";
 import { providerSource } from "./hcl.ts";
 import { BlockTree, blockToJson } from "./json-body.ts";
 import { expressionToJson } from "./json-expression.ts";

@@ -4,8 +4,8 @@
  */
 import type { Block } from "../../lang/hcl/tree.ts";
 import type { Configuration } from "../model.ts";
-import { overrideSources } from "../outputs/generated.ts";
-import { listCircuitFiles } from "./circuit-parts.ts";
+import { overrideSources } from "../outputs/header.ts";
+import { listCircuitFiles } from "./compiled-blocks.ts";
 
 /** The body of the file; undefined where none is needed. */
 export function getOverrideSource(configuration: Configuration): string | undefined {

@@ -17,7 +17,13 @@ import type { Expression, For, ObjectExpression } from "../../lang/hcl/tree.ts";
 import { findJumpHostSecrets, findJumpHostSettings } from "../declare/bastions.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import { visitExpression } from "../lower/rewrite.ts";
-import { checkHostNames, type HostDefinition, readHost, readHostObject, reportForHost } from "./host-text.ts";
+import {
+  checkHostNames,
+  type HostDefinition,
+  readHost,
+  readHostObject,
+  reportForHost,
+} from "./host-definition.ts";
 import { isKnownString, isNeverNull, isNullLiteral, literalKey } from "./literal.ts";
 import { inferElementShape, inferForValueShape, inferShape, type NamedValues } from "./shapes.ts";
 import type { ValueShape } from "./type-shapes.ts";

@@ -18,7 +18,7 @@ import {
   secretSettings,
 } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { dependsOnProvider, type LocalValues } from "../check/ours.ts";
+import { dependsOnProvider, type LocalValues } from "../check/provider-dependency.ts";
 import { findJumpHostSecrets, findJumpHostSettings } from "../declare/bastions.ts";
 import type {
   CircuitDeclaration,

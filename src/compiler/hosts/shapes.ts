@@ -4,10 +4,10 @@
  * be there.
  */
 import type { Expression, For } from "../../lang/hcl/tree.ts";
-import type { LocalValues } from "../check/ours.ts";
+import type { LocalValues } from "../check/provider-dependency.ts";
 import type { Variable } from "../model.ts";
 import { isKnownString, literalKey } from "./literal.ts";
-import { memoiseLocalAnalysis } from "./local-answers.ts";
+import { memoiseLocalAnalysis } from "./local-analysis.ts";
 import { elementShapeFromType, shapeFromType, unionShapes, type ValueShape } from "./type-shapes.ts";
 
 export interface NamedValues {

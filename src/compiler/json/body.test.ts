@@ -5,7 +5,7 @@ import { emitHcl } from "../emit/hcl.ts";
 import { literalString } from "../hosts/literal.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 import { testKinds } from "../testing/kinds.ts";
-import { readMarks } from "../testing/marked.ts";
+import { readMarks } from "../testing/marked-source.ts";
 
 const compile = (text: string, name: string) =>
   compileFiles([new SourceFile(name, text)], { directory: ".", kinds: testKinds });

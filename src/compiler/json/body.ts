@@ -12,10 +12,10 @@ import type { Attribute, Block, Body, Label } from "../../lang/hcl/tree.ts";
 import { invalidExpressionAt } from "../../lang/hcl/tree.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import { buildAt } from "../lower/build.ts";
+import { type BlockLayout, getBlockLayout, topLevelLayout } from "./block-layout.ts";
 import { expressionFromJson } from "./expression.ts";
 import { getAttributeForm } from "./forms.ts";
 import { parseJson } from "./parse.ts";
-import { type BlockLayout, getBlockLayout, topLevelLayout } from "./shape.ts";
 import type { JsonMember, JsonNode, JsonString } from "./tree.ts";
 
 /** After errors the body has only what could be understood. */

@@ -8,9 +8,9 @@ import { suggestion } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/tree.ts";
-import { buildCalledCircuitHosts } from "../calls/called-side.ts";
 import { lowerCall } from "../calls/lower-call.ts";
-import { checkCollectionTypes } from "../check/lists.ts";
+import { buildCalledCircuitHosts } from "../calls/module-interface.ts";
+import { checkCollectionTypes } from "../check/collection-types.ts";
 import { checkNotSensitive } from "../check/sensitive-hosts.ts";
 import { checkMoves } from "../declare/circuit-moves.ts";
 import {

@@ -2,7 +2,7 @@ import { lstat, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { withHeader, withJsonHeader } from "./generated.ts";
+import { withHeader, withJsonHeader } from "./header.ts";
 import { planOutputs } from "./outputs.ts";
 import { checkOutputs, writeOutputs } from "./write-outputs.ts";
 

@@ -2,7 +2,7 @@
  * @module The changes that bring the outputs in a directory up to date and remove stale ones.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { overrideFileName, readHeader } from "./generated.ts";
+import { overrideFileName, readHeader } from "./header.ts";
 
 export type FileAction =
   | { readonly action: "write"; readonly name: string; readonly text: string }

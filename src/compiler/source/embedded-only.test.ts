@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { compileText, inCircuit, validStep } from "../testing/marked.ts";
+import { compileText, inCircuit, validStep } from "../testing/marked-source.ts";
 import { findEmbeddedOnlyFeatures, findSettingsIgnoredByExternalEngines } from "./embedded-only.ts";
 
 test("what plain OpenTofu does not know of is named, circuit by circuit and step by step", () => {

@@ -6,7 +6,7 @@ import { emitHcl } from "../emit/hcl.ts";
 import { emitJson } from "../emit/json.ts";
 import { emitTree } from "../emit/tree.ts";
 import type { Configuration } from "../model.ts";
-import { withHeader, withJsonHeader } from "../outputs/generated.ts";
+import { withHeader, withJsonHeader } from "../outputs/header.ts";
 import { writeOutputs } from "../outputs/write-outputs.ts";
 import { testKinds } from "../testing/kinds.ts";
 import { loadConfiguration } from "./load.ts";

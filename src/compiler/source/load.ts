@@ -12,7 +12,7 @@ import { readRegular } from "../../platform/files/read-regular.ts";
 import { compileSources } from "../compile.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import type { Configuration } from "../model.ts";
-import { readHeader } from "../outputs/generated.ts";
+import { readHeader } from "../outputs/header.ts";
 import {
   checkReadyMade,
   findSourceExpression,

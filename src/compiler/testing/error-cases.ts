@@ -2,7 +2,7 @@
  * @module For tests of diagnostics: a table of configurations with a marked location and the expected diagnostic.
  */
 import { describe, expect, it } from "vitest";
-import { diagnose } from "./marked.ts";
+import { diagnose } from "./marked-source.ts";
 
 export interface ErrorCase {
   /** The configuration, with the location of the diagnostic in «…». */

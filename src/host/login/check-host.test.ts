@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { toValidatorInput } from "../../compiler/hosts/given-text.ts";
+import { toValidatorInput } from "../../compiler/hosts/validator-input.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import { createScope } from "../../lang/eval/scope.ts";
 import { parseTestExpression } from "../../lang/eval/testing.ts";

@@ -2,7 +2,7 @@
  * What is wrong with the settings that a step, handler or circuit has beside what it does.
  */
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
-import { inCircuit, validStep } from "./testing/marked.ts";
+import { inCircuit, validStep } from "./testing/marked-source.ts";
 
 const reload = 'handler "reload" {\n    service {\n      name = "nginx"\n      action = "reload"\n    }\n  }';
 const step = (content: string) =>

@@ -2,7 +2,7 @@
  * What is wrong with `moved` blocks beside each other.
  */
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
-import { inCircuit, validStep } from "./testing/marked.ts";
+import { inCircuit, validStep } from "./testing/marked-source.ts";
 
 const move = (from: string, to: string, word = "moved") => `${word} {\n  from = ${from}\n  to   = ${to}\n}\n`;
 const inWeb = (...moves: readonly string[]) => inCircuit([`  ${validStep("a")}`, ...moves].join("\n  "));

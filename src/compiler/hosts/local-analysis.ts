@@ -2,7 +2,7 @@
  * @module Questions about the text of local values, answered once for each value.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
-import type { LocalValues } from "../check/ours.ts";
+import type { LocalValues } from "../check/provider-dependency.ts";
 
 /** How long a chain of local values may be: a longer one could overflow the stack. */
 const maxReferenceDepth = 200;

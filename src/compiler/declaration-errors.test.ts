@@ -2,7 +2,7 @@
  * What is wrong with blocks that declare something, and with how they are named.
  */
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
-import { inCircuit, validStep } from "./testing/marked.ts";
+import { inCircuit, validStep } from "./testing/marked-source.ts";
 
 const variable = (body: string, name = '"x"') => `variable ${name} {\n  ${body}\n}\n`;
 const step = (body: string) =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readHeader, withHeader, withJsonHeader } from "./generated.ts";
+import { readHeader, withHeader, withJsonHeader } from "./header.ts";
 
 const text = withHeader("main.circuit.hcl", 'resource "a" "b" {\n}\n');
 const json = withJsonHeader("main.circuit.hcl", { locals: [{ a: 1 }] });

@@ -6,7 +6,7 @@ import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { getSourceType } from "../source/source-set.ts";
-import { overrideSources, readHeader } from "./generated.ts";
+import { overrideSources, readHeader } from "./header.ts";
 import { type FileAction, mayBeOutput, type OutputPlan, planOutputs } from "./outputs.ts";
 import { applyOutputPlan } from "./write-outputs.ts";
 

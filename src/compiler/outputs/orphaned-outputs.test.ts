@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { withHeader } from "./generated.ts";
-import { removeOrphanedOutputs } from "./left-outputs.ts";
+import { withHeader } from "./header.ts";
+import { removeOrphanedOutputs } from "./orphaned-outputs.ts";
 
 let root = "";
 

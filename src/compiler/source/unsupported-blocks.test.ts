@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
-import { explainUnsupportedBlock } from "./foreign.ts";
+import { explainUnsupportedBlock } from "./unsupported-blocks.ts";
 
 function explain(text: string): string | undefined {
   const [block] = parseFile(new SourceFile("main.tf", text)).body.items;

@@ -14,8 +14,8 @@ import {
 } from "../../host/login/index.ts";
 import type { Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
 import { buildAt } from "../lower/build.ts";
-import { toValidatorInput } from "./given-text.ts";
 import { isNullLiteral, literalKey } from "./literal.ts";
+import { toValidatorInput } from "./validator-input.ts";
 
 /** What the text shows of one host. */
 export interface HostDefinition {

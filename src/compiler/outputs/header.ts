@@ -75,6 +75,7 @@ function readJsonHeader(text: string): GeneratedHeader | undefined {
   }
 }
 
-const checksum = (text: string): string => createHash("sha256").update(normaliseLineEndings(text)).digest("hex");
+const checksum = (text: string): string =>
+  createHash("sha256").update(normaliseLineEndings(text)).digest("hex");
 
 const normaliseLineEndings = (text: string): string => text.replaceAll("\r\n", "\n");

@@ -7,7 +7,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { isKnownString } from "../hosts/literal.ts";
-import { memoiseLocalAnalysis } from "../hosts/local-answers.ts";
+import { memoiseLocalAnalysis } from "../hosts/local-analysis.ts";
 import type { NamedValues } from "../hosts/shapes.ts";
 import { describeLiteral } from "./literal-values.ts";
 

@@ -6,7 +6,7 @@ import { SourceFile } from "../diagnostics/source.ts";
 import { compileFiles } from "./testing/compile-files.ts";
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
 import { testKinds } from "./testing/kinds.ts";
-import { compileText, inCircuit, readMarks, validStep } from "./testing/marked.ts";
+import { compileText, inCircuit, readMarks, validStep } from "./testing/marked-source.ts";
 
 const cases: Readonly<Record<string, ErrorCase>> = {
   "a secret from a resource of ours": {

@@ -4,7 +4,7 @@
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "./emit/hcl.ts";
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
-import { compileText, inCircuit, validStep } from "./testing/marked.ts";
+import { compileText, inCircuit, validStep } from "./testing/marked-source.ts";
 
 /** A step with keys, one without, and one that refers to them. */
 const circuitWithReference = (content: string, forEach = '{ a = 1, "b c" = 2 }') =>

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
-import { dependsOnProvider } from "./ours.ts";
+import { dependsOnProvider } from "./provider-dependency.ts";
 
 const parse = (text: string) => parseExpression(new SourceFile("x", text)).expression;
 
