@@ -1,6 +1,4 @@
-/**
- * @module This machine as a host, without SSH: every channel is a process.
- */
+/** @module A transport that manages the controller itself without SSH. Each channel is a local process. */
 
 import { userInfo } from "node:os";
 import { startProgram } from "../../../platform/process/start.ts";
@@ -13,7 +11,7 @@ import type { Connection, Transport } from "./transport.ts";
 export function createLocalTransport(): Transport {
   return {
     async connect(login, signal) {
-      // Whoever gives up in the same turn is heard.
+      // Waiting for one tick lets the caller abort immediately after the call.
       await new Promise((next) => setImmediate(next));
       if (signal.aborted) throw closedError(login);
       const { username, shell, homedir } = userInfo();
@@ -44,10 +42,10 @@ function localConnection(login: Login, shell: string, home: string): Connection 
           "become_refused",
           login.host,
           message,
-          "Configure ${login.becomeMethod} to work without a terminal, or run Conn3x as ${login.becomeUser}.",
+          `Configure ${login.becomeMethod} to work without a terminal, or run Conn3x as ${login.becomeUser}.`,
         );
       }
-      // A group of its own, as sshd gives: the command's signals to its group do not reach us.
+      // Like sshd, start the command in a new process group, so that signals to its group do not reach Conn3x.
       const child = startProgram(shell, ["-c", command], { cwd: home, detached: true, stdio: "pipe" });
       await waitForSpawn(child, login.host, `The shell ${shell} in ${home}`);
       const channel = createProcessChannel(
