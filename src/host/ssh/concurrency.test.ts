@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { retain } from "./concurrency.ts";
 
-test("what is shared ends once, with the last of its users, however often each lets go", () => {
+test("closes a shared resource once after its last user releases it, and ignores repeated releases", () => {
   const shared = { users: 0 };
   let ended = 0;
   const [first, second] = [retain(shared, () => ended++), retain(shared, () => ended++)];

@@ -8,7 +8,10 @@ export interface Deferred<T> {
   reject(reason: unknown): void;
 }
 
-/** `Promise.withResolvers` for Node 20; a rejection that nobody waits for is no crash. */
+/**
+ * Replaces `Promise.withResolvers`, which Node 20 lacks. An unhandled rejection of the promise does not crash the
+ * process.
+ */
 export function deferred<T>(): Deferred<T> {
   let resolve!: (value: T) => void;
   let reject!: (reason: unknown) => void;
@@ -20,7 +23,7 @@ export function deferred<T>(): Deferred<T> {
   return { promise, resolve, reject };
 }
 
-/** What `setTimeout` can hold (24.8 days); more would be no delay at all. */
+/** The longest delay that `setTimeout` supports (24.8 days). A longer timer would fire immediately. */
 const maxTimerDelayMs = 2 ** 31 - 1;
 
 /** Converts seconds to a delay that timers accept. */
@@ -34,10 +37,9 @@ export interface RefCounted {
 }
 
 /**
- * Counts one more user.
- *
- * @param end called when nobody is left
- * @returns lets go; may be called more than once
+ * Increments the reference count of a shared resource.
+ * @param end called when the last reference is released
+ * @returns a function that releases the reference and is safe to call more than once
  */
 export function retain(shared: RefCounted, end: () => void): () => void {
   shared.users++;

@@ -1,52 +1,50 @@
-/**
- * @module Errors of requests to a host.
- */
+/** @module Defines the errors that requests to a host can fail with. */
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 
 export type HostErrorCode =
-  /** No TCP connection, no SSH on it, or no shell of the other user, in time. */
+  /** The TCP connection, the SSH handshake or the start of the become user's shell failed or timed out. */
   | "unreachable"
-  /** The host is there and refused the login. */
+  /** The host is reachable but refused the login. */
   | "login_refused"
-  /** The host key is not the known one. */
+  /** The host key differs from the known key, or is revoked. */
   | "host_key_changed"
   /** The host key is not known and `host_key_checking` is strict. */
   | "host_key_unknown"
-  /** The host has no algorithm in common with us, or its key is too small. */
+  /** The host supports none of the allowed algorithms, or its key is too small. */
   | "algorithms"
-  /** sudo, doas or su refused, or asked for a password that was not given. */
+  /** sudo, doas or su denied access, or required a password that was not provided. */
   | "become_refused"
-  /** Something other than our shell answered (forced command, account without a shell). */
+  /** The host did not start a shell, for example because of a forced command or an account without a login shell. */
   | "no_shell"
-  /** The command ran longer than its limit. */
+  /** The command exceeded its timeout. */
   | "timeout"
-  /** The host sent more than was asked for, or than an answer may have. */
+  /** The host sent unsolicited data, or a response that exceeds the size limit. */
   | "too_much"
   /** The connection ended during a request. */
   | "lost"
   /** The host refused to write a file. */
   | "write"
-  /** The command that a file is checked with refused its new content. */
+  /** The validation command rejected the new content of a file. */
   | "invalid"
-  /** A setting of the login is not usable: missing key file, wrong passphrase. */
+  /** A login setting is unusable, for example because a key file is missing or a passphrase is wrong. */
   | "login_settings"
-  /** The login would start a program on this machine, which is not allowed. */
+  /** The login requires a program on the controller, but starting programs is disabled. */
   | "program_refused"
-  /** The session was closed by this side. */
+  /** The controller closed the session. */
   | "closed";
 
-/** An expected failure. Its message is for people and has no secrets. */
+/** An expected failure of a request to a host. The message is shown to the user and contains no secrets. */
 export class HostError extends Error {
   override readonly name = "HostError";
   /** The cause that the script has reported, if a file could not be written. */
   readonly failureCause: FailureCause | undefined;
 
   /**
-   * @param code what kind of failure it is
-   * @param host the login's label
-   * @param message what happened, one line
-   * @param advice whole sentences: what to do; may be empty
-   * @param started whether the request may have begun on the host: `true` when it may have had an effect
+   * @param code the category of the failure
+   * @param host the name of the host in messages
+   * @param message a one-line description of the failure
+   * @param advice the suggested next step in complete sentences, or an empty string
+   * @param started whether the request may have started on the host and had an effect
    */
   constructor(
     readonly code: HostErrorCode,
@@ -60,7 +58,7 @@ export class HostError extends Error {
     this.failureCause = options?.failureCause;
   }
 
-  /** Whether the host as a whole failed: what is stored about it stays as it is (C12). */
+  /** Whether the error affects the whole host, in which case the host's stored state is left unchanged (C12). */
   get hostDown(): boolean {
     return [
       "unreachable",
@@ -77,7 +75,10 @@ export class HostError extends Error {
   }
 }
 
-/** @param subject of the login would start a program on this machine */
+/**
+ * Returns the error for a login that needs a local program under `-no-exec`. The second parameter names the feature
+ * that needs it.
+ */
 export const programRefusedError = (host: string, subject: string): HostError =>
   new HostError(
     "program_refused",
@@ -86,31 +87,31 @@ export const programRefusedError = (host: string, subject: string): HostError =>
     "Review the program and then run without -no-exec, or configure another way to reach the host.",
   );
 
-/** sudo wants a terminal (`requiretty`): with one, the same may succeed. */
+/** The error for a sudo configuration that requires a terminal (`requiretty`). A retry with a terminal may succeed. */
 export class TerminalRequiredError extends HostError {}
 
-/** The host reported nothing of a command in time, not even that it was stopped. */
+/** The error for a host that did not report the start or the result of a command in time. */
 export class UnresponsiveHostError extends HostError {}
 
-/** A request of a chain did not run: an earlier one has failed, or ran in a shell that has ended. */
+/** The error for a pipelined request that was skipped because an earlier request failed or its shell exited. */
 export class PipelineAbortedError extends HostError {
   constructor(host: string) {
     super("lost", host, `The shell on ${host} exited while a change was being applied`);
   }
 }
 
-/** A private key without its passphrase: an agent may have it unlocked. */
+/** The error for a key file that is encrypted or contains only a public key. The SSH agent may still have the key. */
 export class LockedKeyError extends HostError {}
 
-/** Advice for a host that is not heard of any more. */
+/** The advice in errors about a host that has stopped responding. */
 export const unresponsiveHostAdvice =
   "Check that the host is running and reachable. The keepalive setting controls how long Conn3x waits for a response.";
 
-/** The host sent more than an answer may have. @param message it did, one line */
+/** Returns the error for a host that exceeded a limit on the data that it may send. */
 export const excessOutputError = (host: string, message: string, advice = ""): HostError =>
   new HostError("too_much", host, message, advice, true);
 
-/** The same error for another request, which may have begun or not. */
+/** Returns an error with the given `started` flag, so that one failure can be reported for several requests. */
 export function withStarted(error: HostError, started: boolean): HostError {
   if (error.started === started) return error;
   return new HostError(error.code, error.host, error.message, error.advice, started, {
@@ -118,7 +119,7 @@ export function withStarted(error: HostError, started: boolean): HostError {
   });
 }
 
-/** Longest excerpt. */
+/** The maximum number of characters of a host's output in a message. */
 const maxExcerptLength = 300;
 
 /** Returns the end of a host's output for a message: on one line, and without control characters. */
@@ -128,8 +129,8 @@ export function printableExcerpt(text: string): string {
 }
 
 /**
- * Returns at most the last `length` characters of a text. A word that the cut goes through is dropped, because it may be the
- * end of a secret, which could no longer be recognised and masked.
+ * Returns at most the last `length` characters of a string. A partial first word is dropped, because it may be the end
+ * of a secret that could no longer be recognised and masked.
  */
 export const tailAtWordBoundary = (text: string, length: number): string =>
   text.length > length ? text.slice(-length - 1).replace(/^\S*\s?/, "") : text;

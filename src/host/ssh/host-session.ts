@@ -1,5 +1,6 @@
 /**
- * @module One login's session: facts through a queue, commands and large files on channels of their own.
+ * @module Implements the session for one login. Short scripts are queued for the fact shell, while commands and large
+ * files use separate channels.
  */
 
 import { deferred, toTimerDelay } from "./concurrency.ts";
@@ -16,16 +17,19 @@ import { runCommand } from "./shell/run-command.ts";
 import type { Environment } from "./shell/shell-lines.ts";
 import type { Transport } from "./transport/transport.ts";
 
-/** Ends a request from this side. */
+/** Aborts a running request with an error. */
 type AbortRequest = (error: HostError) => void;
 
-/** Seconds for everything that is read in one phase, where a login's command_timeout is not longer. */
+/** The default time budget for all reads from a host in one phase. A longer `command_timeout` overrides it. */
 const defaultReadBudgetSeconds = 300;
 
 const readBudgetMs = ({ commandTimeout }: Login, seconds = defaultReadBudgetSeconds): number =>
   toTimerDelay(Math.max(seconds, commandTimeout));
 
-/** @param first the question that was not answered in time, if that is it */
+/**
+ * Returns the error for a host that has exhausted its read budget.
+ * @param first the error of the query that timed out, if that caused the exhaustion
+ */
 function readTimeoutError({ host }: Login, first?: HostError): HostError {
   return new HostError(
     "unreachable",
@@ -37,19 +41,21 @@ function readTimeoutError({ host }: Login, first?: HostError): HostError {
   );
 }
 
-/** A session and what only its pool does with it. */
+/** A session with the lifecycle methods that only the session pool uses. */
 export interface HostSession extends Session {
   reset(): Promise<void>;
-  /** Ends the connection, unless something waits for an answer; the next request connects anew. @returns whether it was */
+  /** Closes the connection if no request is pending, and returns whether it did. The next request reconnects. */
   rest(): Promise<boolean>;
-  /** Fails what still waits with code `closed` and ends the connections. */
+  /** Closes all connections and rejects pending requests with code `closed`. */
   close(): Promise<void>;
 }
 
 /**
- * @param run names the run whose session it is: commands of others are found by {@link Session.leftRunning}
- * @param reading seconds that the host has for everything that is read in one phase; unset: as long as anybody needs
- * @param server shared with the other sessions of the run that reach the same sshd
+ * Creates a session that connects on its first request.
+ * @param run the ID of the current run, which distinguishes its commands from those of other runs in
+ *   {@link Session.leftRunning}
+ * @param reading the time budget in seconds for all reads in one phase (default: 300)
+ * @param server the state that is shared with the run's other sessions to the same sshd
  */
 export function createHostSession(
   login: Login,
@@ -59,10 +65,10 @@ export function createHostSession(
   server: SharedServerState = createServerState(),
 ): HostSession {
   const counters = { flushes: 0, requests: 0, channels: 0 };
-  /** Ends of the commands that run. */
+  /** The abort functions of the running commands. */
   const running = new Set<AbortRequest>();
   let closed = false;
-  /** Requests without their answer. */
+  /** The number of requests that have not completed yet. */
   let pendingRequests = 0;
   const awaitingIdle: (() => void)[] = [];
   const trackBusy =
@@ -78,7 +84,7 @@ export function createHostSession(
     };
 
   const time = createReadBudget(readBudgetMs(login, reading));
-  /** Why the host is not asked anything any more. */
+  /** The error that all further requests fail with after the host has sent too much data. */
   let fatalError: HostError | undefined;
 
   const link = createRenewableLink(login, transport, time, server, {
@@ -109,7 +115,7 @@ export function createHostSession(
   const assertReadTimeLeft = (): void => {
     if (time.isExhausted()) throw readTimeoutError(login);
   };
-  /** Before anything is queued: no shell could be given it. */
+  /** Rejects a script before it is queued if it contains a NUL character, which no shell can process. */
   const assertNoNul = (script: string): void => {
     if (script.includes("\0")) throw new RangeError("a script cannot contain a NUL character");
   };
@@ -142,7 +148,7 @@ export function createHostSession(
     }
   };
 
-  /** What is read on a channel of its own: its end is in time, or not waited for. */
+  /** Runs a read-only command on a separate channel, and abandons it when the read budget is exhausted. */
   const readWithinBudget = async (request: RunRequest, environment: Environment): Promise<CommandResult> => {
     assertReadTimeLeft();
     const late = deferred<never>();
@@ -198,7 +204,7 @@ export function createHostSession(
     async put(request, onQueued) {
       assertOpen();
       const job = createPutJob(login, request);
-      // What the user supplies never runs in the fact shell.
+      // User-supplied commands never run in the fact shell.
       const ownChannel =
         job.stdin !== undefined || (request.validate !== undefined && !request.isValidationBuiltIn);
       const work = ownChannel ? runOnOwnChannel(job, "facts") : queue.act(job.script, request.link);

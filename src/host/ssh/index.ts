@@ -1,6 +1,6 @@
 /**
- * @module The front of sessions with hosts: a pool (`createSessionPool`) opens one {@link Session} for each distinct {@link Login},
- * over whichever transport that names. What goes wrong with a host is a {@link HostError}.
+ * @module The public interface for communicating with hosts. `createSessionPool` opens one {@link Session} for each
+ * distinct {@link Login}, using the transport that the login selects. Failures are reported as {@link HostError}.
  */
 export { canSendInline } from "./files/put-file.ts";
 export { type RequestPipeline, type PipelineSlot, createRequestPipeline } from "./shell/request-pipeline.ts";

@@ -1,24 +1,27 @@
 /**
- * @module The time that a host may take for everything that is read there in one phase. A plan asks many questions, one
- * after another, and each of them could be answered in the last moment.
+ * @module Limits the total time that a host may spend on reads in one phase. A plan sends many queries in sequence, so
+ * a timeout per query would not bound the delay that a slow host can cause.
  */
 
 export interface ReadBudget {
-  /** A question waits. To be called as often as {@link end}. */
+  /** Records the start of a query. Each call must be matched by a call to {@link end}. */
   begin(): void;
   end(): void;
-  /** Milliseconds that are left. */
+  /** Returns the remaining time in milliseconds. */
   left(): number;
-  /** Ends reading: the host has used up its time. */
+  /** Marks the budget as exhausted, so that no further reads are allowed. */
   exhaust(): void;
   isExhausted(): boolean;
-  /** Another phase: something has been changed there. What has been exhausted remains so. */
+  /** Starts a new phase with a full budget after a change to the host. An exhausted budget stays exhausted. */
   renew(): void;
-  /** Starts again from the beginning: the host has been rebooted. */
+  /** Restores the full budget after a reboot, even if it was exhausted. */
   reset(): void;
 }
 
-/** @param limit milliseconds for one phase; only the time in which something waits counts, once however much that is */
+/**
+ * Creates a read budget. Time only counts while a query is pending, and overlapping queries count once.
+ * @param limit the budget for one phase in milliseconds
+ */
 export function createReadBudget(limit: number, now: () => number = () => performance.now()): ReadBudget {
   let spent = 0;
   let waiting = 0;

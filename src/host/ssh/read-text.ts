@@ -1,22 +1,22 @@
 /**
- * @module Small files of this machine that a login needs: keys, configuration, known hosts. A fleet asks for them all at
- * once, and a system that lets a process open few files is waited for.
+ * @module Reads the small local files that a login needs, such as keys, `ssh_config` and `known_hosts`. Many hosts
+ * connect at once, so reads are limited in number and retried if file descriptors run out.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isShortage } from "../../diagnostics/system-error.ts";
 import { readLoginFile } from "../../platform/files/read-regular.ts";
 import { createSemaphore } from "./semaphore.ts";
 
-/** As many as Node reads at the same time anyway. */
+/** Limits concurrent reads to the default size of Node's thread pool. */
 const readSlots = createSemaphore(4);
-/** Milliseconds until a shortage is looked at again, and after which it is no passing one. */
+/** The delay between retries after a shortage of file descriptors, and the time after which retrying stops. */
 const [retryDelayMs, retryTimeoutMs] = [50, 20_000];
 
 const pending = new Map<string, Promise<string>>();
 
 /**
- * Those who ask while the file is being read share that reading.
- * @throws the file system's error
+ * Reads a local file as UTF-8. Concurrent calls for the same path share one read.
+ * @throws the file system's error if the file cannot be read
  */
 export function readText(path: string): Promise<string> {
   if (!pending.has(path))

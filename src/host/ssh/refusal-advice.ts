@@ -1,12 +1,17 @@
 /**
- * @module A session whose refusals carry advice that its login brings along: why something may be missing from it.
+ * @module Adds a login's `refusalAdvice` to authentication errors, to explain why a credential may be missing from the
+ * login.
  */
 import { HostError, type HostErrorCode } from "./host-error.ts";
 import type { HostSession } from "./host-session.ts";
 
-/** What another secret might have changed. */
+/** The error codes that a missing or outdated secret can cause. */
 const refusalCodes: ReadonlySet<HostErrorCode> = new Set(["login_refused", "become_refused"]);
 
+/**
+ * Wraps a session so that `advice` is appended to the error whenever the host refuses the login or privilege
+ * escalation.
+ */
 export function withRefusalAdvice(session: HostSession, advice: string): HostSession {
   const addAdvice = async <T>(work: Promise<T>): Promise<T> => {
     try {

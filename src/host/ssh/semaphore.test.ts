@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createSemaphore } from "./semaphore.ts";
 
-it("lets no more in than its limit, and the others in their order", async () => {
+it("admits callers up to the limit and queues the rest in order of arrival", async () => {
   const gate = createSemaphore(2);
   const log: string[] = [];
   const visit = async (name: string): Promise<() => void> => {

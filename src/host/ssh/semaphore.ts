@@ -1,13 +1,11 @@
-/**
- * @module At most N of something at a time, first come first served.
- */
+/** @module A first-in, first-out semaphore that limits concurrency. */
 
 export interface Semaphore {
-  /** Waits for a turn; the function that comes back gives it up and may be called more than once. */
+  /** Waits for a free slot. Resolves to a function that releases the slot and is safe to call more than once. */
   acquire(): Promise<() => void>;
 }
 
-/** @param limit how many may be inside together */
+/** Creates a semaphore with `limit` slots. */
 export function createSemaphore(limit: number): Semaphore {
   let active = 0;
   const waiting: (() => void)[] = [];

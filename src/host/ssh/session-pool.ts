@@ -1,6 +1,4 @@
-/**
- * @module The sessions of one run.
- */
+/** @module Creates and owns the host sessions of one run. */
 
 import { shortestHidden } from "../../diagnostics/hidden-texts.ts";
 import { secretParts } from "../../values/secrets/secret-registry.ts";
@@ -21,34 +19,40 @@ import { createConnectionLimiter, openFilesLimit } from "./transport/connection-
 import type { LoginWarning, Transport } from "./transport/transport.ts";
 
 export interface SessionPoolOptions {
-  /** How hosts are reached; by default as each login says. */
+  /** The transport for all hosts. By default, each login selects its own. */
   readonly transport?: Transport;
-  /** How many hosts may be connected to and logged in to at the same time; 64. For the default transport. */
+  /** The maximum number of concurrent logins with the default transport (default: 64). */
   readonly connections?: number;
-  /** Asks a person for something that is not shown: passphrases of keys, each once. */
+  /** Prompts the user for the passphrase of a key, once per key. */
   readonly ask?: SecretPrompt;
-  /** For logins that become another user and have no password for it. Secret. */
+  /** The become password for logins that do not set one. This value is secret. */
   readonly becomePassword?: string;
-  /** Seconds that a host has for everything that is read there in one phase, unless its command_timeout is longer; 300. */
+  /**
+   * The time budget in seconds for all reads from a host in one phase (default: 300). A longer `command_timeout`
+   * overrides it.
+   */
   readonly reading?: number;
-  /** A text that is the same for all runs about one state; default: this process's directory. */
+  /** A string that identifies all runs against the same state. The default is the working directory and workspace. */
   readonly project?: string;
-  /** Gets what a person should know about logins, each text once. */
+  /** Receives each distinct warning about a login once. */
   warn?(warning: LoginWarning): void;
-  /** Gets the events between us and hosts, secrets masked. Without it nothing of that is gathered. */
+  /** Receives connection and request events with secrets masked. If it is unset, no events are collected. */
   readonly tracing?: Tracing;
 }
 
 /**
- * Makes an empty pool. Logins that differ in nothing but their label share a session, which then carries the label it
- * was first asked with.
+ * Creates an empty session pool. Logins that differ only in their `host` label share a session, which uses the label of
+ * the first one.
  */
 export function createSessionPool(options: SessionPoolOptions = {}): SessionPool {
   const { tracing, reading } = options;
   const trace = tracing && createRedactingTracer(tracing);
   const sessions = new Map<string, HostSession>();
   const loginMask = createRedactor("(sensitive value)");
-  /** Logins that are not in `loginMask` yet: most runs have no message to mask. */
+  /**
+   * The logins whose secrets are not in `loginMask` yet. They are added lazily, because most runs have no message to
+   * mask.
+   */
   const pending: Login[] = [];
   const maskLogins = (text: string): string => {
     for (const secret of pending.splice(0).flatMap(sensitiveStrings)) loginMask.add(secret);
@@ -117,10 +121,10 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
   };
 }
 
-/** Removes secrets from every report, whatever part of the session makes it. */
+/** Wraps a tracer so that secrets are removed from all events, regardless of their source. */
 function createRedactingTracer({ report, nameOf = () => undefined, hidesCommands = false }: Tracing) {
   const { add, conceal, hasShortSecret: hasShort } = createRedactor();
-  // The hash of a short secret gives it away, and a machine's id is its own affair (machine-id(5)).
+  // The hash of a short secret can be reversed by brute force, and machine IDs are confidential (machine-id(5)).
   const hide = (text: string, isCut?: boolean): string =>
     conceal(text, isCut).replace(/\b(?:[0-9a-f]{32}|[0-9a-f]{64})\b/g, "(hash)");
   return {
@@ -132,7 +136,7 @@ function createRedactingTracer({ report, nameOf = () => undefined, hidesCommands
   };
 }
 
-/** The secrets of a login and of its jump hosts. */
+/** Returns the passwords, passphrases and private keys of a login and its jump hosts. */
 function loginSecrets(login: Login): readonly string[] {
   const { becomePassword, bastions = [] } = login;
   const all = [login, ...bastions].flatMap(({ password, passphrase, privateKey }) => [
@@ -152,7 +156,9 @@ function deduplicateWarnings(report: (warning: LoginWarning) => void): (warning:
   };
 }
 
-/** Equal for logins that may share a connection: every setting but the label. */
+/**
+ * Returns a key that is equal for logins that can share a connection. It covers every setting except the `host` label.
+ */
 function connectionKey(login: Login): string {
   const { host: _label, ...settings } = login;
   return JSON.stringify(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)));

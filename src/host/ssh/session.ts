@@ -1,6 +1,4 @@
-/**
- * @module The interface to hosts for all other layers. Nothing above it knows how a host is reached.
- */
+/** @module Defines the interface through which all other layers access hosts, independently of the transport. */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { PutRequest } from "../shell/put-request.ts";
@@ -10,9 +8,9 @@ import type { Login } from "./login/login.ts";
 import type { PipelineSlot } from "./shell/request-pipeline.ts";
 import type { AuthenticatedLogin } from "./transport/transport.ts";
 
-/** The answer of a command. Bytes are exact. */
+/** The exit status and unmodified output of a command. */
 export interface CommandResult {
-  /** Exit status; 128 + N when signal N ended the command. */
+  /** The exit status, or 128 + N if signal N killed the command. */
   readonly status: number;
   readonly stdout: Buffer;
   readonly stderr: Buffer;
@@ -22,130 +20,145 @@ export interface CommandResult {
   readonly cause?: FailureCause;
 }
 
-/** Bytes that the answer to one request may have, where no more are asked for: both streams together. */
+/** The default size limit for the response to one request, counting stdout and stderr together. */
 export const maxResponseBytes = 16 * 1024 * 1024;
 
-/** What a log may show of a request and its answer: everything, unless this says less. */
+/** Controls how a request and its response appear in the log. By default, both are logged in full. */
 export interface LogOptions {
-  /** What it is for: `run the command`. */
+  /** A description of the request, such as `run the command`. */
   readonly purpose?: string;
-  /** Shown instead of the request's text: without its secrets. */
+  /** The text to log instead of the script, with secrets removed. */
   readonly text?: string;
-  /** What is shown of a stream of the answer. */
+  /** Transforms stdout and stderr before they are logged. */
   readonly output?: (output: string) => string;
 }
 
-/** A command of the user, or one of ours that takes long: it gets a channel of its own. */
+/** A request to run a user's command, or a long-running built-in script, on a separate channel. */
 export interface RunRequest {
-  /** Text for `/bin/sh`; travels over standard input, never in an argument. */
+  /** The script for `/bin/sh`. It is sent over standard input and never appears in a process argument. */
   readonly script: string;
-  /** Bytes for the command's standard input; none means end of file at once. */
+  /** The command's standard input. If it is unset, the input is empty. */
   readonly stdin?: Buffer | AsyncIterable<Buffer>;
-  /** Number of bytes of a streamed {@link stdin}. */
+  /** The size in bytes of a streamed {@link stdin}. */
   readonly stdinSize?: number;
-  /** Seconds; overrides the login's `commandTimeout`. */
+  /** The timeout in seconds, which overrides the login's `commandTimeout`. */
   readonly timeout?: number;
-  /** Seconds that the script may take once it has all of {@link stdin}, where it is one of ours. Unset: no limit. */
+  /**
+   * The timeout in seconds for a built-in script after it has received all of {@link stdin}. If it is unset, no limit
+   * applies.
+   */
   readonly afterInput?: number;
   /**
-   * Whether the script is one of ours: it then runs in the environment of {@link Session.ask}. Default
-   * false: in the host's own environment and its user's home.
+   * Whether the script is built into Conn3x and runs in the same controlled environment as {@link Session.ask}. By
+   * default, it runs in the host's normal environment and in the user's home directory.
    */
   readonly ours?: boolean;
   /**
-   * For a command that must not run twice at once: texts, one of which is equal in all requests for the same work. Makes it
-   * findable by {@link Session.leftRunning}.
+   * Keys that identify a command which must not run twice concurrently. Two requests of a project do the same work if
+   * they share a key. {@link Session.leftRunning} finds commands by these keys.
    */
   readonly work?: readonly string[];
-  /** The same for work that is one on the host whichever project does it: what a package manager does. */
+  /** Keys like {@link work} that also match across projects, such as for package manager operations. */
   readonly sharedWork?: readonly string[];
-  /** Whether it only looks: it shares the time that the host has for {@link Session.ask}. Default false. */
+  /** Whether the command is read-only and therefore counts against the host's read budget. Defaults to false. */
   readonly reads?: boolean;
   readonly written?: LogOptions;
 }
 
-/** Who began something that runs: this project, or another one. */
+/** Whether a running command was started by this project or by another one. */
 export type CommandOwner = "ours" | "others";
 
-/** Content that is read while it is sent: a file that may be larger than memory. */
+/** File content that is streamed to the host, so that it can be larger than the available memory. */
 export interface StreamedContent {
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number;
-  /** SHA-256 in lower-case hexadecimal, which is checked on the host. */
+  /** The SHA-256 hash in lower-case hexadecimal, which is verified on the host. */
   readonly sha256: string;
-  /** Starts reading. */
+  /** Opens the content for reading. */
   readonly open: () => AsyncIterable<Buffer>;
 }
 
-/** A whole file that is put in place atomically. */
+/** A request to write a whole file atomically. */
 export interface FilePut extends PutRequest {
   readonly content: Buffer | StreamedContent;
-  /** As in {@link Session.act}; only without a validation, and for content that `canSendInline`. */
+  /**
+   * The request's position in a pipeline (see {@link Session.act}). It requires inline content and no validation
+   * command.
+   */
   readonly link?: PipelineSlot;
-  /** Its `text` stands for the validation: content is never written into a log. */
+  /** The log options for the validation command. File content is never logged. */
   readonly written?: LogOptions;
 }
 
-/** A file that is expected not to be there yet, with content that `canSendInline`. */
+/** A request to write a file that is not expected to exist yet. The content must be small enough to be sent inline. */
 export interface NewFilePut extends Omit<PutRequest, "validate"> {
   readonly content: Buffer;
 }
 
 export interface PutResult {
-  /** How many of the files, from the first, are in place. */
+  /** The number of files that were written, counted from the start of the list. */
   readonly placed: number;
-  /** Why the host refused the next one, with code `write`; those after it were not begun. Absent: all are in place. */
+  /**
+   * The error, with code `write`, for the first file that failed. Later files were not attempted. It is absent if all
+   * files were written.
+   */
   readonly error?: HostError;
 }
 
 /**
- * One login on one host. Connects when first asked for something; everything asked for in the same tick travels
- * together, and equal questions travel once.
+ * The interface to one host through one login. A session connects on its first request. Requests from the same event
+ * loop tick are sent together, and identical queries are sent only once.
  */
 export interface Session {
   readonly login: Login;
   /**
-   * Runs one of *our own* short scripts in the fact shell, as the become user: in English, from `/`, with umask 022,
-   * without what in the host's environment changes tools, and with nothing to read. Never for anything a user supplies.
-   * @param maxBytes bytes that the answer may have, where it is content of a known size; else {@link maxResponseBytes}
-   * @throws HostError when the host cannot be reached or the connection is lost, when it sends more than that, or has
-   *   had its time for reading
+   * Runs a short, read-only, built-in script in the fact shell as the become user. The script runs in `/` with the C
+   * locale, umask 022, empty input, and without variables that change the behaviour of tools. Never pass a
+   * user-supplied script.
+   * @param most the size limit of the response in bytes, for content of a known size (default: 16 MiB)
+   * @throws HostError if the host is unreachable, the connection is lost, the response is too large, or the read budget
+   *   is exhausted
    */
   ask(script: Script, written?: LogOptions, maxBytes?: number): Promise<CommandResult>;
   /**
-   * As {@link ask}, for a script that changes the host: it runs also where an equal one waits, and whatever is asked after
-   * it is answered after it.
-   * @param link makes it run only if all earlier requests of that chain have succeeded
-   * @throws HostError as {@link ask}; `PipelineAbortedError` when it did not run
+   * Runs a built-in script that changes the host, in the same environment as {@link ask}. The script is never
+   * deduplicated, and later requests run after it.
+   * @param link a pipeline position. The script then only runs if all earlier requests in the pipeline have succeeded.
+   * @throws HostError in the same cases as {@link ask}, or PipelineAbortedError if the script was skipped
    */
   act(script: Script, written?: LogOptions, link?: PipelineSlot): Promise<CommandResult>;
-  /** @throws HostError as {@link ask}, and with code `timeout` when the command took too long */
+  /**
+   * Runs a command on a separate channel.
+   * @throws HostError in the same cases as {@link ask}, or with code `timeout` if the command exceeds its timeout
+   */
   run(request: RunRequest): Promise<CommandResult>;
   /**
-   * Whether one of these requests still runs on the host for nobody here: begun by an earlier run of this project, or by this
-   * one before the connection was lost; or, where the work is shared, by a run of another project. Found by
-   * {@link RunRequest.work}, and only where the host has `/proc`.
-   * @throws HostError as {@link ask}
+   * Checks whether an orphaned command for one of the requests is still running on the host, and returns its owner. A
+   * command is orphaned if an earlier run started it or if this run lost its connection. For shared work, commands of
+   * other projects count too. Commands are matched by {@link RunRequest.work}, and are only found on hosts with
+   * `/proc`.
+   * @throws HostError in the same cases as {@link ask}
    */
   leftRunning(requests: readonly RunRequest[]): Promise<CommandOwner | undefined>;
   /**
-   * Writes a file atomically: temporary file in the target's directory, SHA-256 verified on the host, owner
-   * and mode set, then renamed over the target.
-   * @throws HostError as {@link ask}, and with code `write` when the host refuses (full disk, read-only, no right),
-   *   with code `invalid` when the request's validation does
-   * @param onQueued called, before anything else happens, where whatever is asked from then on is answered after the
-   *   file is in place or refused; never where the file is sent by a channel of its own
+   * Writes a file atomically. The host creates a temporary file in the target's directory, verifies its SHA-256 hash,
+   * sets the owner and mode, and renames it over the target.
+   * @param onQueued called synchronously if the write is queued in the fact shell, which guarantees that later requests
+   *   run after it. It is not called if the file uses a separate channel.
+   * @throws HostError in the same cases as {@link ask}, with code `write` if the write fails (full disk, read-only file
+   *   system, missing permission), or with code `invalid` if validation fails
    */
   put(request: FilePut, onQueued?: () => void): Promise<void>;
   /**
-   * As {@link put} for each file in order, up to the first that is refused: in one request, and with fewer processes.
-   * @param link as in {@link act}
-   * @throws HostError as {@link act}, and with code `write` when it was killed on the host
+   * Writes several new files in order and stops at the first failure. It needs one request and fewer processes than
+   * repeated calls to {@link put}.
+   * @param link a pipeline position, as for {@link act}
+   * @throws HostError in the same cases as {@link act}, or with code `write` if the script was killed on the host
    */
   putNew(files: readonly NewFilePut[], link?: PipelineSlot): Promise<PutResult>;
   /**
-   * Ends the connection, if there is one, and forgets a login that failed: the next request connects anew. For a host
-   * that was rebooted. What still waits fails with code `closed`.
+   * Closes the connection and clears any cached login failure, for example after a reboot. Pending requests fail with
+   * code `closed`, and the next request reconnects.
    */
   reset(): Promise<void>;
   readonly access: SessionAccess;
@@ -153,40 +166,44 @@ export interface Session {
   readonly counters: SessionCounters;
 }
 
-/** How a session is logged in. Groups, shell and sshd's settings are fixed at login: a change of them takes a new one. */
+/**
+ * Inspects and renews the login of a session. Changes to the user's groups, login shell or sshd settings only take
+ * effect at a new login.
+ */
 export interface SessionAccess {
-  /** Undefined before the first connection, and without SSH. */
+  /** Returns the details of the current login, or undefined before the first connection and for the local transport. */
   current(): AuthenticatedLogin | undefined;
-  /** Whether the session logs in as that user, or becomes it. */
+  /** Checks whether `user` is the session's login user or become user. */
   actsAs(user: string): boolean;
   /**
-   * Logs in on a second connection, becomes the other user and runs one of our scripts there. If its status is 0 the session
-   * goes on with that connection and ends the first; otherwise the first stays as it is.
-   * @param port where sshd listens now, if it has moved: after a success all sessions of the run with it connect there
-   * @throws HostError when the login fails
+   * Logs in on a second connection and runs a built-in script there as the become user. If the script succeeds, the
+   * session switches to the new connection and closes the old one. Otherwise, it keeps the old connection.
+   * @param port the new port of sshd, if it has changed. After a success, all of the run's sessions to this sshd use
+   *   it.
+   * @throws HostError if the login fails
    */
   logInAgain(script?: Script, port?: number): Promise<CommandResult>;
-  /** The run's sessions that have logged in to the same sshd, this one included. */
+  /** Returns all of the run's sessions that have logged in to the same sshd, including this one. */
   all(): readonly SessionAccess[];
 }
 
 export interface SessionCounters {
-  /** Flushes of requests to the fact shell after READY. */
+  /** The number of request batches that were written to the fact shell. */
   readonly flushes: number;
-  /** Requests in the fact shell. */
+  /** The number of requests that were sent to the fact shell. */
   readonly requests: number;
-  /** Channels opened, bootstrap included. */
+  /** The number of channels that were opened, including the fact shell's. */
   readonly channels: number;
 }
 
-/** The sessions of one run: at most one per distinct login. */
+/** The sessions of one run, with at most one session per distinct login. */
 export interface SessionPool {
-  /** Never fails and opens nothing; the connection is made at the first request. */
+  /** Returns the session for a login. It never fails, because the connection is only opened by the first request. */
   session(login: Login): Session;
-  /** Gets the secrets that no log may show. Absent where nothing is logged. */
+  /** Registers a secret that must be masked in the log. It is absent if logging is disabled. */
   readonly conceal?: (secret: string) => void;
   /** Masks the sensitive values in the settings of this pool's logins, such as an address or a part of a proxy command. */
   readonly maskLogins?: (text: string) => string;
-  /** Ends every connection cleanly. Requests that still wait fail with code `closed`. */
+  /** Closes all connections gracefully. Pending requests fail with code `closed`. */
   close(): Promise<void>;
 }

@@ -1,6 +1,4 @@
-/**
- * @module The keys of the user's agent.
- */
+/** @module Lists the keys in the user's SSH agent. */
 import type { Duplex } from "node:stream";
 import type { GetStreamCallback, ParsedKey } from "ssh2";
 import ssh2, { type OpenSSHAgent } from "ssh2";
@@ -8,15 +6,17 @@ import { PlainError } from "../../../diagnostics/defect.ts";
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import { loadConfiguredPublicKeys } from "./private-key.ts";
 
-/** Milliseconds in which an agent lists its keys. (For a signature it may ask a person.) */
+/** The timeout for listing an agent's keys. It does not apply to signing, for which the agent may prompt the user. */
 const listTimeoutMs = 5_000;
-/** Bytes that an agent may answer with: it has no more keys than that. OpenSSH's takes 256 KiB for one message. */
+/**
+ * The size limit for an agent's responses, which is ample for any key list. OpenSSH limits a single message to 256 KiB.
+ */
 const maxResponseBytes = 1024 * 1024;
 
-/** Why an agent's keys cannot be listed, in words. */
+/** The reason why the keys of an SSH agent could not be listed. */
 class AgentError extends PlainError {}
 
-/** An agent whose answers have an end. */
+/** An SSH agent client that closes the socket if the agent sends more than `maxResponseBytes`. */
 class BoundedAgent extends ssh2.OpenSSHAgent {
   override getStream(done: GetStreamCallback): void {
     super.getStream((error, stream) => {
@@ -31,7 +31,7 @@ class BoundedAgent extends ssh2.OpenSSHAgent {
   }
 }
 
-/** The keys of an agent, or why they cannot be listed. */
+/** Returns the keys in an SSH agent, or an error value if they cannot be listed. */
 function listAgentKeys(agent: OpenSSHAgent): Promise<readonly ParsedKey[] | AgentError> {
   return new Promise((done) => {
     const timer = setTimeout(
@@ -40,7 +40,7 @@ function listAgentKeys(agent: OpenSSHAgent): Promise<readonly ParsedKey[] | Agen
     );
     agent.getIdentities((error, keys) => {
       clearTimeout(timer);
-      // `ssh2` has no more words for it than these.
+      // The message is the only way to distinguish the errors of `ssh2`.
       const isReachable = error?.message !== "Failed to connect to agent";
       const reason = isReachable ? "it sent an invalid response" : "it cannot be reached";
       done(error ? new AgentError(reason) : ((keys as ParsedKey[] | undefined) ?? []));
@@ -48,13 +48,13 @@ function listAgentKeys(agent: OpenSSHAgent): Promise<readonly ParsedKey[] | Agen
   });
 }
 
-/** The login's agent, asked once for what it holds. */
+/** An SSH agent whose key list is requested once and then cached. */
 export interface CachedAgent {
   readonly agent: OpenSSHAgent;
   listKeys(): Promise<readonly ParsedKey[] | AgentError>;
 }
 
-/** @returns undefined where none is to be asked */
+/** Creates a client for the login's SSH agent. Returns undefined if the login does not use an agent. */
 export function createCachedAgent({ agentSocket }: EffectiveLogin): CachedAgent | undefined {
   if (agentSocket === undefined) return undefined;
   const agent = new BoundedAgent(agentSocket);
@@ -68,13 +68,16 @@ export function createCachedAgent({ agentSocket }: EffectiveLogin): CachedAgent 
   };
 }
 
-/** @param keys public keys in wire form */
+/** Returns a predicate that checks whether a key is one of `keys`, which are public keys in SSH wire format. */
 export const isOneOfKeys =
   (keys: readonly Buffer[]) =>
   (key: ParsedKey): boolean =>
     keys.some((other) => other.equals(key.getPublicSSH()));
 
-/** Whether the login's agent has the key that it names or, where it names none or it is unknown which that is, any. */
+/**
+ * Checks whether the SSH agent has the login's configured key. If the login configures no key, or its public key cannot
+ * be determined, any key in the agent counts.
+ */
 export async function canAgentProvideKey(login: EffectiveLogin): Promise<boolean> {
   if (login.agentSocket === undefined) return false;
   const agentKeys = await listAgentKeys(new BoundedAgent(login.agentSocket));

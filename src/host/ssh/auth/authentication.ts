@@ -1,5 +1,6 @@
 /**
- * @module What is offered to a host for logging in, in which order, and the error when all of it is refused.
+ * @module Decides which credentials are offered to a host and in which order, and builds the error if the host refuses
+ * all of them.
  */
 import type { AnyAuthMethod, ParsedKey } from "ssh2";
 import { systemReason } from "../../../diagnostics/system-error.ts";
@@ -18,26 +19,30 @@ import {
 } from "./private-key.ts";
 import { loginRefusedError } from "./refused-login.ts";
 
-/** The offers of one connection attempt. */
+/** The authentication state of one connection attempt. */
 export interface Authentication {
   /**
-   * The next thing to offer, or `undefined` when nothing is left.
-   * @param accepted methods the host would take; unknown before its first answer
-   * @param partial whether the last offer was taken and the host wants another besides (RFC 4252, 5.1)
+   * Returns the next authentication method to try, or undefined if all have been tried.
+   * @param accepted the methods that the host accepts, or null before its first response
+   * @param partial whether the last offer succeeded but the host requires further authentication (RFC 4252, 5.1)
    */
   next(accepted: readonly string[] | null, partial: boolean): Promise<AnyAuthMethod | undefined>;
-  /** What was offered last, in words. */
+  /** Returns a description of the most recent offer for the log. */
   lastOfferLabel(): string;
-  /** The public key of what was offered last, in wire form, if that was a key. */
+  /** Returns the public key of the most recent offer in SSH wire format, or undefined if the offer was not a key. */
   lastOfferedKey(): Buffer | undefined;
-  /** The error that says what was tried and what the host accepts. */
+  /** Returns an error that lists the credentials that were tried and the methods that the host accepts. */
   refusalError(reason?: string): HostError;
 }
 
 /**
- * Keys that are named for the host (by the login, else by a configuration file), each from its file or the agent; other keys
- * of the agent; default identities; what of these has another signature; password. A host lets only some be tried.
- * @throws HostError with code `login_settings`
+ * Prepares the credentials for one connection attempt. Hosts limit the number of tries, so the order matters:
+ * 1. the keys that the login or else `ssh_config` configures for the host, each from its file or from the agent;
+ * 2. the agent's other keys;
+ * 3. the default identity files;
+ * 4. the same keys with other signature algorithms;
+ * 5. the password.
+ * @throws HostError with code `login_settings` if the configured key cannot be used
  */
 export async function createAuthentication(login: EffectiveLogin): Promise<Authentication> {
   const tried: string[] = [];
@@ -52,11 +57,11 @@ export async function createAuthentication(login: EffectiveLogin): Promise<Authe
   let last: AuthOffer | undefined;
 
   const isWanted = ({ method, label }: Pick<AuthOffer, "method" | "label">): boolean => {
-    // The same wrong password twice would count twice where accounts are locked.
+    // Sending a wrong password by both methods would count twice towards an account lockout.
     const again = method === "keyboard-interactive" && tried.includes("password");
     if (accepted.includes(label) || (again && hostAccepts?.includes("password"))) return false;
     if (hostAccepts === null || hostAccepts.includes(method)) return true;
-    // A host that took one key has reported enough about the others.
+    // After the host has accepted one key, notes about the remaining keys would only be noise.
     if (notes.length < maxNotes && (method !== "publickey" || accepted.length === 0)) {
       notes.push(`${label}: the host does not accept ${method}`);
     }
@@ -77,7 +82,7 @@ export async function createAuthentication(login: EffectiveLogin): Promise<Authe
       hostAccepts = methods ?? hostAccepts;
       if (partial && last !== undefined) {
         accepted.push(last.label);
-        // What came too early for the host may be what it wants now.
+        // The host may now accept a method that it rejected earlier, so all stages start again.
         [waiting, found] = [[...stages], []];
       }
       for (let offer = await nextOffer(); offer !== undefined; offer = await nextOffer()) {
@@ -165,7 +170,7 @@ async function createOfferStages(login: EffectiveLogin, notes: string[]): Promis
   ];
 }
 
-/** Keys are looked for once. */
+/** Creates a public key stage that calls `find` at most once. */
 function keyStage(label: string, find: () => Promise<readonly AuthOffer[]>): OfferStage {
   let found: Promise<readonly AuthOffer[]> | undefined;
   return {
@@ -180,7 +185,10 @@ function keyStage(label: string, find: () => Promise<readonly AuthOffer[]>): Off
 
 const agentLabel = (key: ParsedKey): string => `key ${fingerprint(key.getPublicSSH())} (agent)`;
 
-/** A key that only its passphrase keeps from use, or of which there is only the public part, may be in the agent. */
+/**
+ * Loads the login's configured key. If the key is encrypted or only its public part is available, and the SSH agent may
+ * have it, the problem is returned instead of thrown.
+ */
 async function tryLoadConfiguredKey(
   login: EffectiveLogin,
 ): Promise<{ readonly key?: PrivateKey | undefined; readonly trouble?: string }> {

@@ -1,9 +1,8 @@
 /**
- * @module Becoming another user when a password may be asked for: nothing but the password is sent until the other
- * user's shell has reported that it runs.
- *
- * The password goes out once, after our own random prompt (sudo), or after whatever su or doas print when they wait: they
- * take no prompt of ours, so it is never known by its words.
+ * @module Handles privilege escalation that may prompt for a password. Only the password is sent until the become
+ * user's shell has reported that it is running.
+ * The password is sent once. For sudo, the trigger is our own random prompt. su and doas do not support custom prompts,
+ * so their prompt is recognised as an unfinished line followed by a pause, never by its wording.
  */
 import { randomBytes } from "node:crypto";
 import { HostError } from "../host-error.ts";
@@ -11,33 +10,40 @@ import type { Login } from "../login/login.ts";
 import type { Stream } from "../shell/marks.ts";
 import type { Environment } from "../shell/shell-lines.ts";
 
+/** The exchange with sudo, doas or su on one channel, up to the start of the become user's shell. */
 export interface BecomeDialogue {
   /**
-   * The command that becomes the other user, for `sh` or (on a terminal) for any login shell: those all read simple text
-   * between single quotes alike.
+   * The command that switches to the become user. It is valid in `sh` and, for use on a terminal, in any login shell,
+   * because all shells treat simple single-quoted strings alike.
    */
   readonly command: string;
   push(stream: Stream, chunk: Buffer): void;
-  /** Whether the password has been sent. */
+  /** Returns whether the password has been sent. */
   hasSentPassword(): boolean;
-  /** No more events are reported. */
+  /** Stops the dialogue, so that no further events are reported. */
   close(): void;
 }
 
 export interface BecomeEvents {
   send(data: string): void;
-  /** The other user's shell reads what is sent from now on. @param rest bytes of standard output after its word */
+  /**
+   * Called when the become user's shell is ready for input.
+   * @param rest the standard output that followed the shell's ready marker
+   */
   up(rest: Buffer): void;
   refused(error: HostError): void;
 }
 
-/** Milliseconds for which a line without an end stands before it counts as a question. */
+/** How long an unfinished line must remain unchanged before it is treated as a password prompt. */
 const promptPauseMs = 200;
 
-/** What follows sudo's prompt in its command line. */
+/** The option that follows the custom prompt on sudo's command line. */
 const afterPrompt = " -H";
 
-/** Whether the become user's shell cannot be asked for with the bootstrap line alone. */
+/**
+ * Checks whether privilege escalation needs a dialogue, because the bootstrap line alone cannot start the become user's
+ * shell.
+ */
 export const needsDialogue = ({ become, becomeMethod, becomePassword }: Login, terminal: boolean): boolean =>
   become && (terminal || becomePassword !== undefined || becomeMethod === "su");
 
@@ -66,13 +72,16 @@ export function createBecomeDialogue(
     sent = true;
     events.send(`${login.becomePassword}\n`);
   };
-  /** How often sudo has asked. A login shell with `set -x` prints our command line, where more follows than sudo prints. */
+  /**
+   * Counts sudo's prompts. A login shell with `set -x` also prints the prompt as part of our command line, which is
+   * recognised by the option that follows it.
+   */
   const countPrompts = (): number =>
     output
       .split(prompt)
       .slice(1)
       .filter((after) => !after.startsWith(afterPrompt)).length;
-  /** After our mark, a line that has been begun and not ended. */
+  /** Checks whether the output after our marker ends with an unfinished line. */
   const isAtPrompt = (): boolean => {
     const at = output.indexOf(prompt);
     const line = output
@@ -98,7 +107,8 @@ export function createBecomeDialogue(
         if (end >= 0) {
           isClosed = true;
           clearTimeout(timer);
-          // Its `read` takes this line, unless it had to take a password that nobody asked for.
+          // The shell starts with a `read` that discards one line. That is this line, or a password that was sent
+          // unnecessarily.
           events.send(":\n");
           return events.up(stdout.subarray(end + 1));
         }
@@ -126,8 +136,8 @@ function becomeCommand(
   prompt: string,
   readyMarker: string,
 ): string {
-  // A shell on a terminal would take it for a person's: it reads from a pipe instead.
-  // So does `read`: from a terminal bash takes more than its line.
+  // A shell whose input is a terminal would become interactive, so it reads from a pipe instead. The same applies to
+  // `read`, because bash consumes more than one line from a terminal.
   const shell = "IFS= read -r conn3x_x; unset conn3x_x; exec /bin/sh";
   const inner = `'echo ${readyMarker}; ${terminal ? `cat | (${shell})` : shell}'`;
   const localePrefix = environment === "facts" ? "env LC_ALL=C " : "";
@@ -151,7 +161,10 @@ function missingPasswordError({ host, user, becomeMethod }: Login): HostError {
   );
 }
 
-/** @param reported what was printed, if it says more */
+/**
+ * Returns the error for a rejected become password.
+ * @param reported the output of sudo, doas or su, if it adds information
+ */
 export function rejectedPasswordError({ host, user, becomeMethod }: Login, reported = ""): HostError {
   return new HostError(
     "become_refused",

@@ -6,13 +6,13 @@ import { keyType } from "../../shell/ssh-keys.ts";
 
 /** The two keys in a certificate, both in SSH wire format. */
 export interface CertificateKeys {
-  /** The key that is certified. */
+  /** The public key that the certificate was issued for. */
   readonly subject: Buffer;
   /** The key of the certificate authority. */
   readonly authority: Buffer;
 }
 
-/** The suffix that turns the name of a key type or a signature algorithm into that of its certificate. */
+/** The suffix that turns the name of a key type or signature algorithm into the name of its certificate variant. */
 export const certificateSuffix = "-cert-v01@openssh.com";
 
 /** The number of length-prefixed fields in a public key, by key type. */

@@ -1,5 +1,6 @@
 /**
- * @module Whether a host key is accepted: the login's own `hostKey`, else its `known_hosts` file.
+ * @module Verifies host keys against the login's `hostKey` setting or, if that is unset, against the `known_hosts`
+ * files.
  */
 
 import { randomBytes } from "node:crypto";
@@ -26,19 +27,20 @@ import {
 import { type RevokedKey, readRevokedKeys } from "./revoked-keys.ts";
 import { rsaBits } from "./rsa-signatures.ts";
 
-/** What one connection attempt needs to know about host keys. */
+/** The host key verification for one connection attempt. */
 export interface HostKeyPolicy {
-  /** Key types to ask the host for first. */
+  /** The host key types to request first. */
   readonly preferred: readonly string[];
   /**
-   * Accepts a key, or says why not. At once: while `ssh2` waits for a verdict it takes what the host sends next as if it were
-   * positive, and what it sends itself meanwhile it neither holds back nor encrypts with the new keys.
-   * @param key in SSH wire form
+   * Returns undefined if the host key is accepted, and the error otherwise.
+   * This must be synchronous. While `ssh2` waits for an asynchronous result, it processes the host's packets as if the
+   * key had been accepted, and it neither delays its own packets nor encrypts them with the new keys.
+   * @param key the host key in SSH wire format
    */
   verify(key: Buffer): HostError | undefined;
   /**
-   * Resolves once a key that was accepted as new is in the file.
-   * @throws HostError with code `login_settings`
+   * Resolves when a newly accepted host key has been written to the `known_hosts` file.
+   * @throws HostError with code `login_settings` if the file cannot be written
    */
   recorded(): Promise<void>;
   /**
@@ -51,8 +53,8 @@ export interface HostKeyPolicy {
 }
 
 /**
- * Key types to ask for, one connection after another until the host shows the key: a fingerprint does not show the type of
- * its key, and a host shows one key only.
+ * Returns the host key types to request in each successive connection attempt. A pinned fingerprint needs several
+ * attempts, because it does not reveal the key type and a host presents only one key per connection.
  */
 export function keyTypeRounds(login: Login): readonly (readonly string[])[] {
   if (!login.hostKey?.trim().startsWith("SHA256:")) return [[]];
@@ -63,7 +65,10 @@ export function keyTypeRounds(login: Login): readonly (readonly string[])[] {
   ];
 }
 
-/** Reads what is known about the login's host. A key that is too small is refused, also if it is known. */
+/**
+ * Loads the known and revoked keys for the login's host. The policy rejects an RSA key that is too small even if the
+ * key is known.
+ */
 export async function loadHostKeyPolicy(login: EffectiveLogin): Promise<HostKeyPolicy> {
   const revokedKeys = await readRevokedKeys(login, login.revokedKeysFiles);
   const policy = await loadBasePolicy(login, revokedKeys);
@@ -100,7 +105,7 @@ async function loadBasePolicy(
         checkCertificate: (certificate) => checkCertificateRevocation(login, certificate, revocations),
       }),
     verify(key) {
-      // Asked again whenever keys are exchanged anew.
+      // The key is verified again at every rekeying.
       if (accepted?.equals(key)) return undefined;
       const verdict = classifyHostKey(keys, name, key);
       if (verdict.kind === "known") return undefined;
@@ -110,7 +115,7 @@ async function loadBasePolicy(
         return unknownKeyError(login, name, key, keys);
       accepted = key;
       recording = recordHostKey(login, name, key);
-      // Whoever waits for it gets the error.
+      // The error is reported through `recorded()`, so it must not count as an unhandled rejection.
       recording.catch(() => {});
       return undefined;
     },
@@ -118,10 +123,10 @@ async function loadBasePolicy(
   };
 }
 
-/** Where nothing is. */
+/** The `recorded` callback for policies that never write to a `known_hosts` file. */
 const nothingToRecord = async (): Promise<void> => {};
 
-/** Only the key (or the fingerprint) that the login names is accepted. */
+/** Returns a policy that accepts only the key or fingerprint in the `host_key` setting. */
 function pinnedKeyPolicy(login: Login, hostKey: string): HostKeyPolicy {
   const words = hostKey.trim().split(/\s+/);
   if (words[0] === "") {
@@ -243,7 +248,10 @@ function unknownKeyError(
   );
 }
 
-/** Appends with one write, so that many hosts recorded side by side do not mix. */
+/**
+ * Appends a host key to the first `known_hosts` file. A single write keeps the lines of concurrent logins from
+ * interleaving.
+ */
 async function recordHostKey(login: EffectiveLogin, name: string, key: Buffer): Promise<void> {
   const file = login.knownHostsFiles[0];
   if (file === undefined) return;
@@ -252,7 +260,8 @@ async function recordHostKey(login: EffectiveLogin, name: string, key: Buffer): 
   const names = login.hashKnownHosts ? hashHostName(name, randomBytes(20)) : name;
   const line = `${names} ${keyType(key)} ${key.toString("base64")}`;
   try {
-    // This also excludes the default file: the checkout chooses the name, and through a jump host the key.
+    // The check also applies to the default file, because the checkout controls the host name and, through a jump host,
+    // the key.
     checkConfiguredPath(file, "write");
     makeDirectory(dirname(file), 0o700);
     await appendFile(file, `${separator}${line}\n`, { mode: 0o600 });
@@ -268,7 +277,10 @@ async function recordHostKey(login: EffectiveLogin, name: string, key: Buffer): 
   }
 }
 
-/** By path. A file has a line for each host of a fleet, and is parsed again only when its text has changed. */
+/**
+ * The parsed `known_hosts` files by path. A file can have a line for every host of a large fleet, so it is only parsed
+ * again when its content changes.
+ */
 const knownHostsCache = new Map<string, { readonly text: string; readonly keys: readonly KnownKey[] }>();
 
 async function readKnownHosts(login: Login, path: string): Promise<readonly KnownKey[]> {

@@ -1,16 +1,16 @@
 /**
- * @module `known_hosts` files as OpenSSH reads them (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"), and what a host key counts
- * as against them. Pure.
+ * @module Parses `known_hosts` files like OpenSSH (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT") and checks host keys against
+ * them. This module performs no I/O.
  */
 import { canonicalHostName } from "../../shell/known-hosts-name.ts";
 import { isHashOf, isTypeOfKey, keyType } from "../../shell/ssh-keys.ts";
 import { matchesPatterns } from "../config/patterns.ts";
 import { toPlainKey } from "./certificate.ts";
 
-/** One line of the file that holds a key. */
+/** One key entry in a `known_hosts` file. */
 export interface KnownKey {
   readonly file: string;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
   readonly marker?: "revoked" | "cert-authority";
   /** A hashed name, or the line's names and patterns in their canonical spelling. */
@@ -20,14 +20,15 @@ export interface KnownKey {
   readonly key: Buffer;
 }
 
+/** The result of checking a host key against the `known_hosts` entries. */
 export type HostKeyVerdict =
   | { readonly kind: "known" }
   | { readonly kind: "unknown" }
-  /** The host has other keys in the file; those of the same type come first. */
+  /** Only other keys are recorded for the host. Keys of the presented type are listed first. */
   | { readonly kind: "changed"; readonly known: readonly KnownKey[] }
   | { readonly kind: "revoked"; readonly by: KnownKey };
 
-/** The keys of a file; lines that cannot be read are skipped, as OpenSSH does. */
+/** Parses the content of a `known_hosts` file. Malformed lines are skipped, as in OpenSSH. */
 export function parseKnownHosts(text: string, file: string): readonly KnownKey[] {
   return text.split("\n").flatMap((raw, index): KnownKey[] => {
     const fields = raw.trim().split(/[ \t]+/);
@@ -54,13 +55,13 @@ export function parseKnownHosts(text: string, file: string): readonly KnownKey[]
 const canonicalPattern = (pattern: string): string =>
   pattern.startsWith("!") ? `!${canonicalHostName(pattern.slice(1))}` : canonicalHostName(pattern);
 
-/** The name a host is looked up by: bare for port 22, else `[name]:port`. */
+/** Returns the name of a host in `known_hosts`: the bare name for port 22, and `[name]:port` for other ports. */
 export function lookupName(address: string, port: number): string {
   const name = canonicalHostName(address);
   return port === 22 ? name : `[${name}]:${port}`;
 }
 
-/** The lines that are about the host called `name`. */
+/** Returns the `known_hosts` entries that apply to the host `name`. */
 export function findHostEntries(keys: readonly KnownKey[], name: string): readonly KnownKey[] {
   const canonical = canonicalHostName(name);
   return keys.filter(({ hosts }) =>
@@ -68,7 +69,7 @@ export function findHostEntries(keys: readonly KnownKey[], name: string): readon
   );
 }
 
-/** What `key` counts as for the host called `name` (see {@link lookupName}). */
+/** Determines whether `key` is known, unknown, changed or revoked for the host `name` (see {@link lookupName}). */
 export function classifyHostKey(keys: readonly KnownKey[], name: string, key: Buffer): HostKeyVerdict {
   const ofHost = findHostEntries(keys, name);
   const revoked = ofHost.find((known) => known.marker === "revoked" && known.key.equals(key));
@@ -81,13 +82,13 @@ export function classifyHostKey(keys: readonly KnownKey[], name: string, key: Bu
   return { kind: "changed", known: sameFirst };
 }
 
-/** Types of the keys that are known for `name`, to ask the host for these. */
+/** Returns the types of the keys that are recorded for the host `name`, so that the client can request them first. */
 export function knownKeyTypes(keys: readonly KnownKey[], name: string): readonly string[] {
   const plain = findHostEntries(keys, name).filter((known) => known.marker === undefined);
   return [...new Set(plain.map((known) => known.type))];
 }
 
-/** The first authority that may vouch for the host called `name`. */
+/** Returns the first `@cert-authority` entry that applies to the host `name`. */
 export function findCertificateAuthority(keys: readonly KnownKey[], name: string): KnownKey | undefined {
   return findHostEntries(keys, name).find((known) => known.marker === "cert-authority");
 }

@@ -1,6 +1,4 @@
-/**
- * @module Things to offer to a host for logging in.
- */
+/** @module Turns keys and passwords into authentication offers for `ssh2`. */
 import type {
   AnyAuthMethod,
   AuthenticationType,
@@ -13,30 +11,33 @@ import type { EffectiveLogin } from "../config/effective-login.ts";
 import { printableExcerpt } from "../host-error.ts";
 import { findOriginalKey, rsaBits, signatureVariants } from "./rsa-signatures.ts";
 
-/** Most notes that the report of a failed login has. */
+/** The maximum number of notes in the error for a failed login. */
 export const maxNotes = 20;
 
-/** Something to offer. */
+/** One credential that can be offered to a host with one authentication method. */
 export interface AuthOffer {
-  /** The method's name on the wire (RFC 4252). */
+  /** The name of the authentication method in the SSH protocol (RFC 4252). */
   readonly method: AuthenticationType;
-  /** Offers with one label are one to a person: a key with another signature. */
+  /** The description of the credential in messages. All signature variants of a key share one label. */
   readonly label: string;
   readonly authMethod: AnyAuthMethod;
-  /** Of a key: its public part in wire form. */
+  /** The public key in SSH wire format, if the credential is a key. */
   readonly publicKey?: Buffer;
 }
 
-/** Offers that are found when their turn comes. */
+/** A group of authentication offers that is only loaded when the login reaches it. */
 export interface OfferStage {
   readonly method: AuthenticationType;
   readonly label: string;
-  /** Whether they are one to a person where none of them is wanted. */
+  /** Whether the whole stage is skipped with a single note if the host does not accept its method. */
   readonly isReportedAsGroup?: true;
   find(): Promise<readonly AuthOffer[]>;
 }
 
-/** A key as one offer for each signature that is allowed; why it is none goes into `notes`. */
+/**
+ * Returns one offer for each allowed signature algorithm of a key. If the key cannot be offered, the reason is added to
+ * `notes`.
+ */
 export function keyOffers(
   { user: username, algorithms }: EffectiveLogin,
   key: ParsedKey,
@@ -60,7 +61,7 @@ export function keyOffers(
   });
 }
 
-/** The agent as if it held this key only. */
+/** Returns a view of an SSH agent that lists only one key. */
 function restrictAgentToKey(agent: OpenSSHAgent, only: ParsedKey): OpenSSHAgent {
   return Object.assign(Object.create(agent) as OpenSSHAgent, {
     getIdentities: (done: (error: null, keys: readonly ParsedKey[]) => void) => done(null, [only]),
@@ -72,7 +73,10 @@ function restrictAgentToKey(agent: OpenSSHAgent, only: ParsedKey): OpenSSHAgent 
   });
 }
 
-/** The password: plain, then as the answer to a single hidden prompt. */
+/**
+ * Returns the offers for the login's password: first the `password` method, then `keyboard-interactive` with a single
+ * hidden prompt.
+ */
 export function passwordOffers(
   { user: username, password }: EffectiveLogin,
   notes: string[],
@@ -87,8 +91,8 @@ export function passwordOffers(
       authMethod: {
         type: "keyboard-interactive",
         username,
-        // The password is for a single hidden question, the first one: it is no second factor, and no new password for an
-        // account whose old one has expired.
+        // The password is only sent in response to the first single hidden prompt. Other prompts may be for a second
+        // factor, or for a replacement of an expired password.
         prompt: (_name, instructions, _language, prompts, finish) => {
           if (prompts.length === 1 && prompts[0]!.echo !== true && !hasSentPassword) {
             hasSentPassword = true;
@@ -97,7 +101,7 @@ export function passwordOffers(
           }
           const promptText = [instructions, ...prompts.slice(0, 5).map(({ prompt }) => prompt)].join(" ");
           const note = `the prompt ${JSON.stringify(printableExcerpt(promptText))}: only a single password prompt is supported`;
-          // A host may ask without end.
+          // A host can send any number of prompts, so the notes are limited.
           if (notes.length < maxNotes && !notes.includes(note)) notes.push(note);
           finish([]);
         },

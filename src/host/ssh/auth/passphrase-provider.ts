@@ -1,22 +1,26 @@
-/**
- * @module Passphrases that a person is asked for, each once, however many hosts share the key.
- */
+/** @module Prompts for the passphrases of private keys. Each key is prompted for once, even if many hosts use it. */
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-text.ts";
 import { canAgentProvideKey } from "./agent-keys.ts";
 import { isMissingPassphraseError, parseKeyText } from "./private-key.ts";
 
-/** Asks a person something that is not shown; undefined when there is no answer. */
+/** Prompts the user for a secret without echoing the input. Resolves to undefined if no input is available. */
 export type SecretPrompt = (question: string) => Promise<string | undefined>;
 
-/** Gives the passphrase that a login needs and does not have; undefined when it needs none, or nobody knows it. */
+/**
+ * Returns the missing passphrase for a login's key, or undefined if no passphrase is needed or the user did not provide
+ * one.
+ */
 export type PassphraseProvider = (login: EffectiveLogin) => Promise<string | undefined>;
 
-/** How often a passphrase is asked for: as often as `ssh` does it. */
+/** The number of times that the user is prompted for a passphrase, as in OpenSSH. */
 const maxAttempts = 3;
 
-/** @param ask undefined when there is nobody to be asked */
+/**
+ * Creates a provider that prompts for passphrases and caches them by key file.
+ * @param ask undefined in a non-interactive run, in which case the provider always returns undefined
+ */
 export function createPassphraseProvider(ask: SecretPrompt | undefined): PassphraseProvider {
   if (ask === undefined) return async () => undefined;
   const passphrasesByPath = new Map<string, Promise<string | undefined>>();
@@ -26,7 +30,7 @@ export function createPassphraseProvider(ask: SecretPrompt | undefined): Passphr
     if (locked === undefined) return undefined;
     const cached = passphrasesByPath.get(locked.path);
     if (cached !== undefined) return cached;
-    // One question after another.
+    // Prompts share the terminal, so they are shown one at a time.
     const passphrase = previousPrompt.then(() => promptForPassphrase(locked, ask));
     previousPrompt = passphrase.catch(() => {});
     passphrasesByPath.set(locked.path, passphrase);
@@ -50,7 +54,10 @@ async function promptForPassphrase({ path, text }: KeyFile, ask: SecretPrompt): 
   return undefined;
 }
 
-/** The key file that keeps the login from being tried; undefined where something else may do. */
+/**
+ * Returns the encrypted key file that a login needs, or undefined if the login can be attempted with another
+ * credential.
+ */
 async function findLockedKey(login: EffectiveLogin): Promise<KeyFile | undefined> {
   if (login.passphrase !== undefined || login.privateKey !== undefined) return undefined;
   const { privateKeyFile, identityFiles } = login;

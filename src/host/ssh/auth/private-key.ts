@@ -1,6 +1,4 @@
-/**
- * @module Private keys of a login: read, repaired where an editor changed line ends, decrypted.
- */
+/** @module Reads and decrypts the private keys of a login, and repairs line endings that an editor has changed. */
 import { access } from "node:fs/promises";
 import type { ParsedKey } from "ssh2";
 import ssh2 from "ssh2";
@@ -12,15 +10,15 @@ import type { Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 import { readText } from "../read-text.ts";
 
-/** A key that can sign, and what a message calls it. */
+/** A decrypted private key and its description for messages. */
 export interface PrivateKey {
   readonly key: ParsedKey;
   readonly label: string;
 }
 
 /**
- * The key that the login names, if it names one.
- * @throws HostError with code `login_settings`
+ * Loads the key from `private_key` or `private_key_file`. Returns undefined if neither is set.
+ * @throws HostError with code `login_settings` if the key cannot be read, parsed or decrypted
  */
 export async function loadConfiguredKey(login: Login): Promise<PrivateKey | undefined> {
   if (login.privateKey !== undefined) return parseCached(login, login.privateKey, "private_key");
@@ -39,16 +37,16 @@ export async function loadConfiguredKey(login: Login): Promise<PrivateKey | unde
   return parseCached(login, text, login.privateKeyFile);
 }
 
-/** One of the files that a configuration file names, or everybody has. */
+/** A key file from `IdentityFile` in `ssh_config`, or one of OpenSSH's default key files. */
 export interface IdentityFile {
   readonly path: string;
-  /** What it holds, where that can be used. */
+  /** The key in the file, if it is usable. */
   readonly key?: PrivateKey;
-  /** Why it cannot; absent where there is no file. */
+  /** The reason why the key is unusable. It is absent if the file does not exist. */
   readonly trouble?: string;
 }
 
-/** The files of {@link EffectiveLogin.identityFiles}, in their order. */
+/** Loads the login's `identityFiles` in order. */
 export const loadIdentityFiles = (login: EffectiveLogin): Promise<readonly IdentityFile[]> =>
   Promise.all(
     login.identityFiles.map(async (path): Promise<IdentityFile> => {
@@ -62,7 +60,10 @@ export const loadIdentityFiles = (login: EffectiveLogin): Promise<readonly Ident
     }),
   );
 
-/** Certificates beside the key files that are tried, which `ssh` offers by itself (ssh(1), `-i`). */
+/**
+ * Returns the certificates next to the login's key files. OpenSSH offers such certificates automatically (ssh(1),
+ * `-i`).
+ */
 export async function findCertificateFiles({
   privateKey,
   privateKeyFile,
@@ -74,7 +75,7 @@ export async function findCertificateFiles({
   return found.filter((file) => file !== undefined);
 }
 
-/** @returns the path of the key file's certificate, where there is one */
+/** Returns the path of the certificate next to a key file, or undefined if it does not exist. */
 export async function findCertificateFile(keyFile: string): Promise<string | undefined> {
   const path = `${keyFile}-cert.pub`;
   return access(expandHome(path)).then(
@@ -84,8 +85,9 @@ export async function findCertificateFile(keyFile: string): Promise<string | und
 }
 
 /**
- * Public keys, in wire form, of the files that the login names: of those that are encrypted or only the agent has, too.
- * @param files where not all of them
+ * Returns the public keys of the login's key files in SSH wire format. `.pub` files are read too, which covers private
+ * keys that are encrypted or only exist in the agent.
+ * @param files the key files to read, by default all of the login's
  */
 export async function loadConfiguredPublicKeys(
   login: EffectiveLogin,
@@ -100,7 +102,7 @@ export async function loadConfiguredPublicKeys(
   });
 }
 
-/** Decrypting a key costs 0.1 s and more, and a fleet shares one key. */
+/** The cache of parsed keys. Decryption takes at least 0.1 s, and many hosts usually share one key. */
 const parsedKeyCache = new Map<string, ParsedKey>();
 
 function parseCached(login: Login, text: string, source: string): PrivateKey {
@@ -125,13 +127,13 @@ function parsePrivateKey(login: Login, text: string, source: string): ParsedKey 
   return key;
 }
 
-/** A key's text as editors, and settings without a last line end, leave it. */
+/** Converts CRLF line endings in a key and adds the final newline, which values in settings often lack. */
 export const normalizeKeyText = (text: string): string => `${text.replaceAll("\r\n", "\n").trim()}\n`;
 
 export const parseKeyText = (text: string, passphrase?: string): ParsedKey | ParsedKey[] | Error =>
   ssh2.utils.parseKey(normalizeKeyText(text), passphrase) as ParsedKey | ParsedKey[] | Error;
 
-/** Whether that is all that a key which could not be parsed lacks. */
+/** Checks whether a key failed to parse only because its passphrase is missing. */
 export const isMissingPassphraseError = (error: Error): boolean => /no passphrase/i.test(error.message);
 
 function unusableKeyError(login: Login, source: string, error: Error): HostError {

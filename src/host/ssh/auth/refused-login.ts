@@ -4,18 +4,19 @@
 import { HostError, printableExcerpt } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 
+/** The record of a failed authentication, from which the error message is built. */
 export interface AuthenticationSummary {
-  /** Labels. */
+  /** The labels of the credentials that were offered. */
   readonly tried: readonly string[];
   /** The methods of {@link tried} that the host accepted as a part of the login. */
   readonly accepted: readonly string[];
-  /** Why something was not offered. */
+  /** The reasons why other credentials were not offered. */
   readonly notes: readonly string[];
-  /** What the host takes. */
+  /** The authentication methods that the host accepts. */
   readonly methods: readonly string[];
-  /** Files of certificates that were not shown. */
+  /** The certificate files that exist but were not used. */
   readonly certificates: readonly string[];
-  /** What the host reported about it. */
+  /** The host's own explanation of the refusal, if it sent one. */
   readonly reason: string | undefined;
 }
 

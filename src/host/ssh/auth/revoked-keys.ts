@@ -1,6 +1,7 @@
 /**
- * @module `RevokedHostKeys` of ssh_config(5): a file of public keys, one on each line, that no host is to have. OpenSSH reads
- * binary lists (KRL) besides; where the file is one, or cannot be read, no host is logged in to, as with OpenSSH.
+ * @module Reads `RevokedHostKeys` files (ssh_config(5)), which list one revoked public key per line. Unlike OpenSSH,
+ * this module does not support binary revocation lists (KRL). If the file is a KRL or is unreadable, all hosts are
+ * rejected, as OpenSSH does for an unreadable file.
  */
 
 import { systemReason } from "../../../diagnostics/system-error.ts";
@@ -10,16 +11,19 @@ import type { Login } from "../login/login.ts";
 import { readText } from "../read-text.ts";
 import { toPlainKey } from "./certificate.ts";
 
-/** A key that a file revokes. */
+/** A revoked host key and the location of its revocation. */
 export interface RevokedKey {
   readonly file: string;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** In SSH wire form. */
+  /** The key in SSH wire format. */
   readonly key: Buffer;
 }
 
-/** @throws HostError with code `login_settings` */
+/**
+ * Reads the keys in `RevokedHostKeys` files.
+ * @throws HostError with code `login_settings` if a file is unreadable, binary or malformed
+ */
 export async function readRevokedKeys(
   login: Login,
   files: readonly string[],
@@ -55,7 +59,7 @@ async function readRevocationFile(login: Login, file: string): Promise<string> {
     const message = `The RevokedHostKeys file ${file} cannot be read: ${systemReason(error)}`;
     throw new HostError("login_settings", login.host, message, advice);
   }
-  // PROTOCOL.krl, 2.
+  // This is the magic number of a binary key revocation list (PROTOCOL.krl, 2).
   if (text.startsWith("SSHKRL\n\0")) {
     const message = `The RevokedHostKeys file ${file} is a binary key revocation list (KRL), which the built-in SSH client does not support`;
     throw new HostError("login_settings", login.host, message, advice);

@@ -1,7 +1,7 @@
 /**
- * @module RSA keys and the signatures that they make (RFC 8332). `ssh2` chooses one by what a host says that it knows: SHA-1
- * where it says nothing, and one that it does not accept where it says too much (OpenSSH before 9.4 lists all it has). So
- * each is offered by itself.
+ * @module Offers each signature algorithm of an RSA key separately (RFC 8332). `ssh2` would choose one from the host's
+ * advertised list. It then falls back to SHA-1 if the host sends no list, and may choose a disabled algorithm because
+ * OpenSSH before 9.4 advertises all that it implements.
  */
 import type { ParsedKey } from "ssh2";
 
@@ -14,8 +14,8 @@ const hashes: Readonly<Record<string, RsaHash>> = { "rsa-sha2-512": "sha512", "r
 const isRsa = ({ type }: ParsedKey): boolean => type === "ssh-rsa";
 
 /**
- * The key once for each signature that it may make, in the order of `accepted`.
- * @param accepted algorithms, by their names in the protocol
+ * Returns one variant of a key for each allowed signature algorithm, in the order of `accepted`.
+ * @param accepted the protocol names of the allowed algorithms
  */
 export function signatureVariants(key: ParsedKey, accepted: readonly string[]): readonly ParsedKey[] {
   if (!isRsa(key)) return accepted.includes(key.type) ? [key] : [];
@@ -27,7 +27,7 @@ export function signatureVariants(key: ParsedKey, accepted: readonly string[]): 
 }
 
 function createSha2Variant(key: ParsedKey, algorithm: string, hash: RsaHash): ParsedKey {
-  // Named so, `ssh2` takes it for a type of its own and does not choose.
+  // With the algorithm as its type, `ssh2` does not recognise the key as RSA and does not choose a hash itself.
   const other = Object.create(key, {
     type: { value: algorithm },
     sign: { value: (data: Buffer | string) => key.sign(data, hash) },
@@ -36,7 +36,7 @@ function createSha2Variant(key: ParsedKey, algorithm: string, hash: RsaHash): Pa
   return other;
 }
 
-/** The key and the hash that stand behind one of {@link signatureVariants}; undefined for keys as they are. */
+/** Returns the original key and the hash algorithm of a SHA-2 key variant, or undefined for any other key. */
 export const findOriginalKey = (
   key: ParsedKey,
 ): { readonly key: ParsedKey; readonly hash: RsaHash } | undefined => originals.get(key);
@@ -55,7 +55,7 @@ export function rsaBits(key: Buffer): number | undefined {
   return (modulus.length - start) * 8 - (Math.clz32(modulus[start]!) - 24);
 }
 
-/** Length-prefixed strings, one after another. */
+/** Yields the length-prefixed fields of a buffer in SSH wire format. */
 function* readWireFields(data: Buffer): Generator<Buffer> {
   for (let at = 0; at + 4 <= data.length; ) {
     const end = at + 4 + data.readUInt32BE(at);

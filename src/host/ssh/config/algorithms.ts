@@ -1,12 +1,12 @@
 /**
- * @module Which algorithms a connection may use: by default those of OpenSSH 9.9 that `ssh2` has, without SHA-1. Lists are
- * written as in ssh_config(5): `a,b`, `+a`, `-a`, `^a`, with patterns.
+ * @module Determines the algorithms that a connection may use. The defaults are the OpenSSH 9.9 defaults that `ssh2`
+ * supports, except SHA-1. Lists use the syntax of ssh_config(5): `a,b`, `+a`, `-a` and `^a`, with wildcards.
  */
 
 import { getCiphers, getHashes } from "node:crypto";
 import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
 
-/** Kinds of algorithms, by the names of the settings. */
+/** A category of SSH algorithms, named after the login setting that configures it. */
 export type AlgorithmKind =
   | "hostKeyAlgorithms"
   | "kexAlgorithms"
@@ -14,21 +14,21 @@ export type AlgorithmKind =
   | "macs"
   | "pubkeyAcceptedAlgorithms";
 
-/** What a connection may use, each list in the order of preference. */
+/** The algorithms that a connection may use. Each list is in order of preference. */
 export interface Algorithms extends Readonly<Record<AlgorithmKind, readonly string[]>> {
-  /** Where a list was written that is not the default one: `macs`, `macs in FILE line N`. */
+  /** The origin of each non-default list for messages, such as `macs` or `macs in FILE line N`. */
   readonly sources: Readonly<Partial<Record<AlgorithmKind, string>>>;
-  /** Methods of compression that may be used, once logged in. */
+  /** The compression methods that may be used after authentication. */
   readonly compression: readonly string[];
-  /** Bits that a key of RSA must have, the host's and the user's. */
+  /** The minimum size in bits of RSA host keys and user keys. */
   readonly requiredRsaSize: number;
-  /** Where that was written: `required_rsa_size`, `required_rsa_size in FILE line N`. */
+  /** The origin of the minimum RSA size for messages: `required_rsa_size` or `required_rsa_size in FILE line N`. */
   readonly rsaSizeSource: string;
 }
 
 interface AlgorithmNames {
   readonly safe: readonly string[];
-  /** Only for whoever asks for them. */
+  /** The algorithms that are only used if the configuration enables them explicitly. */
   readonly weak: readonly string[];
 }
 
@@ -44,7 +44,10 @@ const keyAlgorithms: AlgorithmNames = {
   weak: ["ssh-rsa"],
 };
 
-/** The quick ones first: `ssh2` has no fast ChaCha20 everywhere. */
+/**
+ * The supported algorithms, fastest first. ChaCha20 comes last because `ssh2` lacks a fast implementation on some
+ * platforms.
+ */
 const supportedAlgorithms: Readonly<Record<AlgorithmKind, AlgorithmNames>> = {
   hostKeyAlgorithms: keyAlgorithms,
   pubkeyAcceptedAlgorithms: keyAlgorithms,
@@ -84,26 +87,28 @@ const supportedAlgorithms: Readonly<Record<AlgorithmKind, AlgorithmNames>> = {
   },
 };
 
-/** Bits of RSA that are required by default: fewer can be factored by who pays for it. */
+/** The default minimum size of RSA keys in bits. A well-funded attacker can factor smaller keys. */
 export const defaultRsaSize = 2048;
 
 export const algorithmKinds = Object.keys(supportedAlgorithms) as readonly AlgorithmKind[];
 
-/** The keywords of ssh_config(5), in lower case; the last one is the name that it had before. */
+/**
+ * Returns the lower-case ssh_config(5) keywords for a category of algorithms: the current name, then any former name.
+ */
 export const configKeywords = (kind: AlgorithmKind): readonly string[] =>
   kind === "pubkeyAcceptedAlgorithms" ? [kind.toLowerCase(), "pubkeyacceptedkeytypes"] : [kind.toLowerCase()];
 
-/** `kexAlgorithms` as circuits have it: `kex_algorithms`. */
+/** Converts a category such as `kexAlgorithms` to the name of its setting, `kex_algorithms`. */
 export const toSettingName = (kind: AlgorithmKind): string =>
   kind.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
-/** Whether only those have it who asked for it. */
+/** Checks whether an algorithm is weak and therefore disabled by default. */
 export const isWeak = (kind: AlgorithmKind, name: string): boolean =>
   supportedAlgorithms[kind].weak.includes(name);
 
 /**
- * The algorithms that a list leaves, of those that `ssh2` has on this machine.
- * @param text as in ssh_config(5); names that are not there are passed over
+ * Returns the algorithms that a configured list selects from those that `ssh2` supports on the controller.
+ * @param text a list in ssh_config(5) syntax, or undefined for the defaults. Unsupported names are ignored.
  */
 export function resolveAlgorithms(kind: AlgorithmKind, text: string | undefined): readonly string[] {
   const safe = supportedAlgorithms[kind].safe.filter(isAvailable);
@@ -127,7 +132,7 @@ export function resolveAlgorithms(kind: AlgorithmKind, text: string | undefined)
 
 const unique = (list: readonly string[]): readonly string[] => [...new Set(list)];
 
-/** What node calls the ciphers and hashes that may be missing from its OpenSSL, as where FIPS is wanted. */
+/** The Node.js names of the ciphers and hashes that its OpenSSL may lack, for example in FIPS mode. */
 const opensslNames: Readonly<Record<string, string>> = {
   "aes128-gcm@openssh.com": "aes-128-gcm",
   "aes256-gcm@openssh.com": "aes-256-gcm",

@@ -1,34 +1,31 @@
-/**
- * @module The directives of an `ssh_config` file: keyword, words, line number. What they mean is decided elsewhere.
- */
+/** @module Splits an `ssh_config` file into directives without interpreting them. */
 
-/** One line of ssh_config(5) that says something. */
+/** One directive in an `ssh_config` file. */
 export interface ConfigLine {
-  /** In lower case. */
+  /** The keyword in lower case. */
   readonly keyword: string;
-  /** The arguments, their quotes taken away. */
+  /** The arguments with their quotes removed. */
   readonly words: readonly string[];
-  /** Everything after the keyword, as it stands: for commands, which go to a shell. */
+  /** The unparsed text after the keyword, for commands that are passed to a shell. */
   readonly raw: string;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
 }
 
-/** A line that cannot be taken apart. */
+/** The error for an `ssh_config` line that is missing a closing quote. */
 export class UnclosedQuoteError extends Error {
-  /** @param line from 1 */
+  /** @param line the line number, starting at 1 */
   constructor(readonly line: number) {
     super(`line ${line} is missing a closing quote`);
   }
 }
 
-/** A fleet reads one file as often as it has hosts. */
+/** The parsed directives by file content. The cache avoids parsing the same file once per host. */
 const parseCache = new Map<string, readonly ConfigLine[]>();
 
 /**
- * Reads line by line, since each line of the format stands for itself; one that is no directive says nothing.
- *
- * @throws UnclosedQuoteError
+ * Parses the content of an `ssh_config` file. Lines that contain no directive are skipped.
+ * @throws UnclosedQuoteError if a line is missing a closing quote
  */
 export function parseConfig(text: string): readonly ConfigLine[] {
   const known = parseCache.get(text);

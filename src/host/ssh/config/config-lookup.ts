@@ -1,6 +1,4 @@
-/**
- * @module What `ssh_config` files say about one host, as ssh(1) would find it: the first value of each keyword counts.
- */
+/** @module Looks up the `ssh_config` settings for one host like ssh(1) does: the first value of each keyword wins. */
 import { dirname, isAbsolute, join } from "node:path";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../../platform/files/boundary.ts";
@@ -14,7 +12,7 @@ import { expandTilde } from "./tokens.ts";
 
 export const userConfig = "~/.ssh/config";
 
-/** Read after the user's own file. */
+/** The system-wide `ssh_config` file, which is read after the user's file. */
 export const systemConfig = "/etc/ssh/ssh_config";
 
 /** Returns whether a file is one that `ssh` reads by default, which a checkout cannot have supplied. */
@@ -25,7 +23,7 @@ export const isOperatorConfig = (file: string): boolean =>
  * Checks that a checkout may name a file as an `ssh_config` file.
  *
  * @param shown the name in the error
- * @throws SshConfigError if `-untrusted` forbids reading it
+ * @throws UnusableFile if `-untrusted` forbids reading it
  */
 export function checkConfigPath(path: string, shown = path): void {
   try {
@@ -39,7 +37,7 @@ export function checkConfigPath(path: string, shown = path): void {
  * Returns the files that an `Include` pattern matches. An error names the pattern, because it must not reveal other file names.
  *
  * @param isTrusted whether the pattern comes from the operator's own files
- * @throws SshConfigError if `-untrusted` forbids reading one of the files
+ * @throws UnusableFile if `-untrusted` forbids reading one of the files
  */
 export function permittedIncludes(pattern: string, isTrusted: boolean): readonly string[] {
   const files = expandIncludePattern(pattern);
@@ -47,11 +45,11 @@ export function permittedIncludes(pattern: string, isTrusted: boolean): readonly
   return files;
 }
 
-/** Whom the files are asked about. */
+/** The host and user for which `ssh_config` settings are looked up. */
 export interface ConfigQuery {
-  /** The name as the user gave it. */
+  /** The host name as the user specified it. */
   readonly host: string;
-  /** The user to log in as, where that was given and need not be looked up. */
+  /** The remote user, if the login sets one explicitly. */
   readonly user?: string | undefined;
   readonly localUser: string;
   readonly home: string;
@@ -59,33 +57,33 @@ export interface ConfigQuery {
   readonly isReadBySsh?: boolean;
 }
 
-/** One value and where it stands. */
+/** The value of an `ssh_config` directive and its location. */
 export interface ConfigValue {
   readonly words: readonly string[];
   readonly raw: string;
-  /** `FILE line N`. */
+  /** The location in the form `FILE line N`. */
   readonly at: string;
 }
 
 export interface ConfigLookupResult {
-  /** By keyword in lower case; several values only for keywords that add up. */
+  /** The values by lower-case keyword. Only cumulative keywords such as `IdentityFile` have more than one. */
   readonly values: ReadonlyMap<string, readonly ConfigValue[]>;
   /** The name or address to connect to. */
   readonly hostName: string;
-  /** Whole sentences: what stands there and is not honoured. */
+  /** Warnings about directives that were ignored, as complete sentences. */
   readonly warnings: readonly string[];
 }
 
-/** A file that is there and is of no use: its message says which, and why. */
+/** The error for an `ssh_config` file that cannot be read or parsed. The message names the file and the cause. */
 export class SshConfigError extends Error {}
 
-/** Keywords whose values add up instead of the first one winning. */
+/** The keywords whose values accumulate. For all other keywords, the first value wins. */
 const cumulativeKeywords = ["identityfile", "certificatefile"];
 
-/** How deep files may include one another, as in OpenSSH. */
+/** The maximum nesting depth of `Include`, as in OpenSSH. */
 const maxIncludeDepth = 16;
 
-/** One pass over the files: everything that changes meanwhile. */
+/** The state of one pass over the `ssh_config` files. `Match final` causes a second pass. */
 interface LookupPass {
   readonly query: ConfigQuery;
   /** The name that `Host` patterns are compared with. */
@@ -99,8 +97,9 @@ interface LookupPass {
 }
 
 /**
- * @param files in the order in which they count; those that are not there say nothing
- * @throws SshConfigError when a file is there and cannot be read
+ * Returns the settings that the `ssh_config` files define for a host.
+ * @param files the files in order of precedence. Missing files are skipped.
+ * @throws SshConfigError if an existing file cannot be read or parsed
  */
 export async function lookUpHostConfig(
   files: readonly string[],
@@ -134,7 +133,7 @@ function resolveHostName({ values, query }: LookupPass): string {
   return name.replace(/%([%h])/g, (_, letter) => (letter === "h" ? query.host : "%"));
 }
 
-/** Where relative names of Include are looked for. */
+/** Returns the directory against which relative `Include` paths in a file are resolved. */
 export const includeBaseDirectory = (file: string, { home }: Pick<ConfigQuery, "home">): string =>
   file === systemConfig ? dirname(file) : join(home, ".ssh");
 
@@ -163,7 +162,10 @@ async function applyFile(
   }
 }
 
-/** @throws SshConfigError */
+/**
+ * Parses the content of an `ssh_config` file.
+ * @throws SshConfigError with the file name and line number if a line is malformed
+ */
 export function parseConfigFile(text: string, file: string): readonly ConfigLine[] {
   try {
     return parseConfig(text);
@@ -201,7 +203,7 @@ async function applyInclude(
 function recordValue({ values }: LookupPass, { keyword, words, raw }: ConfigLine, at: string): void {
   const before = values.get(keyword);
   const value = { words, raw, at };
-  // Whichever of the two comes first keeps the other from counting, except for "ProxyJump none".
+  // ProxyJump and ProxyCommand exclude each other. The first one wins, unless it is "ProxyJump none".
   const rival = { proxyjump: "proxycommand", proxycommand: "proxyjump" }[keyword];
   const rivals = rival === undefined ? undefined : values.get(rival);
   if (rivals && !(rival === "proxyjump" && rivals[0]!.raw.toLowerCase() === "none")) return;
@@ -210,7 +212,7 @@ function recordValue({ values }: LookupPass, { keyword, words, raw }: ConfigLine
   values.set(keyword, [...(before ?? []), value]);
 }
 
-/** Criteria that take an argument here; what they are compared with. */
+/** Returns the value that a `Match` criterion is compared with, or undefined if the criterion is unsupported. */
 function criterionValue(pass: LookupPass, criterion: string): string | undefined {
   switch (criterion) {
     case "host":
@@ -252,11 +254,11 @@ function evaluateMatch(pass: LookupPass, { words }: ConfigLine, at: string): boo
   return result && unsupported.length === 0;
 }
 
-/** Names of hosts are the same in capitals, those of users are not. */
+/** Splits the pattern list of a `Match` criterion. Host names are case-insensitive, but user names are not. */
 const splitPatterns = (criterion: string, argument: string): string[] =>
   (criterion.endsWith("host") ? argument.toLowerCase() : argument).split(",");
 
-/** `host=web*` as well as `host web*`. */
+/** Splits a `Match` criterion of the form `host=web*`, which is equivalent to `host web*`. */
 function splitAtEquals(word: string): [string, string | undefined] {
   const at = word.indexOf("=");
   return at < 0 ? [word, undefined] : [word.slice(0, at), word.slice(at + 1)];

@@ -1,6 +1,4 @@
-/**
- * @module The hosts that an `ssh_config` file names.
- */
+/** @module Lists the hosts that an `ssh_config` file defines. */
 import { resolve } from "node:path";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { readLoginFileSync } from "../../../platform/files/read-regular.ts";
@@ -15,11 +13,10 @@ import {
 import { matchesPatterns } from "./patterns.ts";
 
 /**
- * The names in `Host` lines that are no patterns themselves, in the file and in all that it includes.
- *
+ * Returns the literal names in the `Host` lines of an `ssh_config` file and of the files that it includes.
  * @param file an absolute path
- * @param patterns that a name must match, as under PATTERNS in ssh_config(5)
- * @throws SshConfigError when a file cannot be read or parsed
+ * @param patterns the patterns that a name must match (ssh_config(5), PATTERNS)
+ * @throws SshConfigError if a file cannot be read or parsed
  */
 export function listConfiguredHosts(
   file: string,

@@ -1,5 +1,6 @@
 /**
- * @module The effective login: the user's settings, then those of the `ssh_config` files, then the defaults.
+ * @module Computes the effective login. The user's settings take precedence over the `ssh_config` files, which take
+ * precedence over the defaults.
  */
 import { HostError } from "../host-error.ts";
 import { checkHostName, checkLoginNames, checkUserName } from "../login/check-names.ts";
@@ -23,32 +24,35 @@ import { matchesPatterns } from "./patterns.ts";
 import { expandPath, expandTokens, type TokenValues } from "./tokens.ts";
 import { checkUntrustedLogin } from "./untrusted-login.ts";
 
-/** Settings that only an `ssh_config` file can make stand beside those of the login. */
+/** A login with `ssh_config` applied, including the settings that only `ssh_config` can define. */
 export interface EffectiveLogin extends Login, HostKeyFiles {
-  /** The address as the user gave it; {@link Login.address} is what is connected to. */
+  /** The address as the user specified it. `address` is the result of applying `HostName`. */
   readonly alias: string;
-  /** Private key files to try, when the login itself names no key; those that cannot be used are passed over. */
+  /** The private key files to try if the login configures no key. Unusable files are skipped. */
   readonly identityFiles: readonly string[];
-  /** Whether a configuration file names these: they are then meant for the host, and not what everybody has. */
+  /** Whether `identityFiles` comes from `ssh_config` instead of OpenSSH's defaults. */
   readonly identitiesNamed: boolean;
-  /** The name that host keys are looked up by, whatever the address and port. */
+  /** The name under which host keys are looked up, regardless of the address and port. */
   readonly hostKeyAlias?: string;
-  /** Whether names of recorded keys are made unreadable. */
+  /** Whether host names are hashed when a key is added to `known_hosts`. */
   readonly hashKnownHosts: boolean;
-  /** Socket of the agent, where one is to be asked. */
+  /** The socket of the SSH agent. It is absent if no agent is used. */
   readonly agentSocket?: string;
-  /** Keep-alive messages without an answer that end the connection. */
+  /** The number of missed keep-alive responses after which the connection is closed. */
   readonly keepaliveCount: number;
-  /** What the connection may use. */
+  /** The algorithms that the connection may use. */
   readonly algorithms: Algorithms;
-  /** Whole sentences: what the files say that is not honoured. */
+  /** Warnings about `ssh_config` directives that are ignored, as complete sentences. */
   readonly warnings: readonly string[];
 }
 
-/** What `ssh` tries when no key is named, in its order (ssh_config(5), IdentityFile), as far as we can use them. */
+/**
+ * The default key files of OpenSSH that `ssh2` supports (ssh_config(5), IdentityFile), in the order in which they are
+ * tried.
+ */
 const defaultIdentities = ["~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa"];
 
-/** Keywords that bear on how a host is reached, and that this transport cannot honour. */
+/** The keywords that affect how a host is reached but that the `ssh2` transport does not support. */
 const unsupportedKeywords: Readonly<Record<string, string>> = {
   addressfamily: "AddressFamily",
   bindaddress: "BindAddress",
@@ -63,7 +67,10 @@ const unsupportedKeywords: Readonly<Record<string, string>> = {
   verifyhostkeydns: "VerifyHostKeyDNS",
 };
 
-/** @throws HostError with code `login_settings` when a file cannot be read or holds a value that means nothing */
+/**
+ * Applies the `ssh_config` files to a login.
+ * @throws HostError with code `login_settings` if a file cannot be read or contains an invalid value
+ */
 export async function loadEffectiveLogin(login: Login): Promise<EffectiveLogin> {
   checkLoginNames(login);
   const found = await readSshConfig(login);
@@ -91,12 +98,12 @@ export async function loadEffectiveLogin(login: Login): Promise<EffectiveLogin> 
   };
   const paths = (words: readonly string[]): string[] =>
     words.filter((word) => word.toLowerCase() !== "none").flatMap((word) => expandPath(word, tokens) ?? []);
-  // What is not named here is offered only where the file lets keys be offered.
+  // "PubkeyAuthentication no" disables all keys except the one that the login itself configures.
   const offersKeys = read.word("pubkeyauthentication")?.toLowerCase() !== "no";
   const agentSocket =
     login.agent && offersKeys ? resolveAgentSocket(read.word("identityagent"), paths) : undefined;
   const proxyJump = jump === undefined ? login.proxyJump : expandTokens(jump, tokens);
-  // Read here for what they name.
+  // The result is unused. Parsing validates the names of the jump hosts.
   parseJumpHosts(login, proxyJump);
   const proxyCommand =
     login.proxyCommand ?? (login.bastions || login.proxyJump ? undefined : read.raw("proxycommand"));
@@ -150,7 +157,7 @@ async function readSshConfig(login: Login): Promise<ConfigLookupResult> {
   }
 }
 
-/** What the login says counts more than what the files say. */
+/** Returns the allowed algorithms. The login's settings take precedence over `ssh_config`. */
 function effectiveAlgorithms(login: Login, read: ConfigReader): Algorithms {
   const inFile = (kind: AlgorithmKind): ConfigValue | undefined =>
     configKeywords(kind).flatMap((keyword) => read.all(keyword)[0] ?? [])[0];
@@ -181,12 +188,12 @@ function effectiveAlgorithms(login: Login, read: ConfigReader): Algorithms {
   };
 }
 
-/** Values of keywords in the forms they are wanted in. */
+/** Typed access to the `ssh_config` values of one host. */
 interface ConfigReader {
   all(keyword: string): readonly ConfigValue[];
   word(keyword: string): string | undefined;
   raw(keyword: string): string | undefined;
-  /** Seconds, counts and ports. */
+  /** Returns a count, a port or a duration in seconds. */
   integer(keyword: string): number | undefined;
 }
 
@@ -212,7 +219,10 @@ function createConfigReader(login: Login, { values }: ConfigLookupResult): Confi
   };
 }
 
-/** Numbers, and times as sshd_config(5) writes them under TIME FORMATS: `90`, `1m30s`. */
+/**
+ * Parses a number or a duration such as `90` or `1m30s` (sshd_config(5), TIME FORMATS). Returns undefined if it is
+ * invalid.
+ */
 function parseSeconds(word: string): number | undefined {
   if (!/^(\d+[smhdw]?)+$/i.test(word)) return undefined;
   const units: Record<string, number> = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 };
@@ -222,13 +232,13 @@ function parseSeconds(word: string): number | undefined {
   );
 }
 
-/** `none` among them is no file, and by itself it keeps the default ones from being tried. */
+/** Returns the key files to try. `IdentityFile none` adds no file, but still disables the default files. */
 function identityFiles(read: ConfigReader, paths: (words: readonly string[]) => string[]): readonly string[] {
   const named = read.all("identityfile");
   return named.length === 0 ? defaultIdentities : paths(named.map(({ words }) => words[0]!));
 }
 
-/** `ConnectionAttempts` counts the first one, too. */
+/** Returns the login's `retries`, or derives it from `ConnectionAttempts`, which includes the first attempt. */
 function effectiveRetries({ retries }: Login, read: ConfigReader): Pick<Login, "retries"> {
   const attempts = read.integer("connectionattempts");
   if (retries !== undefined) return { retries };
@@ -247,7 +257,7 @@ function effectiveChecking(login: Login, word: string | undefined): HostKeyCheck
     : login.hostKeyChecking;
 }
 
-/** Nobody can be asked: `ask` is strict. */
+/** Parses a value of `StrictHostKeyChecking`. Conn3x never prompts for host keys, so `ask` means strict. */
 function parseHostKeyChecking(word: string | undefined): HostKeyChecking {
   switch (word?.toLowerCase()) {
     case "accept-new":
@@ -279,7 +289,7 @@ function unsupportedKeywordWarnings({ values }: ConfigLookupResult): string[] {
   });
 }
 
-/** `IgnoreUnknown` names patterns of keywords that other programs read. */
+/** Returns a warning for each unknown keyword that `IgnoreUnknown` does not cover. */
 function unknownKeywordWarnings({ values }: ConfigLookupResult): string[] {
   const ignored = values.get("ignoreunknown")?.flatMap(({ raw }) => raw.toLowerCase().split(",")) ?? [];
   return [...values].flatMap(([keyword, [value]]) =>

@@ -37,7 +37,7 @@ async function presentKey(config: string, globalKeys: string, knownHostsFile?: s
 
 test.each([
   ["revokes the key", `@revoked * ssh-ed25519 ${key}\n`],
-  ["has another key", `web1 ssh-ed25519 ${otherKey}\n`],
+  ["lists a different key", `web1 ssh-ed25519 ${otherKey}\n`],
 ])("known_hosts_file does not hide a global file that %s", async (_, globalKeys) => {
   expect(await presentKey("", globalKeys, userFile)).toBe("host_key_changed");
 });
@@ -58,7 +58,7 @@ test.each([
   expect(await presentKey(config, "", undefined, "fd00:0::2")).toBe("host_key_changed");
 });
 
-test("records no key in the global file", async () => {
+test("never records a key in the global known_hosts file", async () => {
   expect(await presentKey("UserKnownHostsFile none", "")).toBeUndefined();
   expect(readFileSync(globalFile, "utf8")).toBe("");
 });

@@ -10,11 +10,14 @@ import { expandPath, type TokenValues } from "./tokens.ts";
 export interface HostKeyFiles {
   /** The user's `known_hosts` files. New keys are recorded in the first. */
   readonly knownHostsFiles: readonly string[];
-  /** The machine's `known_hosts` files, which are only read. */
+  /** The system-wide `known_hosts` files, which are never written. */
   readonly globalKnownHostsFiles: readonly string[];
-  /** Files of keys that no host may have. */
+  /** The files that list revoked host keys. */
   readonly revokedKeysFiles: readonly string[];
-  /** The file and line that set `KnownHostsCommand`. This transport does not run it, so a host that seems new may have a key. */
+  /**
+   * The file and line that set `KnownHostsCommand`. The `ssh2` transport does not run the command, so a host that seems
+   * new may already have a known key.
+   */
   readonly knownHostsCommandAt?: string;
 }
 

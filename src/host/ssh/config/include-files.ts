@@ -1,12 +1,13 @@
-/**
- * @module The files that an `Include` of ssh_config(5) names: patterns of glob(7), those that match nothing left out.
- */
+/** @module Expands the glob(7) patterns of `Include` in ssh_config(5). A pattern that matches nothing is ignored. */
 
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { compileFnmatch } from "../../../lang/regexp/glob.ts";
 
-/** @param pattern an absolute path in which `*`, `?` and `[…]` stand for characters of one name */
+/**
+ * Returns the files that match an `Include` pattern.
+ * @param pattern an absolute path in which `*`, `?` and `[…]` match within one path component
+ */
 export function expandIncludePattern(pattern: string): readonly string[] {
   let found = ["/"];
   for (const part of pattern.split("/").filter((name) => name !== ""))
@@ -14,7 +15,7 @@ export function expandIncludePattern(pattern: string): readonly string[] {
   return found.filter((path) => tryRead(() => !statSync(path).isDirectory()));
 }
 
-/** As for glob(3), what cannot be read matches nothing. */
+/** Returns undefined if `read` throws, because unreadable paths do not match in glob(3). */
 function tryRead<T>(read: () => T): T | undefined {
   try {
     return read();
@@ -27,7 +28,7 @@ function matchDirectoryEntries(directory: string, part: string): string[] {
   if (!/[*?[\\]/.test(part)) return [join(directory, part)];
   const names = tryRead(() => readdirSync(directory)) ?? [];
   const matches = compileFnmatch(part, "!");
-  // Names that start with a dot are only meant where the dot is written.
+  // A hidden file only matches if the pattern starts with a dot too.
   return names
     .filter((name) => matches(name) && (part.startsWith(".") || !name.startsWith(".")))
     .sort()

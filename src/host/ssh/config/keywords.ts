@@ -1,6 +1,6 @@
 /**
- * @module The keywords of ssh_config(5), in lower case: those of OpenSSH 9.9, the old ones that it still reads over, and what
- * systems add. A keyword that is none of them is a slip, at which `ssh` stops.
+ * @module Lists the valid ssh_config(5) keywords in lower case: the keywords of OpenSSH 9.9, the obsolete ones that it
+ * ignores, and vendor additions. Any other keyword is probably a typo, which `ssh` treats as a fatal error.
  */
 
 const keywords = new Set(
@@ -31,5 +31,5 @@ const keywords = new Set(
     .split(/\s+/),
 );
 
-/** @param keyword in lower case */
+/** Checks whether a lower-case word is a known `ssh_config` keyword. */
 export const isKeyword = (keyword: string): boolean => keywords.has(keyword);

@@ -1,13 +1,11 @@
-/**
- * @module Patterns of host and user names, as ssh_config(5) defines them under PATTERNS.
- */
+/** @module Matches host and user names against patterns (ssh_config(5), PATTERNS). */
 import { wildcardRegExp } from "../../../lang/regexp/glob.ts";
 
-/** Most patterns are plain names, and a fleet has a thousand of them. */
+/** Matches one pattern. Literal names skip the regular expression, because a large fleet can have thousands of them. */
 const matches = (pattern: string, name: string): boolean =>
   /[*?]/.test(pattern) ? wildcardRegExp(pattern).test(name) : pattern === name;
 
-/** Whether one of the patterns matches and none that starts with `!` does. */
+/** Checks whether a name matches at least one pattern and no negated (`!`) pattern. */
 export function matchesPatterns(patterns: readonly string[], name: string): boolean {
   if (patterns.some((p) => p.startsWith("!") && matches(p.slice(1), name))) return false;
   return patterns.some((p) => !p.startsWith("!") && matches(p, name));

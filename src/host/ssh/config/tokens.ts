@@ -1,25 +1,23 @@
-/**
- * @module The `%` tokens and `${…}` variables of ssh_config(5), under TOKENS and ENVIRONMENT VARIABLES.
- */
+/** @module Expands `%` tokens and `${…}` variables (ssh_config(5), TOKENS and ENVIRONMENT VARIABLES). */
 import { createHash } from "node:crypto";
 import { hostname } from "node:os";
 
-/** What tokens stand for. */
+/** The values that `ssh_config` tokens expand to. */
 export interface TokenValues {
-  /** The name as it was given. */
+  /** The host name as the user specified it. */
   readonly originalHost: string;
-  /** The name or address that is connected to. */
+  /** The name or address to connect to. */
   readonly host: string;
   readonly port: number;
   readonly user: string;
   readonly localUser: string;
   readonly home: string;
   readonly hostKeyAlias?: string | undefined;
-  /** `[user@]host[:port]` of the first jump, else empty. */
+  /** The value of `ProxyJump`, if it applies. */
   readonly jump?: string | undefined;
 }
 
-/** Leaves a token alone that has no meaning here. */
+/** Expands the `%` tokens in a string. Unknown tokens are left unchanged. */
 export function expandTokens(text: string, values: TokenValues): string {
   return text.replace(/%(.)/gs, (token, letter: string) => resolveToken(letter, values) ?? token);
 }
@@ -60,8 +58,8 @@ function resolveToken(letter: string, values: TokenValues): string | undefined {
 }
 
 /**
- * A path of the file: variables, then `~`, then tokens.
- * @returns undefined where a variable is not set, which makes the path none
+ * Expands environment variables, then `~`, then tokens in an `ssh_config` path. Returns undefined if a variable is not
+ * set.
  */
 export function expandPath(text: string, values: TokenValues): string | undefined {
   let missing = false;
@@ -74,7 +72,10 @@ export function expandPath(text: string, values: TokenValues): string | undefine
   return expandTokens(expandTilde(path, { ...values, home: values.home.replaceAll("%", "%%") }), values);
 }
 
-/** Expands a leading `~` or `~USER` of the local user. Another user's home stays, because Node.js cannot look it up. */
+/**
+ * Expands a leading `~` or `~USER` of the local user. Other user names are left unchanged, because Node.js cannot look
+ * up their home directories.
+ */
 export const expandTilde = (
   path: string,
   { localUser, home }: Pick<TokenValues, "localUser" | "home">,

@@ -1,6 +1,4 @@
-/**
- * @module Writing a whole file: how its bytes are sent, and what a refusal of the host means.
- */
+/** @module Builds the scripts that upload whole files, and translates their failures into errors. */
 import { randomBytes } from "node:crypto";
 import { putNewScript } from "../../shell/put-new-script.ts";
 import { damagedStatus, invalidStatus, putScript, refusedStatus } from "../../shell/put-script.ts";
@@ -10,23 +8,31 @@ import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { CommandResult, FilePut, NewFilePut, PutResult } from "../session.ts";
 
-/** Content that travels inside the script, so that it needs no channel of its own. */
+/** The largest content that is embedded in the script, which saves opening a channel. */
 const maxInlineBytes = 32 * 1024;
-/** Binary content grows as text; beyond this the shell's parsing costs more than a channel. */
+/**
+ * The limit for embedded content after escaping. Beyond it, parsing in the shell takes longer than opening a channel.
+ */
 const maxInlineEncodedLength = 64 * 1024;
 
-/** Seconds for what follows when all content is there, and bytes that the host writes and hashes in one, at least. */
+/**
+ * The components of the timeout for finishing a write after the upload: a fixed time, and the slowest assumed rate of
+ * writing and hashing.
+ */
 const [baseWriteSeconds, minDiskBytesPerSecond] = [120, 2_000_000];
 
-/** This process, in the names of temporary files. */
+/** A random value that identifies this process in the names of temporary files. */
 const processNonce = randomBytes(4).toString("hex");
 
-/** A script for the host, and what goes to its standard input. */
+/** A script that writes a file on a host, together with its standard input. */
 export interface PutJob {
   readonly script: string;
   readonly stdin?: Buffer | AsyncIterable<Buffer>;
   readonly stdinSize?: number;
-  /** Seconds for what is left to be done; unset where the user's own command has a part in it. */
+  /**
+   * The timeout in seconds after the upload has finished. It is unset if a validation command runs, or if the content
+   * is embedded.
+   */
   readonly afterInput?: number;
 }
 
@@ -35,7 +41,10 @@ function checkPath({ host }: Login, { path }: FilePut): void {
     throw new HostError("write", host, `${JSON.stringify(path)} is not the absolute path of a file`);
 }
 
-/** @throws HostError with code `write` when the path can be no file's */
+/**
+ * Builds the script and input that write one file.
+ * @throws HostError with code `write` if the path is not the absolute path of a file
+ */
 export function createPutJob(login: Login, request: FilePut): PutJob {
   checkPath(login, request);
   const { content } = request;
@@ -53,7 +62,10 @@ export function createPutJob(login: Login, request: FilePut): PutJob {
   };
 }
 
-/** @throws HostError as {@link createPutJob} */
+/**
+ * Builds one script that writes several new files.
+ * @throws HostError with code `write` if a path is not the absolute path of a file
+ */
 export function createPutNewJob(login: Login, files: readonly NewFilePut[]): string {
   for (const file of files) checkPath(login, file);
   return putNewScript(
@@ -63,8 +75,8 @@ export function createPutNewJob(login: Login, files: readonly NewFilePut[]): str
 }
 
 /**
- * @param result of the script of {@link createPutNewJob}
- * @throws HostError when a signal has ended it: any of the files may be in place
+ * Determines how many files were written by a script that writes several new files.
+ * @throws HostError if a signal killed the script, in which case any of the files may have been written
  */
 export function parsePutResult(login: Login, files: readonly NewFilePut[], result: CommandResult): PutResult {
   if (result.status === 0) return { placed: files.length };
@@ -76,7 +88,7 @@ export function parsePutResult(login: Login, files: readonly NewFilePut[], resul
   return { placed, error: putError(login, files[placed]!, result) };
 }
 
-/** @returns with code `write` or `invalid` */
+/** Returns the error for a failed file write, with code `invalid` if validation failed and `write` otherwise. */
 export function putError(login: Login, request: FilePut, result: CommandResult): HostError {
   const reported = (result.merged ? result.stdout : result.stderr).toString("utf8").trim();
   if (result.status === invalidStatus && result.cause === "not-started") {
@@ -112,22 +124,22 @@ export function putError(login: Login, request: FilePut, result: CommandResult):
   );
 }
 
-/** It may have been after the rename. */
+/** Checks whether a signal killed the script. The file may already have been renamed into place. */
 const wasKilled = ({ status }: CommandResult): boolean => status > 128;
 
-/** The system's words after the last colon: "mv: cannot move 'a' to 'b': Read-only file system". */
+/** Extracts the system error from a message such as "mv: cannot move 'a' to 'b': Read-only file system". */
 function extractReason(result: CommandResult, reported: string): string {
   if (reported === "") return `the script exited with status ${result.status}`;
   const last = reported.split("\n").at(-1)!;
   return result.status === refusedStatus ? last : (/: ([^:]+)$/.exec(last)?.[1] ?? last);
 }
 
-/** Whether the content is sent inside the script. */
+/** Checks whether a file's content is small enough to be embedded in the script that writes it. */
 export const canSendInline = (content: Buffer): boolean =>
   content.length <= maxInlineBytes &&
   content.reduce((length, byte) => length + printfEncoding[byte]!.length, 0) <= maxInlineEncodedLength;
 
-/** `printf`, a builtin of dash, bash and busybox, with everything unusual in octal. */
+/** Returns a command that prints the content. It uses `printf`, which is built into dash, bash and busybox. */
 function inlineSource(content: Buffer): Script {
   let text = "";
   for (const byte of content) text += printfEncoding[byte];
@@ -135,7 +147,10 @@ function inlineSource(content: Buffer): Script {
   return raw(`printf '${text.replace(/^-/, "\\055")}'`);
 }
 
-/** Always three digits, so that a digit may follow. */
+/**
+ * The representation of each byte in a `printf` format. Octal escapes always have three digits, so a literal digit can
+ * follow them.
+ */
 const printfEncoding: readonly string[] = Array.from({ length: 256 }, (_, byte) => {
   const character = String.fromCharCode(byte);
   if (character === "%") return "%%";

@@ -1,22 +1,31 @@
 /**
- * @module Refuses host and user names that a program could take for an option, or a shell for syntax. It applies to names from
- * any source: the configuration, an `ssh_config` file, or a state.
+ * @module Rejects host and user names that could be interpreted as command-line options or shell syntax. The checks
+ * apply to names from any source: the configuration, an `ssh_config` file, or a state.
  */
 import { badHostName, badUserName } from "../../shell/login-names.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "./login.ts";
 
-/** @param subject names the name: `HostName in ~/.ssh/config line 3` @throws HostError with code `login_settings` */
+/**
+ * Validates a host name. The second parameter describes its origin, such as `HostName in ~/.ssh/config line 3`.
+ * @throws HostError with code `login_settings` if the name is unsafe
+ */
 export function checkHostName(login: Login, subject: string, name: string): void {
   throwIfInvalid(login, subject, badHostName(name));
 }
 
-/** @throws HostError as {@link checkHostName} */
+/**
+ * Validates a user name.
+ * @throws HostError with code `login_settings` if the name is unsafe
+ */
 export function checkUserName(login: Login, subject: string, name: string): void {
   throwIfInvalid(login, subject, badUserName(name));
 }
 
-/** Checks the names in the login and in the jump hosts that it names. @throws HostError as {@link checkHostName} */
+/**
+ * Validates the host and user names of a login and its bastions.
+ * @throws HostError with code `login_settings` if a name is unsafe
+ */
 export function checkLoginNames(login: Login): void {
   checkHostName(login, "address", login.address);
   checkUserName(login, "user", login.user);
@@ -26,7 +35,7 @@ export function checkLoginNames(login: Login): void {
   }
 }
 
-/** The name itself may be anything, and is not repeated. */
+/** Throws if a name has a problem. The message omits the name, because it can contain arbitrary text. */
 function throwIfInvalid({ host }: Login, subject: string, problem: string | undefined): void {
   if (problem === undefined) return;
   const advice =

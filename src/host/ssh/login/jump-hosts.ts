@@ -1,20 +1,18 @@
-/**
- * @module Jump hosts in one text, as `ssh -J` and ProxyJump have them.
- */
+/** @module Parses lists of jump hosts in the syntax of `ssh -J` and ProxyJump. */
 import { HostError } from "../host-error.ts";
 import { checkHostName, checkUserName } from "./check-names.ts";
 import type { Bastion, Login } from "./login.ts";
 
 /**
- * @param text unset or `none` for no hosts
- * @throws HostError with code `login_settings`
+ * Parses a comma-separated list of jump hosts. Returns an empty list for undefined or `none`.
+ * @throws HostError with code `login_settings` if an entry is malformed or has an unsafe name
  */
 export function parseJumpHosts(login: Login, text: string | undefined): readonly Bastion[] {
   if (text === undefined || text.toLowerCase() === "none") return [];
   return text.split(",").map((word) => parseJumpHost(login, word.trim()));
 }
 
-/** `[user@]host[:port]`, or `ssh://…`. */
+/** Parses a jump host of the form `[user@]host[:port]`, with an optional `ssh://` prefix. */
 function parseJumpHost(login: Login, word: string): Bastion {
   const [, user, bracketed, plain, port] =
     /^(?:ssh:\/\/)?(?:(.+)@)?(?:\[([^\]]+)\]|([^:@/]+))(?::(\d+))?\/?$/.exec(word) ?? [];

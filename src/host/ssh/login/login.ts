@@ -8,83 +8,94 @@ export type BecomeMethod = "sudo" | "doas" | "su";
 
 export type TransportName = "ssh2" | "openssh" | "local";
 
-/** One login. Logins that are deeply equal, apart from the label `host`, share a connection. */
+/** The settings for reaching one host. Logins that differ only in `host` share a connection. */
 export interface Login {
-  /** Name for messages: the host's name in its circuit, else its address. */
+  /** The name of the host in messages: its name in the circuit, or else its address. */
   readonly host: string;
-  /** Name for logs: that of the host in its circuit, if known. Unset: {@link host}. */
+  /** The name of the host in logs, which is its name in the circuit if that is known. Defaults to {@link host}. */
   readonly logName?: string;
-  /** Host name, IP address, or a name that the `ssh_config` file knows. */
+  /** The host name, the IP address, or an alias from `ssh_config`. */
   readonly address: string;
   readonly port: number;
   readonly user: string;
-  /** Private key text (OpenSSH or PEM). Secret. */
+  /** The content of the private key in OpenSSH or PEM format. This value is secret. */
   readonly privateKey?: string;
-  /** Path on the controller; `~` is the user's home. */
+  /** The path of the private key on the controller. A leading `~` is expanded. */
   readonly privateKeyFile?: string;
-  /** Secret. */
+  /** The passphrase of the private key. This value is secret. */
   readonly passphrase?: string;
-  /** Secret. */
+  /** The password of the login user. This value is secret. */
   readonly password?: string;
-  /** Path of the certificate for the key (`…-cert.pub`); only the `openssh` transport can show one. */
+  /** The path of the key's certificate (`…-cert.pub`). Only the `openssh` transport supports certificates. */
   readonly certificateFile?: string;
-  /** Whether the agent at `SSH_AUTH_SOCK` is asked. */
+  /** Whether to use the SSH agent at `SSH_AUTH_SOCK`. */
   readonly agent: boolean;
-  /** Whether only the named keys are offered, even if the agent has others. */
+  /** Whether to offer only the configured keys, even if the agent has others. */
   readonly identitiesOnly?: boolean;
   /** The only host key to accept: `ssh-ed25519 AAAA…`, or a fingerprint `SHA256:…`. */
   readonly hostKey?: string;
   readonly knownHostsFile?: string;
   readonly hostKeyChecking: HostKeyChecking;
-  /** Algorithms for the host's key, as HostKeyAlgorithms of ssh_config(5); likewise those below. Never a jump host's, too. */
+  /**
+   * The allowed host key algorithms, in the syntax of ssh_config(5). Jump hosts do not inherit this or any other
+   * algorithm setting.
+   */
   readonly hostKeyAlgorithms?: string;
   readonly kexAlgorithms?: string;
   readonly ciphers?: string;
   readonly macs?: string;
-  /** Algorithms for the keys that are offered for logging in. */
+  /** The allowed signature algorithms for public key authentication. */
   readonly pubkeyAcceptedAlgorithms?: string;
-  /** Bits that keys of RSA must have: the host's and those that are offered. */
+  /** The minimum size in bits of RSA host keys and user keys. */
   readonly requiredRsaSize?: number;
-  /** Path of the `ssh_config` file; `none` for no file at all. Unset: the user's and the system's, as `ssh` reads them. */
+  /**
+   * The path of the `ssh_config` file, or `none`. By default, the user's file and the system-wide file are read, as in
+   * `ssh`.
+   */
   readonly sshConfigFile?: string;
-  /** Jump hosts in order: the first is reached from here, the last one connects to the host. */
+  /** The jump hosts in order. The controller connects to the first, and the last connects to the host. */
   readonly bastions?: readonly Bastion[];
-  /** The same as `ssh -J`: `[user@]host[:port]`, several after commas; `none` goes straight there. */
+  /** A comma-separated list of `[user@]host[:port]`, as for `ssh -J`. The value `none` forces a direct connection. */
   readonly proxyJump?: string;
-  /** Command on the controller whose streams are the connection, as ProxyCommand of ssh_config(5); `none` for none. */
+  /**
+   * A command on the controller whose standard streams carry the connection (ssh_config(5), ProxyCommand), or `none`.
+   */
   readonly proxyCommand?: string;
-  /** Seconds for connecting, exchanging keys and logging in. */
+  /** The timeout in seconds for connecting, exchanging keys and authenticating. */
   readonly connectTimeout: number;
   /**
-   * How many more times connecting is tried within `connectTimeout`. Unset: as often as fits, and only where the
-   * connection was closed before anything was reported.
+   * The number of additional connection attempts within `connectTimeout`. If unset, only connections that were dropped
+   * before the key exchange are retried, until the timeout expires.
    */
   readonly retries?: number;
-  /** Seconds that one command may take on the host; 0 means no limit. */
+  /** The timeout in seconds for one command on the host. 0 means no limit. */
   readonly commandTimeout: number;
   /**
-   * Seconds between keep-alive messages: when the fourth would be due and three are unanswered, the connection ends, so
-   * after four times as long. 0 turns them off.
+   * The interval in seconds between keep-alive messages, or 0 to disable them. The connection is closed after three
+   * missed responses, which takes four intervals.
    */
   readonly keepalive: number;
   readonly become: boolean;
   readonly becomeUser: string;
   readonly becomeMethod: BecomeMethod;
-  /** Secret. */
+  /** The password for sudo, doas or su. This value is secret. */
   readonly becomePassword?: string;
-  /** Unset: `ssh2`. */
+  /** The transport to use. The default is `ssh2`, or `openssh` if the key has a certificate. */
   readonly transport?: TransportName;
-  /** Whole sentences for who is refused: what may be missing from this login, and what to do. */
+  /**
+   * Advice that is added to the error if the host refuses this login. It explains which credential may be missing and
+   * how to provide it.
+   */
   readonly refusalAdvice?: string;
-  /** Settings that are defaults: those of the `ssh_config` file take precedence. */
+  /** The settings that were filled in with defaults, and that `ssh_config` can therefore override. */
   readonly defaulted?: readonly (keyof Login)[];
   /** Whether `hostKeyChecking` comes from the host behind this jump host. A stricter `ssh_config` value then takes precedence. */
   readonly inheritsHostKeyChecking?: boolean;
 }
 
 /**
- * A jump host. Settings that it leaves out come from the `ssh_config` file, then from the login that goes through it;
- * except `password`, `hostKey` and the algorithms, which belong to one host only.
+ * The settings of a jump host. Omitted settings come from `ssh_config`, and then from the login of the target host. The
+ * `password`, the `hostKey` and the algorithms are never inherited.
  */
 export type Bastion = Partial<
   Pick<

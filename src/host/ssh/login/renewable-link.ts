@@ -1,5 +1,6 @@
 /**
- * @module A link that can log in a second time while its first login still stands, and then go on with the new one.
+ * @module A host link that can log in again while its current connection stays open, and then switch to the new
+ * connection.
  */
 import type { ReadBudget } from "../read-budget.ts";
 import type { CommandResult, SessionAccess } from "../session.ts";
@@ -11,7 +12,7 @@ import type { Login } from "./login.ts";
 /** Settings that replace a login's own once sshd listens on another port. */
 type PortChange = Pick<Login, "port" | "hostKey">;
 
-/** What the sessions with one sshd share. */
+/** The state that all sessions to the same sshd share. */
 export interface SharedServerState {
   readonly sessions: Set<SessionAccess>;
   moved?: PortChange;
@@ -20,7 +21,7 @@ export interface SharedServerState {
 export const createServerState = (): SharedServerState => ({ sessions: new Set() });
 
 export interface RenewableLinkEvents extends LinkEvents {
-  /** Calls `then` as soon as no request waits for an answer. */
+  /** Calls `then` as soon as the session has no pending requests. */
   whenIdle(then: () => void): void;
 }
 
@@ -72,7 +73,10 @@ export function createRenewableLink(
     }
   }
 
-  /** Requests are answered in order only within one shell, and those that run must not be cut off. */
+  /**
+   * Switches to the new link once the session is idle. Requests are only ordered within one shell, and running requests
+   * must not be interrupted.
+   */
   const switchTo = (next: HostLink): Promise<void> =>
     new Promise((resolve) =>
       events.whenIdle(() => {
@@ -85,7 +89,7 @@ export function createRenewableLink(
   const access: SessionAccess = {
     current: () => authenticated,
     logInAgain(script, port) {
-      // known_hosts has the key under the old port; it is the one that was accepted there.
+      // known_hosts lists the key under the old port, so the key that was accepted there is pinned for the new port.
       const hostKey = authenticated?.hostKey;
       const move = port === undefined ? server.moved : { port, ...(hostKey && { hostKey }) };
       return logInAgain(script?.text ?? ":", move);

@@ -1,18 +1,16 @@
-/**
- * @module The defaults of a login, all in this module.
- */
+/** @module Defines the default values of all login settings. */
 import { homedir, userInfo } from "node:os";
 import { join } from "node:path";
 import type { Login } from "./login.ts";
 
-/** The settings of a login that were given; `undefined` ones count as left out. */
+/** The login settings that the user specified. A value of `undefined` counts as omitted. */
 export type PartialLogin = Partial<{ [K in keyof Login]: Login[K] | undefined }> & { address: string };
 
 /**
- * Fills in what an `ssh` block leaves out, as `ssh` itself would: port 22, the current user of this machine, its agent
- * and `~/.ssh/known_hosts`, strict host key checking, 10 s to connect and log in, a keep-alive every 15 s, no limit for
- * commands, no become (and `root` where become is asked for without a user). What the `ssh_config` file says is looked
- * up when the host is connected to (`config/reached-login.ts`).
+ * Fills in the settings that an `ssh` block omits. The defaults are port 22, the current local user, the SSH agent,
+ * `~/.ssh/known_hosts`, strict host key checking, a connect timeout of 10 s, a keep-alive interval of 15 s, no command
+ * timeout, and no privilege escalation (with `root` as the become user). `ssh_config` is applied later, when the
+ * connection is opened (see `loadEffectiveLogin`).
  */
 export function resolveLogin(partial: PartialLogin): Login {
   const explicit = Object.fromEntries(
@@ -38,7 +36,7 @@ export function resolveLogin(partial: PartialLogin): Login {
   return { ...defaults, ...explicit, address: partial.address, defaulted };
 }
 
-/** Settings with a default here that an `ssh_config` file may have made. */
+/** The settings whose defaults an `ssh_config` file can override. */
 const sshConfigSettings = [
   "port",
   "user",
@@ -48,14 +46,14 @@ const sshConfigSettings = [
   "keepalive",
 ] as const satisfies readonly (keyof Login)[];
 
-/** A path as a user writes it: a leading `~` is the home directory of this machine's user. */
+/** Expands a leading `~` in a path to the local user's home directory. */
 export function expandHome(path: string): string {
   return path === "~" || path.startsWith("~/") ? join(homedir(), path.slice(1)) : path;
 }
 
 let home: string | undefined;
 
-/** The home directory of the user database, asked for once. */
+/** Returns the local user's home directory from the user database. The result is cached. */
 export function homeDirectory(): string {
   home ??= userInfo().homedir;
   return home;
@@ -63,13 +61,13 @@ export function homeDirectory(): string {
 
 let cachedUser: string | undefined;
 
-/** The operating system's name for this user, asked for once. */
+/** Returns the name of the local user. The result is cached. */
 export function currentUser(): string {
   cachedUser ??= lookUpCurrentUser();
   return cachedUser;
 }
 
-/** The variable is for accounts without an entry in the user database. */
+/** Looks up the local user's name. Falls back to `$USER` for accounts without an entry in the user database. */
 function lookUpCurrentUser(): string {
   try {
     return userInfo().username;

@@ -1,18 +1,18 @@
 /**
- * @module Bytes that come piece by piece, kept in one piece: a host may send them one at a time, and each piece would hold
- * on to the packet that it came in.
+ * @module A growable buffer that copies incoming chunks. A host may send one byte at a time, and keeping each chunk
+ * would retain the whole packet that it arrived in.
  */
 
 export interface ByteBuffer {
   add(piece: Buffer): void;
   size(): number;
-  /** All that was added, for now. */
+  /** Returns the buffered bytes without clearing the buffer. */
   peek(): Buffer;
-  /** All that was added, and starts anew. */
+  /** Returns the buffered bytes and clears the buffer. */
   take(): Buffer;
 }
 
-/** Bytes to begin with. */
+/** The size of the first allocation in bytes. */
 const initialCapacity = 256;
 
 export function createByteBuffer(): ByteBuffer {

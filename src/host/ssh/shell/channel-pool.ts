@@ -8,20 +8,20 @@ import type { Channel, ChannelEvents, Connection } from "../transport/transport.
 import { ChannelRefusedError } from "../transport/transport.ts";
 import type { OpenChannel } from "./shell.ts";
 
-/** The channels of one login. */
+/** Opens channels for one login within the host's limit. */
 export interface ChannelPool {
-  /** For the fact shell: kept open. */
+  /** Opens a long-lived channel for the fact shell. */
   readonly openPermanent: OpenChannel;
-  /** For one command: waits while as many are open as the host allows. */
+  /** Opens a channel for one command, and waits first if the host's limit has been reached. */
   readonly openTemporary: OpenChannel;
-  /** Every connection that is open. */
+  /** Returns all open connections. */
   connections(): readonly Connection[];
 }
 
-/** What sshd allows by default; a refusal lowers it. */
+/** The default of sshd's MaxSessions. A connection's limit is lowered when the host refuses a channel. */
 const defaultLimit = 10;
 
-/** How often, and after how many milliseconds, a channel is asked for again where none is open. */
+/** The number of retries, and the delay between them, if the host refuses a channel although none is open. */
 const maxRetries = 20;
 const retryDelayMs = 50;
 
@@ -29,7 +29,7 @@ type ChannelKind = "permanent" | "temporary";
 
 interface PooledConnection {
   readonly connection: Connection;
-  /** Whether it ever had a channel. */
+  /** Whether a channel has ever been opened on the connection. */
   used: boolean;
   limit: number;
   permanent: number;
@@ -37,9 +37,10 @@ interface PooledConnection {
 }
 
 /**
- * @param first the login's connection
- * @param connectAnother opens one more to the same host, for one that allows the fact shell's channel and no other
- * @param onOpened called for every channel, for the counters
+ * Creates the channel pool for a login.
+ * @param first the initial connection
+ * @param connectAnother opens an additional connection, for hosts that allow no channel besides the fact shell's
+ * @param onOpened called whenever a channel has been opened
  */
 export function createChannelPool(
   login: Login,
@@ -126,7 +127,7 @@ export function createChannelPool(
     for (let retriesLeft = maxRetries; ; ) {
       const link = links.find((one) => one.permanent + one.temporary < one.limit);
       if (!link) {
-        // A command ends some time; a fact shell should not have to wait for that.
+        // A command can wait for another command to finish, but the fact shell uses a new connection instead.
         const soon = kind === "temporary" && links.some((one) => one.temporary > 0);
         await (soon ? new Promise<void>((wake) => waiting.push(wake)) : addConnection());
         continue;
@@ -137,7 +138,7 @@ export function createChannelPool(
         if (!(error instanceof ChannelRefusedError)) throw error;
         link.limit = Math.max(1, Math.min(link.limit, link.permanent + link.temporary));
         if (link.permanent + link.temporary > 0) continue;
-        // Nothing of ours is open: the host may still be busy closing what was.
+        // No channel is open on our side, but the host may still be closing the previous one.
         if (!link.used || retriesLeft-- === 0) throw noChannelError(error);
         await sleep(retryDelayMs);
       }

@@ -1,5 +1,6 @@
 /**
- * @module The long-lived shell that answers our own short scripts: requests are pipelined, answers come in order.
+ * @module Implements the fact shell, a long-lived shell on the host that runs short built-in scripts. Requests are sent
+ * without waiting, and results arrive in order.
  */
 
 import { toTimerDelay } from "../concurrency.ts";
@@ -19,11 +20,11 @@ import { createResultCollector } from "./result-collector.ts";
 import type { OpenChannel, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
 
-/** One script and whoever waits for its answer. */
+/** A script for the fact shell, with the callbacks for its result. */
 export interface FactRequest extends ShellRequest {
-  /** Whether it only looks: the host has a limited time for these. */
+  /** Whether the script is read-only and therefore counts against the host's read budget. */
   readonly reads: boolean;
-  /** Bytes that the answer may have. Unset: {@link maxResponseBytes}. */
+  /** The size limit of the response in bytes (default: 16 MiB). */
   readonly most?: number | undefined;
   resolve(result: CommandResult): void;
   reject(error: HostError): void;
@@ -37,23 +38,29 @@ export interface FactShell {
 
 export interface FactShellEvents {
   /**
-   * The shell answers nothing any more.
-   * @param unstarted requests that surely did not begin and may be sent to another shell
-   * @param terminalWanted whether that shell needs a terminal
+   * Called when the shell can no longer run requests.
+   * @param unstarted the requests that definitely did not start and can be sent to a new shell
+   * @param terminalWanted whether the new shell needs a terminal
    */
   over(unstarted: readonly FactRequest[], terminalWanted?: boolean): void;
-  /** The host sends what no answer is: it is no longer to be asked anything. */
+  /** Called when the host has sent too much output. No further requests may be sent to it. */
   flooded(error: HostError): void;
 }
 
-/** Seconds for one question, unless the host says that it takes long: a login's limit is for commands, and only makes it longer. */
+/** The timeout for one query, unless the script announces a slow operation. A longer `command_timeout` overrides it. */
 const queryTimeoutSeconds = 30;
-/** Bytes in a second by which a question counts as being answered: a slow network, and not somebody who wants to be waited for. */
+/**
+ * The transfer rate above which a query's timeout is extended. It allows for slow networks, but not for a host that
+ * stalls by trickling data.
+ */
 const minBytesPerSecond = 10_000;
-/** The same for what changes something: slow disks are waited for. */
+/** The timeout for one change, which allows for slow disks. A longer `command_timeout` overrides it. */
 const changeTimeoutSeconds = 120;
 
-/** @throws HostError as `openShell` */
+/**
+ * Opens a fact shell on a new channel.
+ * @throws HostError if the shell cannot be started (see `openShell`)
+ */
 export async function openFactShell(
   open: OpenChannel,
   login: Login,
@@ -61,19 +68,19 @@ export async function openFactShell(
   time: ReadBudget,
   events: FactShellEvents,
 ): Promise<FactShell> {
-  /** Sent and not answered, in order; the host works on the first. */
+  /** The requests that have been sent but not completed, in order. The host is running the first one. */
   const waiting = new Map<number, FactRequest>();
   const begun = new Set<number>();
   const timeoutSeconds = ({ reads }: FactRequest): number =>
     Math.max(login.commandTimeout, reads ? queryTimeoutSeconds : changeTimeoutSeconds);
-  /** Whether the first has reported that it takes long. */
+  /** Whether the current request has announced a slow operation. */
   let isSlow = false;
-  /** Bytes that had come when the limit began. */
+  /** The number of bytes that had been received when the current timeout started. */
   let receivedBefore = 0;
   let timer: NodeJS.Timeout | undefined;
   let nextId = 1;
   let over = false;
-  /** Why nobody can be answered any more. */
+  /** The error that all further requests fail with. */
   let failure: HostError | undefined;
 
   const finish = (): FactRequest[] => {
@@ -109,10 +116,10 @@ export async function openFactShell(
     shell.close();
     const message = `A request to ${login.host} took longer than ${allowed}`;
     first!.reject(new HostError("timeout", login.host, message, "", true));
-    // The old shell cannot go on with them: its BEGIN mark meets a closed stream.
+    // The remaining requests are safe to resend, because the old shell exits when it cannot write a BEGIN mark.
     events.over(rest);
   };
-  /** Everything fails alike; each knows whether it may have begun. */
+  /** Rejects all pending requests with the same error, and records for each whether it may have started. */
   const failAll = (error: HostError, mayHaveBegun: (id: number) => boolean): void => {
     failure = error;
     const ids = [...waiting.keys()];
@@ -165,14 +172,14 @@ export async function openFactShell(
       },
       ended(lost) {
         if (over) return;
-        // Without the host's word that the shell ended, a BEGIN mark may have been on its way.
+        // If the connection was lost, a BEGIN mark may have been in transit, so any request may have started.
         if (lost) return failAll(lost, () => true);
         const ended = new HostError(
           "lost",
           login.host,
           `The shell on ${login.host} exited while it was running a request`,
         );
-        // A shell that ends by itself would do so again: nothing is sent twice without progress.
+        // A new shell would probably exit in the same way, so requests are only resent if this one made progress.
         if (begun.size === 0) return failAll(ended, () => false);
         const requests = [...waiting];
         finish();

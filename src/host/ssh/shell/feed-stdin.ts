@@ -1,6 +1,6 @@
 /**
- * @module What a command on a channel of its own reads: written no faster than it is taken. A script of ours takes it
- * steadily and ends soon after; a command of the user's may take its time.
+ * @module Writes a command's standard input with backpressure. Timeouts only apply to built-in scripts, which read
+ * steadily and finish soon afterwards. A user's command may read as slowly as it needs to.
  */
 
 import { toTimerDelay } from "../concurrency.ts";
@@ -9,15 +9,15 @@ import type { Login } from "../login/login.ts";
 import type { RunRequest } from "../session.ts";
 import type { Shell } from "./shell.ts";
 
-/** Bytes that are written at once. */
+/** The number of bytes in each write. */
 const chunkSize = 256 * 1024;
-/** Seconds in which a script of ours takes something: slow disks are waited for. */
+/** How long a built-in script may stop reading its input before the upload fails. The value allows for slow disks. */
 const stallTimeoutSeconds = 120;
 
 /**
- * Writes the input and its end.
- * @param fail gets why it cannot go on: the input cannot be read here, or the host does not take it in time
- * @returns what is to be called when the command does not read any more
+ * Writes a request's input to the shell, followed by end of file.
+ * @param fail called if the input cannot be read on the controller, or if the host does not consume it in time
+ * @returns a function that stops writing, to be called when the command has finished
  */
 export function feedStdin(
   shell: Shell,
@@ -55,7 +55,7 @@ export function feedStdin(
   };
 }
 
-/** No faster than they are taken, whatever the host allows. */
+/** Splits a buffer into chunks, so that backpressure applies regardless of the host's window size. */
 function* splitIntoChunks(bytes: Buffer): Generator<Buffer> {
   for (let at = 0; at < bytes.length; at += chunkSize) yield bytes.subarray(at, at + chunkSize);
 }

@@ -4,7 +4,9 @@ import { createMarkReader } from "./marks.ts";
 
 const token = "conn3x-0011aabb";
 
-/** What a reader makes of `stream`, cut into pieces of the given lengths (the rest in one). */
+/**
+ * Feeds `stream` to a mark reader in chunks of the given lengths, followed by the remainder, and returns the result.
+ */
 function read(stream: Buffer, pieces: readonly number[]): { marks: [string, string][]; rest: string } {
   const marks: [string, string][] = [];
   const reader = createMarkReader(token, (content, label) => marks.push([content.toString("latin1"), label]));
@@ -18,7 +20,7 @@ function read(stream: Buffer, pieces: readonly number[]): { marks: [string, stri
 }
 
 describe("createMarkReader", () => {
-  it("gives the bytes before a mark exactly, with or without a final newline", () => {
+  it("returns the exact bytes before each mark, with or without a final newline", () => {
     const stream = Buffer.from(
       `${token}-b1\na\0b${token}-e1-0\n${token}-b2\nx\n\n${token}-e2-3\nlate`,
       "latin1",
@@ -34,15 +36,15 @@ describe("createMarkReader", () => {
     });
   });
 
-  it("drops the carriage return of a terminal from the label, not from the content", () => {
+  it("removes a terminal's carriage return from the label but not from the content", () => {
     expect(read(Buffer.from(`a\r\n${token}\r\n`), [])).toEqual({ marks: [["a\r\n", ""]], rest: "" });
   });
 
-  it("keeps the beginning of a token that is none", () => {
+  it("treats a partial match of the token as content", () => {
     expect(read(Buffer.from("conn3x-0011aab!"), [7, 7])).toEqual({ marks: [], rest: "conn3x-0011aab!" });
   });
 
-  it("does not depend on how the stream is cut", () => {
+  it("returns the same marks regardless of chunk boundaries", () => {
     const content = fc.oneof(
       fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes).toString("latin1")),
       fc.constantFrom("conn3x-", "conn3x-0011aab", "\n", "conn3x-conn3x-0011", ""),

@@ -1,17 +1,16 @@
 /**
- * @module Cuts a byte stream at lines that start with an unguessable token.
- *
- * A mark is the token, a label and a newline; it may follow other bytes directly, since a command's output need not end
- * with a newline. All bytes between two marks belong to the command, exactly, NUL included.
+ * @module Splits a byte stream at marks, which start with an unguessable token.
+ * A mark consists of the token, a label and a newline. It can start in the middle of a line, because a command's output
+ * need not end with a newline. All bytes between two marks are the command's exact output, including NUL bytes.
  */
 
 import type { HostError } from "../host-error.ts";
 import { createByteBuffer } from "./byte-buffer.ts";
 
 export interface MarkReader {
-  /** Takes the next bytes of the stream; calls back for every mark that is complete. */
+  /** Processes the next chunk of the stream and reports each complete mark. */
   push(chunk: Buffer): void;
-  /** Bytes since the last mark. */
+  /** Returns the bytes that have arrived since the last mark. */
   rest(): Buffer;
   /** The number of bytes in {@link rest}. */
   size(): number;
@@ -19,22 +18,23 @@ export interface MarkReader {
 
 const newline = 0x0a;
 
-/** Bytes of the longest label: `-eN-STATUS`. What has more behind the token is no mark. */
+/** The maximum length in bytes of a label such as `-eN-STATUS`. A token with a longer suffix is treated as content. */
 const maxLabelLength = 64;
 
 /**
- * @param token what every mark starts with
- * @param onMark called with the bytes since the mark before, and with the mark's label (a carriage return that a
- *   terminal put before the newline is dropped)
+ * Creates a reader that finds marks in a byte stream.
+ * @param token the prefix of every mark
+ * @param onMark called with the bytes since the previous mark and with the label, from which a terminal's carriage
+ *   return is removed
  */
 export function createMarkReader(
   token: string,
   onMark: (content: Buffer, label: string) => void,
 ): MarkReader {
   const needle = Buffer.from(token, "latin1");
-  /** Bytes before `tail` that hold no mark. */
+  /** The bytes before `tail`, which are known to contain no mark. */
   const settled = createByteBuffer();
-  /** Bytes that may still hold the beginning of a mark. */
+  /** The bytes that may contain the start of a mark. */
   let tail: Buffer = Buffer.alloc(0);
 
   const settle = (count: number): void => {
@@ -67,19 +67,20 @@ export function createMarkReader(
 
 export type Stream = "stdout" | "stderr";
 
-/** The events of a shell once it is up. */
+/** The events of a shell after it has started. */
 export interface ShellEvents {
-  /** A mark on one of the streams, with the bytes since the mark before on that stream. */
+  /** Called for each mark, with the bytes since the previous mark on the same stream. */
   mark(stream: Stream, content: Buffer, label: string): void;
-  /** Bytes that may come, in both streams, before the next mark. */
+  /** Returns the number of bytes that both streams together may deliver before the next mark. */
   maxBytes(): number;
-  /** More than these came. */
+  /** Called when the output exceeds the size limit. */
   flooded(): void;
   /** The host has reported the shell's exit status; output may follow. */
   exited?(status: number): void;
   /**
-   * The shell's channel is closed.
-   * @param lost why, when the connection was lost and output with it; `undefined` when the host closed it after all output
+   * Called when the shell's channel has closed.
+   * @param lost the error if the connection was lost, possibly with some output; undefined if the host closed the
+   *   channel normally
    * @param status the shell's exit status, if the host reported it
    */
   ended(lost: HostError | undefined, status: number | undefined): void;

@@ -1,41 +1,45 @@
 /**
- * @module Finds our own commands on a host again after the connection to them was lost: without a file there, by a mark
- * in the environment of the shell that runs them.
- *
- * What a command starts does not inherit the mark, so a service that it leaves behind is never taken for it. Only the
- * same user and root may read a process's environment (proc_pid_environ(5)).
+ * @module Marks commands so that they can be found on a host after their connection was lost. The mark is an
+ * environment variable of the shell that runs the command, so no file is needed.
+ * Child processes do not inherit the mark, so a daemon that a command starts is never mistaken for the command. Only
+ * the same user and root can read a process's environment (proc_pid_environ(5)).
  */
 import { createHash, randomBytes } from "node:crypto";
 import { type Script, script } from "../../shell/script.ts";
 import type { RunRequest } from "../session.ts";
 
-/** `KEY-RUN-NONCE`, each of hexadecimal digits; or several keys with dots between them. */
+/**
+ * The environment variable for the mark. Its value is `KEYS-RUN-NONCE` in hexadecimal, with dots between multiple keys.
+ */
 export const markVariable = "CONN3X_OPERATION";
 
 /**
- * Names the runs of one process, or of one pool of sessions.
- * @param project a text that is the same for all runs of one project: {@link projectHash} finds it in the name
+ * Creates a unique ID for the run of one session pool.
+ * @param project a string that identifies the project, whose hash becomes the prefix of the ID
  */
 export const createRunId = (project = ""): string => `${digest(project, 8)}${randomBytes(4).toString("hex")}`;
 
-/** What the runs of one project have in common. */
+/** Returns the prefix of a run ID, which is the same for all runs of a project. */
 export const projectHash = (run: string): string => run.slice(0, 8);
 
 const digest = (text: string, length: number): string =>
   createHash("sha256").update(text).digest("hex").slice(0, length);
 
-/** Equal for requests that stand for the same work: whichever run of Conn3x makes them. */
+/** Returns the hashed keys of a request. Requests for the same work have a key in common, even in different runs. */
 export const operationKeys = (
   { work = [], sharedWork = [] }: Pick<RunRequest, "work" | "sharedWork">,
   run: string,
 ): readonly string[] =>
   [...work.map((text) => `${projectHash(run)} ${text}`), ...sharedWork].map((text) => digest(text, 32));
 
-/** One of a kind. */
+/** Creates a unique mark for one execution of a command. */
 export const createOperationMark = (request: Pick<RunRequest, "work" | "sharedWork">, run: string): string =>
   `${operationKeys(request, run).join(".")}-${run}-${randomBytes(4).toString("hex")}`;
 
-/** Prints the marks of all processes whose environment may be read; nothing where there is no `/proc`. */
+/**
+ * A script that prints the marks of all processes whose environment is readable. It prints nothing on hosts without
+ * `/proc`.
+ */
 export const listMarks: Script = script`printf '%s\0' /proc/[0-9]*/environ |
   xargs -0 cat 2>/dev/null | tr '\0' '\n' | sed -n 's/^CONN3X_OPERATION=//p'`;
 
@@ -45,7 +49,7 @@ export interface RunningMark {
   readonly run: string;
 }
 
-/** @param stdout what {@link listMarks} printed */
+/** Parses the output of {@link listMarks}. */
 export function parseMarks(stdout: Buffer): readonly RunningMark[] {
   const marks = stdout
     .toString("latin1")

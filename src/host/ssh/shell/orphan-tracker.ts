@@ -1,6 +1,6 @@
 /**
- * @module Finds commands on a host that nobody waits for any more: those of earlier runs, and those of this run whose
- * connection was lost.
+ * @module Finds orphaned commands on a host: commands of earlier runs, and commands of this run whose connection was
+ * lost.
  */
 import type { Script } from "../../shell/script.ts";
 import type { CommandOwner, CommandResult, RunRequest } from "../session.ts";
@@ -14,18 +14,21 @@ import {
 } from "./operation-mark.ts";
 
 export interface OrphanTracker {
-  /** A mark for a command that is about to run. */
+  /** Returns a new operation mark for a command that is about to run. */
   mark(request: RunRequest): string;
-  /** The connection to that command was lost: it may still run. */
+  /** Records that the connection to a marked command was lost, so the command may still be running. */
   lost(mark: string): void;
-  /** Whether one of the requests runs for nobody here, and who began it. */
+  /**
+   * Returns the owner of an orphaned command that matches one of the requests, or undefined if no such command is
+   * running.
+   */
   findOwner(requests: readonly RunRequest[]): Promise<CommandOwner | undefined>;
 }
 
 /**
- * What earlier runs left cannot become more: the host is asked once, and again only after something was lost or found.
- *
- * @param run which marks are of this run
+ * Creates an orphan tracker. Earlier runs cannot start new commands, so the list is cached until a connection is lost
+ * or a match is found.
+ * @param run the ID of the current run
  */
 export function createOrphanTracker(
   run: string,

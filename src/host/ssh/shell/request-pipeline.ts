@@ -1,15 +1,16 @@
 /**
- * @module Changes that are sent without waiting for each other's answers. The fact shell counts the successes of a chain in a
- * variable and runs only the request whose turn it is: none after a failure, and none in a shell that has not seen the start.
+ * @module Pipelines changes, so that each is sent without waiting for the previous result. The fact shell counts a
+ * pipeline's successful requests in a variable and runs a request only if its position matches. It therefore skips all
+ * requests after a failure, and a new shell never resumes a pipeline in the middle.
  */
 
-/** A request's position in its chain, from 0. */
+/** The ID of a pipeline and the zero-based position of a request in it. */
 export interface PipelineSlot {
   readonly chain: number;
   readonly position: number;
 }
 
-/** Returns the next link at each call. */
+/** Allocates the next position in a pipeline each time it is called. */
 export type RequestPipeline = () => PipelineSlot;
 
 let pipelineCount = 0;
@@ -20,10 +21,13 @@ export function createRequestPipeline(): RequestPipeline {
   return () => ({ chain, position: position++ });
 }
 
-/** The status of a request that did not run. No process can have it. */
+/** The status of a skipped request. It is outside the range of real exit statuses. */
 export const skippedStatus = 1000;
 
-/** @param command sets `conn3x_r` to its status */
+/**
+ * Wraps a command so that it only runs if all earlier requests in its pipeline have succeeded.
+ * @param command a command that stores its exit status in `conn3x_r`
+ */
 export function guardWithPipeline(command: string, link: PipelineSlot | undefined): string {
   if (link === undefined) return command;
   const done = `conn3x_c${link.chain}`;

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { FactRequest } from "./fact-shell.ts";
 import { createRequestQueue } from "./request-queue.ts";
 
-/** A queue to a shell that answers each script with its number in the order of arrival. */
+/** Creates a queue for a fake shell that responds to each script with its sequence number. */
 function queue() {
   const flushes: string[][] = [];
   let arrived = 0;
@@ -21,7 +21,7 @@ function queue() {
   };
 }
 
-test("an equal question shares the answer of one that waits, unless the host is changed in between", async () => {
+test("sends identical queued queries once unless a change is queued between them", async () => {
   const { askOnce, act, flushes } = queue();
   const answers = await Promise.all([
     askOnce("look"),
@@ -34,13 +34,13 @@ test("an equal question shares the answer of one that waits, unless the host is 
   expect(answers.map(({ stdout }) => stdout.toString())).toEqual(["1", "1", "2", "3", "3"]);
 });
 
-test("what changes the host is done as often as it is asked for", async () => {
+test("never deduplicates changes", async () => {
   const { act, flushes } = queue();
   await Promise.all([act("do"), act("do")]);
   expect(flushes).toEqual([["do", "do"]]);
 });
 
-test("what is asked in the next turn travels along", async () => {
+test("includes requests from the next event loop tick in the same write", async () => {
   const { act, askOnce, flushes } = queue();
   const next = new Promise((resolve) => setImmediate(resolve)).then(() => askOnce("look"));
   await Promise.all([act("do"), next]);

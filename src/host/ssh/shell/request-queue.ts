@@ -1,5 +1,6 @@
 /**
- * @module Collects the questions of one tick into one write to the fact shell; equal questions are sent once.
+ * @module Batches the requests of one event loop tick into a single write to the fact shell, and deduplicates identical
+ * queries.
  */
 
 import { type HostError, withStarted } from "../host-error.ts";
@@ -8,20 +9,21 @@ import type { FactRequest, FactShell } from "./fact-shell.ts";
 import type { PipelineSlot } from "./request-pipeline.ts";
 
 export interface RequestQueue {
-  /** Asks together with all others of this tick. */
+  /** Queues a read-only script for the next write. */
   ask(script: string): Promise<CommandResult>;
-  /** As {@link ask}, for what changes the host: no later question shares the answer of one from before. */
+  /** Queues a script that changes the host. Later queries are not deduplicated against earlier ones. */
   act(script: string, link?: PipelineSlot): Promise<CommandResult>;
-  /** As {@link ask}; shares the answer of an equal question that has not been sent yet. */
+  /** Queues a read-only script, or shares the result of an identical query that has not been sent yet. */
   askOnce(script: string, options?: Pick<FactRequest, "most" | "isTidy">): Promise<CommandResult>;
-  /** Takes back requests that were sent and did not begin: they are sent first. */
+  /** Returns requests that were sent but never started to the front of the queue. */
   again(requests: readonly FactRequest[]): void;
-  /** Fails what has not been sent yet. */
+  /** Rejects all requests that have not been sent yet. */
   fail(error: HostError): void;
 }
 
 /**
- * @param shell the fact shell, once there is one
+ * Creates the request queue for a fact shell.
+ * @param shell returns the fact shell, and opens it if necessary
  * @param onFlush called for every write with the number of requests in it
  */
 export function createRequestQueue(
@@ -41,7 +43,7 @@ export function createRequestQueue(
   const fail = (error: HostError): void => {
     for (const request of take()) request.reject(withStarted(error, false));
   };
-  /** While a connection is being made, all questions join the first write. */
+  /** Sends the queued requests. Requests that arrive while the connection is being opened join the first write. */
   const flush = async (): Promise<void> => {
     try {
       const factShell = await shell();
@@ -56,7 +58,7 @@ export function createRequestQueue(
       if (queued.length > 0) schedule();
     }
   };
-  /** One turn later than what asks in the next one, so that this goes along. */
+  /** Schedules a flush two ticks ahead, so that requests from the next tick are included. */
   const schedule = (): void => {
     if (scheduled) return;
     scheduled = true;

@@ -9,7 +9,7 @@ const shells = ["sh", "bash --posix", "busybox sh"].filter(
 );
 
 describe.each(shells)("in %s", (shell) => {
-  /** What each request printed, and its status. */
+  /** Runs the input in the shell and returns `OUTPUT:STATUS` for each request. */
   const run = (input: string) => {
     const { stdout } = spawnSync("sh", ["-c", shell], { input, encoding: "utf8" });
     return [...stdout.matchAll(/T-b\d+\n(.*)T-e\d+-(\d+)/g)].map(
@@ -20,34 +20,37 @@ describe.each(shells)("in %s", (shell) => {
     run(createRequestWriter("T", terminal)(requests, 1));
   const tidy = (script: string) => ({ script, isTidy: true });
 
-  test.each([false, true])("a failure ends its own chain only (terminal: %s)", (terminal) => {
-    const [one, other] = [createRequestPipeline(), createRequestPipeline()];
-    const requests = [
-      { script: "printf a", link: one() },
-      { script: "exit 3", link: one() },
-      { script: "printf b", link: other() },
-      { script: "printf c", link: one() },
-      { script: "printf d" },
-      { script: "printf e", link: one() },
-    ];
-    expect(answers(requests, terminal)).toEqual(["a:0", ":3", "b:0", ":1000", "d:0", ":1000"]);
-  });
+  test.each([false, true])(
+    "skips only the requests in the same pipeline after a failure (terminal: %s)",
+    (terminal) => {
+      const [one, other] = [createRequestPipeline(), createRequestPipeline()];
+      const requests = [
+        { script: "printf a", link: one() },
+        { script: "exit 3", link: one() },
+        { script: "printf b", link: other() },
+        { script: "printf c", link: one() },
+        { script: "printf d" },
+        { script: "printf e", link: one() },
+      ];
+      expect(answers(requests, terminal)).toEqual(["a:0", ":3", "b:0", ":1000", "d:0", ":1000"]);
+    },
+  );
 
-  test("a new shell does not take up a chain in the middle", () => {
+  test("does not resume a pipeline in a new shell", () => {
     expect(answers([{ script: "printf a", link: { chain: 0, position: 1 } }])).toEqual([":1000"]);
   });
 
-  test("tidy queries share a subshell, and nothing else does", () => {
+  test("runs adjacent tidy queries in one subshell and isolates other requests", () => {
     const show = 'printf "[$x]"';
     const requests = [tidy("x=1; cd /tmp; cat; false"), tidy(`${show}$PWD`), { script: show }];
     expect(answers(requests)).toEqual([":1", "[1]/:0", "[]:0"]);
   });
 
-  test("one that exits after all ends the shell", () => {
+  test("exits the shell if a tidy query calls exit", () => {
     expect(answers([tidy("printf a"), tidy("exit"), { script: "printf b" }])).toEqual(["a:0"]);
   });
 
-  test("shared functions are sent once", () => {
+  test("sends shared shell functions only once", () => {
     const write = createRequestWriter("T", false);
     const request = { script: `${walk.text}\nc3x_cd /usr && printf '%s' "$PWD"` };
     const [first, second] = [write([request], 1), write([request], 2)];

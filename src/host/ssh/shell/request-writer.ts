@@ -1,21 +1,22 @@
-/**
- * @module The text of the requests to one fact shell, in few bytes and for few processes.
- */
+/** @module Serialises requests for a fact shell, minimising the bytes sent and the processes started. */
 import { repeatedPassages } from "../../shell/repeated-passages.ts";
 import type { PipelineSlot } from "./request-pipeline.ts";
 import { inSubshell, requestLine, terminalRequestLine, toEvalCommand } from "./shell-lines.ts";
 
 export interface ShellRequest {
   readonly script: string;
-  /** Whether it needs no subshell of its own: see `tidy` in `src/host/shell`. */
+  /** Whether the script can share a subshell with other scripts (see `tidy` in `src/host/shell`). */
   readonly isTidy?: boolean | undefined;
   readonly link?: PipelineSlot | undefined;
 }
 
-/** The status of a shared subshell that has answered all its requests. After any other the shell ends, so that nobody waits. */
+/**
+ * The exit status of a shared subshell that has completed all its requests. Any other status exits the fact shell, so
+ * that no request waits forever.
+ */
 const allCompletedStatus = 99;
 
-/** @returns a function that gives the lines for requests, which are numbered from `firstId` */
+/** Returns a function that converts requests to shell input and numbers them from `firstId`. */
 export function createRequestWriter(token: string, terminal: boolean) {
   const sent = new Set<string>();
   const abbreviate = (text: string, library: string, i: number): string => {

@@ -1,36 +1,34 @@
-/**
- * @module Puts the marks of a shell's two streams together into answers, in the order of the requests.
- */
+/** @module Combines the marks on a shell's stdout and stderr into command results, in request order. */
 import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
 import type { CommandResult } from "../session.ts";
 
 export interface ResultCollector {
-  /** Takes a mark (see `shell-lines.ts`). */
+  /** Processes a mark and the output that preceded it (see `shell-lines.ts`). */
   mark(stream: "stdout" | "stderr", content: Buffer, label: string): void;
-  /** Bytes of answers whose other stream has not come to its end. */
+  /** Returns the number of bytes that are buffered for incomplete results. */
   bufferedBytes(): number;
 }
 
 export interface ResultEvents {
-  /** Whether an answer to a request is still to come: what a host sends for others is none. */
+  /** Checks whether the request `id` is still pending. Marks for other IDs are ignored. */
   expects(id: number): boolean;
-  /** The host began a request. */
+  /** Called when the host has started a request. */
   begun(id: number): void;
-  /** The request that the host is at has begun something that may take long (`slowly` in `src/host/shell`). */
+  /** Called when the current request announces a potentially slow operation (`slowly` in `src/host/shell`). */
   isSlow?(): void;
   completed(id: number, result: CommandResult): void;
 }
 
-/** What follows the token where a request says that it is slow. */
+/** The label of the mark with which a request announces a slow operation. */
 export const slowLabel = "-a";
 
 const totalLength = (parts: readonly Buffer[]): number => parts.reduce((sum, { length }) => sum + length, 0);
 
-/** Requests are answered one after another, so one half of an answer at a time may be waiting for the other. */
+/** Creates a collector that reports a result as soon as the END marks of both streams have arrived. */
 export function createResultCollector(events: ResultEvents): ResultCollector {
   const stdout = new Map<number, { readonly status: number; readonly content: Buffer }>();
   const stderr = new Map<number, Buffer>();
-  /** Standard output from before the request reported that it is slow. */
+  /** The standard output that preceded the current request's slow mark. */
   let early: Buffer[] = [];
   let bufferedBytes = 0;
 
@@ -61,7 +59,7 @@ export function createResultCollector(events: ResultEvents): ResultCollector {
         early = [];
         return events.begun(id);
       }
-      // Each mark has its form on its stream, once.
+      // Duplicate END marks are ignored, and so is a mark on stdout without a status.
       if (stream === "stdout" ? stdout.has(id) || status === undefined : stderr.has(id)) return;
       bufferedBytes += content.length;
       if (stream === "stderr") stderr.set(id, content);

@@ -1,8 +1,7 @@
 /**
- * @module One command on a channel of its own: for everything that a user supplies, and for whatever takes long.
- *
- * The answer is complete when both END marks are there, so a child left in the background neither holds it up nor adds
- * to it. Where the marks never come (the command killed its shell), the exit status stands in.
+ * @module Runs one command on a separate channel. All user-supplied commands and all long-running scripts run this way.
+ * The result is complete when both END marks have arrived, so a background child process can neither delay it nor add
+ * output. If the marks never arrive because the command killed its shell, the channel's exit status is used.
  */
 
 import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
@@ -17,27 +16,31 @@ import { openShell } from "./shell.ts";
 import type { Environment, Input } from "./shell-lines.ts";
 import { inOwnShell, inSubshell, requestLine, withInputLength, withTimeLimit } from "./shell-lines.ts";
 
-/** Milliseconds without output after an exit status, before a command without END marks counts as complete. */
+/** How long the output must pause after the exit status before a command without END marks is considered complete. */
 const quietPeriodMs = 300;
-/** Milliseconds that a byte of a request may take to the host, over the slowest network. */
+/** The time that is allowed for sending each byte of a request, which assumes a very slow network. */
 const transferMsPerByte = 0.1;
-/** Seconds that the host has beyond the time limit to report that it stopped the command. */
+/** The time after a command's timeout within which the host must report that it killed the command. */
 const graceSeconds = 10;
-/** Milliseconds that the marks may take to arrive, by which a time limit may seem shorter from here. */
+/** The tolerance for network delays, which can make a command's duration appear shorter than its timeout. */
 const jitterMs = 500;
-/** SIGKILL, which the watcher sends. */
+/** The exit status after SIGKILL, which the timeout watcher sends. */
 const killedStatus = 128 + 9;
 
 export interface RunOptions {
   readonly environment: Environment;
   readonly terminal: boolean;
-  /** By which the host can be asked whether the command still runs (`operation-mark.ts`). */
+  /** The operation mark by which the command can be found on the host later (see `operation-mark.ts`). */
   readonly mark?: string | undefined;
-  /** Called once with what ends the run from this side. */
+  /** Called once with a function that aborts the command from the controller's side. */
   onClose?(close: (error: HostError) => void): void;
 }
 
-/** @throws HostError as `openShell`, `timeout`, `lost`, `closed` */
+/**
+ * Runs a command on a new channel and returns its result.
+ * @throws HostError if the shell cannot be started (see `openShell`), or with code `timeout`, `too_much`, `lost` or
+ *   `closed`
+ */
 export async function runCommand(
   open: OpenChannel,
   login: Login,
@@ -58,7 +61,7 @@ export async function runCommand(
     begun() {
       clearTimeout(timer);
       beganAt = performance.now();
-      // The shell has read its line: what comes now is for the command.
+      // The shell has read the whole request, so any further input goes to the command.
       stopFeeding = feedStdin(shell, login, request, (error) => outcome.reject(error));
       if (limit > 0)
         timer = setTimeout(
@@ -116,14 +119,14 @@ export async function runCommand(
   } finally {
     clearTimeout(timer);
     stopFeeding?.();
-    // The host counts the channel as open until its shell has ended, which is about to happen.
+    // The shell is about to exit. Closing is delayed because the host counts the channel as open until then.
     closeTimer = setTimeout(() => shell.close(), quietPeriodMs);
   }
 }
 
 interface LineSettings {
   readonly environment: Environment;
-  /** Seconds; 0 for none. */
+  /** The timeout in seconds, or 0 for no limit. */
   readonly limit: number;
   readonly mark: string | undefined;
 }
@@ -151,7 +154,7 @@ function commandTimeoutError(login: Login, limit: number): HostError {
   return new HostError("timeout", login.host, message, "", true);
 }
 
-/** The shell is there, and has only to read the request. */
+/** Returns the error for a shell that has started but did not read its request in time. */
 function notStartedError({ host, connectTimeout }: Login): HostError {
   const message = `The shell on ${host} did not start the command within ${connectTimeout} s`;
   return new UnresponsiveHostError(
@@ -163,7 +166,9 @@ function notStartedError({ host, connectTimeout }: Login): HostError {
   );
 }
 
-/** The host stops what takes too long and says so: where it reported nothing, nobody knows. */
+/**
+ * Returns the error for a host that did not report killing a command after its timeout. The command's state is unknown.
+ */
 function noResultError(login: Login, limit: number): HostError {
   return new UnresponsiveHostError(
     "timeout",
@@ -174,7 +179,10 @@ function noResultError(login: Login, limit: number): HostError {
   );
 }
 
-/** @param lost why the connection ended, if it did */
+/**
+ * Returns the error for a command whose channel closed without a result.
+ * @param lost the connection's error, if the whole connection was lost
+ */
 function orphanedCommandError(login: Login, lost: HostError | undefined, tracked = false): HostError {
   const message = `${login.host} closed the SSH channel without reporting the command's exit status`;
   const orphan = tracked

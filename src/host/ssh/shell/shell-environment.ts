@@ -1,9 +1,9 @@
 /**
- * @module Unsets the variables that would change the output which our scripts parse. PATH, HOME, the user's name, proxies and
- * the time zone stay; the user's own commands keep everything.
+ * @module Unsets the variables that would change the output that built-in scripts parse. PATH, HOME, the user name,
+ * proxies and the time zone are preserved. User-supplied commands keep all variables.
  */
 
-/** Variables that change a tool's output, options or files, by who reads them. */
+/** The variables that change a tool's output, options or files, grouped by the programs that read them. */
 const interferingVariables: Readonly<Record<string, readonly string[]>> = {
   "environ(7), gettext(3): the language": ["LANGUAGE"],
   "sh(1): words, start-up files, where `cd` looks and what it prints": [
@@ -66,8 +66,8 @@ const interferingVariables: Readonly<Record<string, readonly string[]>> = {
 export const unsetInterferingVariables = `unset ${Object.values(interferingVariables).flat().join(" ")}`;
 
 /**
- * Options that a bash takes from SHELLOPTS and BASHOPTS, which it lets nobody unset: tracing would repeat each script on
- * standard error, the others end a shell or change its patterns.
+ * Resets the options that bash inherits through the read-only variables SHELLOPTS and BASHOPTS. Tracing would copy each
+ * script to stderr, and the other options can exit the shell or change pattern matching.
  */
 export const shellOptions =
   'set +vx +aefuC; [ -z "$BASH_VERSION" ] || { set +o pipefail; shopt -u nullglob failglob dotglob nocasematch nocaseglob xpg_echo; } 2>/dev/null';

@@ -1,8 +1,7 @@
 /**
- * @module The lines that go to a host's `/bin/sh`, and to the login shell before it.
- *
- * Everything here runs alike in dash, bash (also as `sh`) and busybox ash. A request is one line of the shell's grammar,
- * however many lines its script has, so the shell has read all of it before any of it runs.
+ * @module Builds the command lines for a host's login shell and for the `/bin/sh` that it starts.
+ * All lines behave the same in dash, bash (including as `sh`) and busybox ash. Each request is a single complete
+ * command even if its script has many lines, so the shell reads the whole request before it runs any part.
  */
 
 import { quote } from "../../shell/script.ts";
@@ -13,21 +12,27 @@ import { guardWithPipeline, type PipelineSlot } from "./request-pipeline.ts";
 import { slowLabel } from "./result-collector.ts";
 import { shellOptions, unsetInterferingVariables } from "./shell-environment.ts";
 
-/** Directories of system tools that a login user's PATH often lacks; appended, so that nothing is shadowed. */
+/**
+ * The system directories that a login user's PATH often lacks. They are appended so that they shadow no other program.
+ */
 const sbin = "/usr/local/sbin:/usr/sbin:/sbin";
 
 /** How a shell's environment is set before its first request. */
 export type Environment =
-  /** For our own scripts: messages in English, a known umask, and no directory kept busy. */
+  /**
+   * The environment for built-in scripts: the C locale, a fixed umask, and `/` as the working directory so that no
+   * mount is kept busy.
+   */
   | "facts"
-  /** For the user's commands: as the host has it. */
+  /** The host's normal environment, for user-supplied commands. */
   | "host";
 
 /**
- * The command of the exec request: read alike by every login shell (no quotes, backslashes or newlines). Its output says
- * that it was started; `sh` then reads from standard input. For facts sudo speaks English, so that a refusal can be
- * distinguished from another; it would hand the setting on to the user's commands.
- * @param dialogue whether becoming the other user needs more than this line (`become-dialogue.ts`)
+ * Returns the command for the SSH exec request, which prints `nonce` and starts a `sh` that reads from standard input.
+ * It has no quotes, backslashes or newlines, so every login shell parses it alike.
+ * sudo runs in the C locale so that its errors can be recognised, but only for the `facts` environment, because it
+ * would pass the locale on to user-supplied commands.
+ * @param dialogue whether privilege escalation follows in a separate step (see `become-dialogue.ts`)
  */
 export function bootstrapLine(
   nonce: string,
@@ -46,12 +51,12 @@ function becomePrefix({ become, becomeUser, becomeMethod }: Login, localePrefix:
     : `${localePrefix}sudo -n -H -u ${becomeUser} `;
 }
 
-/** User names that may stand in {@link bootstrapLine} as they are. */
+/** Checks whether a user name is safe to use in {@link bootstrapLine} without quoting. */
 export function isPlainUser(name: string): boolean {
   return /^[A-Za-z0-9_][A-Za-z0-9_.@-]*$/.test(name);
 }
 
-/** First line for a fresh shell: sets the environment, then prints the mark `-s` on both streams. */
+/** Returns the first line for a new shell, which sets up the environment and prints the `-s` mark on both streams. */
 export function prologue(token: string, environment: Environment): string {
   const path = `PATH=\${PATH:-/usr/local/bin:/usr/bin:/bin}:${sbin}; export PATH`;
   const slow = `${slowly}() { echo ${token}${slowLabel}; }`;
@@ -60,16 +65,17 @@ export function prologue(token: string, environment: Environment): string {
   return `${shellOptions}; ${settings}; echo ${token}-s; echo ${token}-s >&2\n`;
 }
 
-/** What a request's script reads. */
+/** The source of a script's standard input. */
 export type Input =
-  /** Nothing: end of file at once. */
+  /** The input is empty. */
   | "nothing"
-  /** What follows on the channel after the BEGIN mark. */
+  /** The input is the data that is sent on the channel after the BEGIN mark. */
   | "channel";
 
 /**
- * One request: BEGIN mark `-bN` on standard output, the script in a subshell, END marks `-eN-STATUS` and `-eN`.
- * Where the BEGIN mark cannot be written, nobody listens any more and nothing is begun.
+ * Returns the shell input for one request. It prints the BEGIN mark `-bN`, runs `body`, and prints the END marks
+ * `-eN-STATUS` on stdout and `-eN` on stderr. If the BEGIN mark cannot be written, the controller has disconnected and
+ * the shell exits without running `body`.
  */
 export function requestLine(
   token: string,
@@ -83,8 +89,8 @@ export function requestLine(
 }
 
 /**
- * As {@link requestLine}, for one of our own scripts where both streams are one terminal: what the script writes to its
- * standard error is held back (without NUL bytes) and printed after the first END mark.
+ * Returns the shell input for a built-in script on a terminal, which merges both streams. Unlike {@link requestLine},
+ * it buffers the script's stderr (dropping NUL bytes) and prints it after the first END mark.
  */
 export function terminalRequestLine(token: string, id: number, script: string, link?: PipelineSlot): string {
   const body = `${inSubshell(script, "nothing")} 2>&1 >&4 4>&-; conn3x_r=$?; echo .; exit $conn3x_r`;
@@ -92,24 +98,28 @@ export function terminalRequestLine(token: string, id: number, script: string, l
   return `echo ${token}-b${id} || exit; ${held}; echo ${token}-e${id}-$conn3x_r || exit; printf %s "\${conn3x_e%.}"; echo ${token}-e${id}\n`;
 }
 
-/** On a terminal there is no end of input: as many bytes as come. */
+/** Limits a command's input to a number of bytes, because end of file cannot be signalled on a raw terminal. */
 export function withInputLength(bytes: number, body: string): string {
   return `head -c ${bytes} | { ${body}; }`;
 }
 
-/** A leading blank keeps a script that starts with `-` from being read as an option of `eval`. */
+/**
+ * Wraps a script in `eval`. The leading space prevents a script that starts with `-` from being parsed as an option.
+ */
 export const toEvalCommand = (script: string): string => `eval ${quote(` ${script}\n`)}`;
 
-/** Runs one of our own scripts in a subshell: `exit`, `cd`, variables and syntax errors stay inside. */
+/**
+ * Returns a command that runs a built-in script in a subshell, which isolates `exit`, `cd`, variables and syntax
+ * errors.
+ */
 export function inSubshell(script: string, input: Input): string {
   return `( ${toEvalCommand(script)} )${input === "nothing" ? " </dev/null" : ""}`;
 }
 
 /**
- * Runs a user's script in a shell of its own, where `$$` is that shell. The text comes by a pipe from a builtin, never in
- * an argument; descriptor 3 carries the input past it.
- *
- * @param mark of the shell around it, which stays whatever the script does with its own (`exec`)
+ * Returns a command that runs a user's script in a separate shell process, so that `$$` refers to that shell. The
+ * script is piped from a builtin and never appears in an argument. The command's input is passed on descriptor 3.
+ * @param mark the operation mark. It is set on a parent shell, so it survives an `exec` in the script.
  */
 export function inOwnShell(script: string, input: Input, mark?: string): string {
   const run = `/bin/sh -c ${quote(readAndEval)}`;
@@ -117,11 +127,10 @@ export function inOwnShell(script: string, input: Input, mark?: string): string 
 }
 
 /**
- * As {@link inOwnShell}, killed with all of its process group after `seconds`; the status is then 137.
- *
- * A shell in a session of its own starts the watcher, in another session and away from the streams. The script runs in
- * the foreground, so that SIGINT is not ignored there. What a script sends to its whole group (`kill 0`) does not end the
- * shell that has to end the watcher.
+ * Returns a command like {@link inOwnShell} whose process group is killed after `seconds`, which results in status 137.
+ * A supervising shell in a new session starts the watcher in another session, detached from the streams. The script
+ * runs in the foreground so that it does not ignore SIGINT. The supervising shell traps signals, so it can still stop
+ * the watcher after the script has run `kill 0`.
  */
 export function withTimeLimit(script: string, input: Input, seconds: number, mark?: string): string {
   const watcher = `$conn3x_s /bin/sh -c "sleep ${seconds}; kill -9 -$$" </dev/null >/dev/null 2>&1 3<&- & conn3x_w=$!`;
@@ -132,7 +141,10 @@ export function withTimeLimit(script: string, input: Input, seconds: number, mar
   return `${findSetsid}; ${pipeScript(script, input, shell)}`;
 }
 
-/** A shell with a mark in its environment that nothing which it starts inherits. */
+/**
+ * Returns a command that starts a shell with an operation mark in its environment. Child processes do not inherit the
+ * mark.
+ */
 const markedShell = (mark: string, prefix: string, text: string): string =>
   `${markVariable}=${mark} ${prefix} /bin/sh -c ${quote(`unset ${markVariable}; ${text}`)}`;
 
@@ -140,15 +152,21 @@ function pipeScript(script: string, input: Input, shell: string): string {
   return `{ printf %s ${quote(script)} | ${shell}; } 3<${input === "nothing" ? "/dev/null" : "&0"}`;
 }
 
-/** The shell that runs a user's script: reads it, takes the input, leaves no variable behind. */
+/**
+ * The shell code that reads a user's script, connects the real input, and evaluates the script without leaving a
+ * variable set.
+ */
 const readAndEval = `conn3x_x=$(cat); exec <&3 3<&-; eval "unset conn3x_x
 $conn3x_x
 "`;
 
-/** macOS has no setsid; its perl does the same. */
+/** The shell code that selects `setsid`, or an equivalent in Perl on macOS, which lacks that program. */
 const findSetsid =
   "conn3x_s=setsid; command -v setsid >/dev/null 2>&1 || conn3x_s='perl -MPOSIX -ePOSIX::setsid();exec(@ARGV)'";
 
-/** The watcher may not have its session yet when a command is fast: then it is a lone process, or just becoming a group. */
+/**
+ * The shell code that kills the watcher. After a fast command, the watcher may not have created its session yet, so the
+ * code tries its group, its process, and its group again.
+ */
 const endWatcher =
   "for conn3x_p in -$conn3x_w $conn3x_w -$conn3x_w; do kill -9 $conn3x_p 2>/dev/null && [ $conn3x_p = -$conn3x_w ] && break; done";

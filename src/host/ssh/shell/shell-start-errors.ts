@@ -1,18 +1,21 @@
 /**
- * @module Errors for channels that did not lead to our shell: what answered instead, and what can be done.
+ * @module Builds the errors for channels on which the shell did not start, based on the output that arrived instead.
  */
 import { rejectedPasswordError } from "../auth/become-dialogue.ts";
 import { HostError, type HostErrorCode, TerminalRequiredError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 
-/** How a channel ended that should have come to our shell. */
+/** The details of a failed attempt to start a shell. */
 export interface ShellStartFailure {
-  /** `login` before READY came, `become` and `shell` after it: with become, sudo had its turn. */
+  /**
+   * The stage of the failure: `login` before the READY line, and `become` or `shell` after it, when privilege
+   * escalation may be the cause.
+   */
   readonly stage: "login" | "become" | "shell";
   readonly why: "timeout" | "ended" | "flood";
-  /** The command's exit status, where the host reported one. */
+  /** The exit status of the command, if the host reported one. */
   readonly status: number | undefined;
-  /** The last output, byte per character. */
+  /** The end of the output, decoded as Latin-1. */
   readonly printed: { readonly stdout: string; readonly stderr: string };
   readonly terminal: boolean;
   /** Whether a password was sent. */
@@ -43,7 +46,7 @@ export function shellStartError(login: Login, end: ShellStartFailure): HostError
   );
 }
 
-/** What sshd and login programs do in place of a shell. */
+/** A recognisable way in which sshd or a login program refuses to start a shell. */
 interface KnownFailure {
   matches(messages: string, status: number | undefined): boolean;
   readonly code: HostErrorCode;
@@ -53,7 +56,7 @@ interface KnownFailure {
 
 const knownFailures: readonly KnownFailure[] = [
   {
-    // sshd's session.c; pam_unix(8).
+    // These messages come from sshd's session.c and pam_unix(8).
     matches: (messages) =>
       /password change required|(your|the) password has expired|must change your password|required to change your password/i.test(
         messages,
@@ -71,7 +74,7 @@ const knownFailures: readonly KnownFailure[] = [
       `To enable it, run "chage -E -1 ${user}" or "usermod -U ${user}" as root on the host.`,
   },
   {
-    // nologin(8).
+    // These messages come from nologin(8) and from sshd for SFTP-only accounts.
     matches: (messages) => /account is currently not available|allows sftp connections only/i.test(messages),
     code: "no_shell",
     message: ({ user, host }) => `The account ${user} on ${host} has no login shell`,
@@ -79,7 +82,7 @@ const knownFailures: readonly KnownFailure[] = [
       `Assign a shell with "usermod -s /bin/sh ${user}", exempt the account from ForceCommand and ChrootDirectory in sshd_config, or log in as another user.`,
   },
   {
-    // nologin(5), which sshd prints and ends with 254.
+    // If /etc/nologin exists (nologin(5)), sshd prints it and exits with status 254.
     matches: (_reported, status) => status === 254,
     code: "login_refused",
     message: ({ user, host }) => `${user} cannot log in to ${host} because /etc/nologin disables logins`,
@@ -147,12 +150,15 @@ function becomeRefusedError(login: Login, message: string, advice: string): Host
   return new HostError("become_refused", login.host, message, advice);
 }
 
-/** Should a terminal have repeated it. */
+/** Masks the become password in output, in case a terminal has echoed it. */
 function maskBecomePassword({ becomePassword }: Login, text: string): string {
   return becomePassword ? text.replaceAll(becomePassword, "…") : text;
 }
 
-/** The lines that sudo (or the login shell about it) wrote, else the last one: start-up files may have written before. */
+/**
+ * Returns the output lines that come from the become program or mention it, or else the last line. Other lines may come
+ * from start-up files.
+ */
 function extractErrorLines(method: string, output: string): string {
   const lines = output
     .replace(/conn3x-[0-9a-f]+-password:/g, "\n")
@@ -162,7 +168,7 @@ function extractErrorLines(method: string, output: string): string {
   return (own.length > 0 ? own : lines.slice(-1)).join("; ");
 }
 
-/** Printable and short. */
+/** Returns the last 300 characters of the output on one line, without control characters. */
 function excerpt(text: string): string {
   const clean = Buffer.from(text, "latin1")
     .toString("utf8")

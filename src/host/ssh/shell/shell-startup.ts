@@ -13,42 +13,45 @@ import { bootstrapLine, type Environment } from "./shell-lines.ts";
 import { shellStartError } from "./shell-start-errors.ts";
 
 export interface ShellStartup {
-  /** The command to run. */
+  /** The command line to execute on the channel. */
   readonly bootstrap: string;
-  /** For the channel. */
+  /** The event handlers to open the channel with. */
   readonly channelEvents: ChannelEvents;
-  /** READY came; rejects when it does not. */
+  /** Resolves when the READY line has arrived, and rejects if it does not. */
   readonly ready: Promise<void>;
-  /** The first line was executed; rejects when it is not. */
+  /** Resolves when the shell has executed its first line, and rejects if it does not. */
   readonly up: Promise<void>;
-  /** The channel is open: the time limit runs. */
+  /** Attaches the opened channel and starts the timeout. */
   attach(channel: Channel): void;
-  /** No more events are wanted. */
+  /** Stops reporting events. */
   leave(): void;
-  /** Bytes of a stream since its last mark. */
+  /** Returns the bytes that have arrived on a stream since its last mark. */
   rest(stream: Stream): Buffer;
-  /** When bytes last came, by `performance.now()`. */
+  /** Returns the `performance.now()` time at which the host last sent data. */
   lastActivity(): number;
-  /** How many bytes have come. */
+  /** Returns the total number of bytes received. */
   received(): number;
 }
 
-/** Characters of each stream that are kept for messages. */
+/** The number of characters of each stream that are kept for error messages. */
 const maxTranscriptLength = 2000;
-/** Bytes that may come before our shell is there: of start-up files, messages of the day, and of who asks for a password. */
+/**
+ * The limit for output before the shell starts, such as from start-up files, the message of the day and password
+ * prompts.
+ */
 const maxStartupBytes = 256 * 1024;
-/** Milliseconds for what a command printed to follow its exit status. */
+/** How long to wait for remaining output after the exit status has arrived. */
 const exitGraceMs = 300;
 
-/** What an entry has to do with. */
+/** The settings for starting a shell on a channel. */
 export interface StartupSettings {
   readonly login: Login;
   readonly environment: Environment;
-  /** Whether both of the channel's streams are one terminal. */
+  /** Whether the channel has a terminal, which merges stdout and stderr. */
   readonly terminal: boolean;
   /** The line that the login shell echoes first. */
   readonly nonce: string;
-  /** What the marks of our own shell start with. */
+  /** The prefix of the shell's marks. */
   readonly token: string;
 }
 
@@ -65,7 +68,7 @@ export function createShellStartup(settings: StartupSettings, events: ShellEvent
   let channel: Channel | undefined;
   let timer: NodeJS.Timeout | undefined;
 
-  /** Bytes until our shell was there. */
+  /** The number of bytes that arrived before the shell started. */
   let startupBytes = 0;
 
   const giveUp = (why: "timeout" | "ended" | "flood" | HostError): void => {
@@ -104,14 +107,14 @@ export function createShellStartup(settings: StartupSettings, events: ShellEvent
       })
     : undefined;
   const greeting = createMarkReader(nonce, (_before, label) => {
-    // A forced command may print our command line; only the line that `echo` made ends here.
+    // A forced command may print our whole command line. Only the output of `echo` ends directly after the nonce.
     if (label !== "" || stage !== "login") return;
     if (!dialogue) return enterShell();
     stage = "become";
     if (!terminal) channel?.write(Buffer.from(`${dialogue.command}\n`));
   });
   const onMark = (stream: Stream, content: Buffer, label: string): void => {
-    // One stream may be far ahead of the other: a whole answer, before the other's first mark.
+    // One stream can deliver a whole result before the other stream's first mark arrives.
     if (executed[stream]) return void events.mark(stream, content, label);
     executed[stream] = label === "-s";
     if (!executed.stdout || !executed.stderr || stage === "over") return;
@@ -119,7 +122,10 @@ export function createShellStartup(settings: StartupSettings, events: ShellEvent
     clearTimeout(timer);
     up.resolve();
   };
-  /** On a terminal the marks of both streams come one after another: the second `-s`, and the END marks without status. */
+  /**
+   * Returns the logical stream of a mark. On a terminal, the second `-s` mark and the END marks without a status belong
+   * to stderr.
+   */
   const streamOf = (stream: Stream, label: string): Stream =>
     terminal && (/^-e\d+$/.test(label) || (label === "-s" && executed.stdout)) ? "stderr" : stream;
   const reader = (stream: Stream) =>
@@ -180,7 +186,7 @@ export function createShellStartup(settings: StartupSettings, events: ShellEvent
     up: up.promise,
     attach(opened) {
       channel = opened;
-      // One limit for all that follows: each part of it could come in the last moment.
+      // One timeout covers all stages, so that a slow host cannot use up a full timeout in each.
       timer = setTimeout(() => giveUp("timeout"), toTimerDelay(login.connectTimeout));
     },
     leave() {

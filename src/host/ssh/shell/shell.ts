@@ -1,8 +1,7 @@
 /**
- * @module Our `/bin/sh` at the other end of a channel, whatever start-up files, login shells, forced commands and sudo do
- * before it.
- *
- * Nothing but the bootstrap line is sent before the random READY line has come back.
+ * @module Starts `/bin/sh` on a channel, and copes with the start-up files, login shells, forced commands and sudo that
+ * run before it.
+ * Only the bootstrap line is sent until the host has echoed the random READY line.
  */
 import { randomBytes } from "node:crypto";
 import { HostError } from "../host-error.ts";
@@ -14,42 +13,42 @@ import { isPlainUser, prologue } from "./shell-lines.ts";
 import { createShellStartup } from "./shell-startup.ts";
 
 export interface Shell {
-  /** What the shell's marks start with. */
+  /** The prefix of the shell's marks. */
   readonly token: string;
   /**
-   * Settles when the first line was executed: rejects with `become_refused` or `no_shell` when something else than our
-   * shell is there, with `lost` when the connection ended. Requests may be written before it settles.
+   * Resolves when the shell has executed its first line. It rejects with code `become_refused` or `no_shell` if the
+   * shell did not start, or `lost` if the connection ended. Requests may be written before it settles.
    */
   readonly up: Promise<void>;
   write(data: string | Buffer): void;
-  /** Resolves when more can be written without piling up here. */
+  /** Resolves when the write buffer has room for more data. */
   drained(): Promise<void>;
-  /** End of file on the shell's standard input. */
+  /** Closes the shell's standard input. */
   end(): void;
   close(): void;
-  /** Bytes of a stream since its last mark. */
+  /** Returns the bytes that have arrived on a stream since its last mark. */
   rest(stream: Stream): Buffer;
-  /** When bytes last came, by `performance.now()`. */
+  /** Returns the `performance.now()` time at which the host last sent data. */
   lastActivity(): number;
-  /** How many bytes have come. */
+  /** Returns the total number of bytes received. */
   received(): number;
 }
 
-/** How to open a channel for a command line. */
+/** Opens a channel that executes a command line. */
 export type OpenChannel = (command: string, events: ChannelEvents, terminal?: boolean) => Promise<Channel>;
 
-/** What kind of shell is wanted. */
+/** The options for a new shell. */
 export interface ShellSettings {
   readonly environment: Environment;
-  /** Whether it has a terminal, on which both of its streams are one. */
+  /** Whether the shell runs on a terminal, which merges stdout and stderr. */
   readonly terminal: boolean;
 }
 
 /**
- * Resolves when READY has come. The line that sets the shell up travels with the first {@link Shell.write}, which is
- * expected at once.
- * @throws HostError with code `no_shell` when READY does not come within the login's `connectTimeout`, with
- *   `become_refused` where a password is asked for and not accepted, and as `open`
+ * Opens a shell and resolves when the READY line has arrived. The prologue is sent with the first {@link Shell.write},
+ * so the caller must write immediately.
+ * @throws HostError with code `no_shell` if READY does not arrive within `connectTimeout`, with code `become_refused`
+ *   if the become password is missing or rejected, or any error from `open`
  */
 export async function openShell(
   open: OpenChannel,

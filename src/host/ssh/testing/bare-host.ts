@@ -1,6 +1,4 @@
-/**
- * @module For tests: a demo host that has few tools: its PATH holds these only, and the directories of system tools.
- */
+/** @module A test helper that starts a demo host with a minimal PATH: selected tools and the system directories. */
 import { execFileSync } from "node:child_process";
 import { mkdtemp, realpath, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -8,7 +6,7 @@ import { join } from "node:path";
 import type { DemoHost } from "../../../cli/demo/host/demo-host.ts";
 import { startDemoHost } from "../../../cli/demo/host/demo-host.ts";
 
-/** @param tools names of programs of this machine; the host has these, what `sh` has built in, and no other */
+/** Starts a demo host whose PATH contains only `sh` and the local programs in `tools`. */
 export async function startBareHost(tools: readonly string[]): Promise<DemoHost> {
   const directory = await realpath(await mkdtemp(join(tmpdir(), "conn3x-tools-")));
   for (const tool of new Set(["sh", ...tools])) {

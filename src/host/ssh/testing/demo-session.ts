@@ -1,6 +1,4 @@
-/**
- * @module A session with a throw-away host for the tests of a file.
- */
+/** @module A test helper that provides a session to a temporary demo host. */
 import { afterAll, beforeAll } from "vitest";
 import { type DemoHost, startDemoHost } from "../../../cli/demo/host/demo-host.ts";
 import { resolveLogin } from "../login/resolve-login.ts";
@@ -12,7 +10,10 @@ export interface DemoSession {
   readonly session: Session;
 }
 
-/** To be called once in a file, outside of its tests. What it returns is for use in tests and hooks. */
+/**
+ * Registers hooks that start and stop a demo host. Call it once at the top level of a test file, and use the result
+ * only inside tests and hooks.
+ */
 export function demoSession(): DemoSession {
   let host: DemoHost;
   let pool: SessionPool;

@@ -1,25 +1,24 @@
-/**
- * @module For tests: a relay before an SSH host that freezes, cuts or drops connections on demand.
- */
+/** @module A TCP proxy for tests that freezes or drops connections to an SSH host on demand. */
 import type { AddressInfo, Socket } from "node:net";
 import { connect, createServer } from "node:net";
 
 export interface FaultProxy {
   readonly port: number;
-  /** Connections that were accepted so far. */
+  /** Returns the number of connections that have been accepted. */
   accepted(): number;
-  /** From now on nothing passes in either direction, as with a stopped host; connections stay open. */
+  /** Stops forwarding in both directions but keeps the connections open, like a suspended host. */
   freeze(): void;
-  /** What was held back passes, and what comes after. */
+  /** Resumes forwarding, starting with the buffered data. */
   thaw(): void;
-  /** Ends every connection without a word. */
+  /** Closes all connections without an SSH disconnect message. */
   cut(): void;
   close(): Promise<void>;
 }
 
 /**
- * @param target port on 127.0.0.1
- * @param dropFirst how many connections are closed as soon as they are accepted
+ * Starts a fault proxy on a free local port.
+ * @param target the port on 127.0.0.1 to forward to
+ * @param dropFirst the number of initial connections to close immediately
  */
 export async function startFaultProxy(target: number, dropFirst = 0): Promise<FaultProxy> {
   const pairs = new Set<readonly [Socket, Socket]>();
@@ -27,7 +26,7 @@ export async function startFaultProxy(target: number, dropFirst = 0): Promise<Fa
   let frozen = false;
   const server = createServer((near) => {
     accepted++;
-    // By turns with and without the word that ends a connection.
+    // The drops alternate between a TCP reset and a normal close.
     if (accepted <= dropFirst) return accepted % 2 === 1 ? near.resetAndDestroy() : near.destroy();
     const far = connect(target, "127.0.0.1");
     const pair = [near, far] as const;

@@ -1,6 +1,4 @@
-/**
- * @module The access of sessions that stand in for hosts: nobody is logged in.
- */
+/** @module A stub for the `access` property of fake sessions, which are never logged in. */
 import type { SessionAccess } from "../session.ts";
 
 export const noAccess: SessionAccess = {

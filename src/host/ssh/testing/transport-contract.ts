@@ -1,27 +1,25 @@
-/**
- * @module For tests: what every transport must do, run against each of them.
- */
+/** @module The contract tests that every transport must pass. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents, Connection, Transport } from "../transport/transport.ts";
 
-/** A host that the transport reaches, with `/bin/sh` as login shell. */
+/** A test host whose login shell is `/bin/sh`, with the transport that reaches it. */
 export interface ContractHost {
   readonly transport: Transport;
   readonly login: Login;
   close(): Promise<void>;
 }
 
-/** What a transport over other programs cannot see. */
+/** The known limitations of a transport that relies on an external program. */
 export interface ContractLimits {
-  /** The end of a command while its children hold its streams; it is reported when they let go. */
+  /** Whether a command's exit is only reported after its child processes have closed the streams. */
   readonly exitWithStreams?: true;
-  /** Signals that end a command; they are reported as 255. */
+  /** False if a command that is killed by a signal is reported with status 255. */
   readonly signals?: false;
 }
 
-/** All events of a channel, in order. */
+/** The output and the ordered events of a channel. */
 interface ChannelRecording {
   readonly stdout: string;
   readonly stderr: string;
@@ -29,7 +27,7 @@ interface ChannelRecording {
   readonly lost: HostError | undefined;
 }
 
-/** Opens a channel, hands it to `use`, and waits for its end. */
+/** Opens a channel, passes it to `use`, and records its events until it closes. */
 async function recordChannel(
   connection: Connection,
   command: string,
@@ -51,7 +49,7 @@ async function recordChannel(
       exit: (status) => events.push(`exit ${status}`),
       closed(lost) {
         events.push("closed");
-        // Anything reported later would show in the events.
+        // The delay lets the test detect events that wrongly follow `closed`.
         setTimeout(() => resolve({ stdout, stderr, events, lost }), 50);
       },
     };
@@ -63,8 +61,9 @@ async function recordChannel(
 }
 
 /**
- * @param name of the transport
- * @param start makes a host of its own for these tests
+ * Declares the contract tests for a transport.
+ * @param name the name of the transport in test titles
+ * @param start starts a dedicated host for these tests
  */
 export function describeTransportContract(
   name: string,
@@ -85,7 +84,7 @@ export function describeTransportContract(
       await host.close();
     });
 
-    it("carries input, both streams and the status, byte by byte", async () => {
+    it("transfers stdin, stdout, stderr and the exit status unchanged", async () => {
       const reported = await recordChannel(connection, "cat; printf '\\377\\000' >&2; exit 7", (channel) => {
         channel.write(Buffer.from("a\0b"));
         channel.write(Buffer.from("\xff", "latin1"));
@@ -96,7 +95,7 @@ export function describeTransportContract(
       expect(reported.events.at(-1)).toBe("closed");
     });
 
-    it("tells everything of a command that is over at once", async () => {
+    it("reports all events of a command that exits immediately", async () => {
       for (let i = 0; i < 20; i++) {
         expect(await recordChannel(connection, "echo out; echo err >&2; exit 3")).toMatchObject({
           stdout: "out\n",
@@ -106,21 +105,21 @@ export function describeTransportContract(
       expect((await recordChannel(connection, "exit 0")).events).toEqual(["exit 0", "closed"]);
     });
 
-    it("tells a signal as 128 and its number", async () => {
+    it("reports a signal as 128 plus the signal number", async () => {
       expect((await recordChannel(connection, "kill -TERM $$")).events).toEqual([
         limits.signals === false ? "exit 255" : "exit 143",
         "closed",
       ]);
     });
 
-    it("tells the end of a command before that of its children", async () => {
+    it("reports a command's exit without waiting for its child processes", async () => {
       const reported = await recordChannel(connection, "(sleep 0.4; echo late) & exit 0");
       expect(reported.events).toEqual(
         limits.exitWithStreams ? ["stdout", "exit 0", "closed"] : ["exit 0", "stdout", "closed"],
       );
     });
 
-    it("carries much in both directions", async () => {
+    it("transfers large amounts of data in both directions", async () => {
       const reported = await recordChannel(
         connection,
         "{ head -c 5000000 /dev/zero | tr '\\0' z; } >&2 & cat; wait",
@@ -137,14 +136,14 @@ export function describeTransportContract(
       expect(reported.stderr === "z".repeat(5_000_000)).toBe(true);
     });
 
-    it("has channels side by side", async () => {
+    it("runs several channels concurrently", async () => {
       const all = await Promise.all(
         [1, 2, 3, 4, 5].map((i) => recordChannel(connection, `sleep 0.1; echo ${i}`)),
       );
       expect(all.map(({ stdout }) => stdout)).toEqual(["1\n", "2\n", "3\n", "4\n", "5\n"]);
     });
 
-    it("tells nothing more of a channel that was closed from here", async () => {
+    it("reports no events after the client has closed a channel", async () => {
       const reported: string[] = [];
       const channel = await connection.open("echo first; read -r line; echo second; exit 4", {
         stdout: () => reported.push("stdout"),
@@ -161,7 +160,7 @@ export function describeTransportContract(
       expect(reported).toEqual(["stdout"]);
     });
 
-    it("ends, and says so to whatever is open", async () => {
+    it("notifies open channels when the connection is closed", async () => {
       const own = await connect();
       const open = recordChannel(own, "sleep 5", () => void own.end());
       expect((await open).lost).toMatchObject({ code: "closed" });
@@ -170,7 +169,7 @@ export function describeTransportContract(
       await expect(recordChannel(own, "true")).rejects.toMatchObject({ code: "closed" });
     });
 
-    it("gives up connecting when told to", async () => {
+    it("stops connecting when the abort signal fires", async () => {
       const stop = new AbortController();
       const work = connect(stop.signal);
       stop.abort();

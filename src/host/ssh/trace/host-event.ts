@@ -1,23 +1,21 @@
-/**
- * @module What happens between us and hosts, as one stream of events, for whoever wants to follow it (`-log`, `-v`).
- */
+/** @module Defines the events that describe the communication with hosts, for `-log` and `-v`. */
 import type { Login } from "../login/login.ts";
 
-/** One event on a host or on its jump path. Nothing secret is in it. */
+/** An event on a host or on one of its jump hosts. It contains no secrets. */
 export type HostEvent = { readonly host: string } & (
   | {
       readonly kind: "connecting";
       readonly address: string;
       readonly port: number;
       readonly user: string;
-      /** `root with sudo` */
+      /** The become user and method, such as `root with sudo`. */
       readonly becomes?: string;
     }
   | { readonly kind: "connected"; readonly milliseconds: number }
   | { readonly kind: "not_connected"; readonly milliseconds: number; readonly error: string }
-  /** The connection ended; without `error` it was ended from here. */
+  /** The connection has ended. `error` is absent if the controller closed it. */
   | { readonly kind: "disconnected"; readonly error?: string }
-  /** A step of logging in, in words: a host key, an offer, another attempt. */
+  /** A progress message from a login, such as a host key check, an offered credential or a retry. */
   | { readonly kind: "login"; readonly text: string }
   | {
       readonly kind: "channel";
@@ -29,47 +27,50 @@ export type HostEvent = { readonly host: string } & (
   | ({ readonly kind: "answered" } & ResponseEvent)
 );
 
-/** A question, or something to be done. */
+/** The log entry for a query or change that was sent to a host. */
 export interface RequestEvent {
-  /** Counts requests of the host. */
+  /** The sequence number of the request within its session. */
   readonly id: number;
   readonly request: RequestKind;
-  /** What it is for: `look at conn3x_file`. */
+  /** A short description of the request for the log. */
   readonly purpose?: string;
   readonly text: string;
 }
 
-/** What came of the request with the same `id`. */
+/** The log entry for the outcome of the request with the same `id`. */
 export interface ResponseEvent {
   readonly id: number;
   readonly request: RequestKind;
   readonly milliseconds: number;
-  /** Exit status. */
+  /** The exit status of the command. */
   readonly status?: number;
   readonly stdout?: string;
   readonly stderr?: string;
-  /** Why there is no answer. */
+  /** The error message, if the request failed without a result. */
   readonly error?: string;
 }
 
-/** `facts`: in the shell that answers our own scripts; `script` and `command`: ours and the user's, each on a channel. */
+/**
+ * The type of a request: `facts` for the fact shell, `script` for a built-in script on a separate channel, `command`
+ * for a user's command, and `file` for an upload.
+ */
 export type RequestKind = "facts" | "script" | "command" | "file";
 
-/** What its host is called in events. */
+/** Returns the name of a login's host in events. */
 export const hostLogName = ({ logName, host }: Pick<Login, "host" | "logName">): string => logName ?? host;
 
 export type ReportHostEvent = (event: HostEvent) => void;
 
-/** For whoever follows what happens. */
+/** The options for tracing the communication with hosts. */
 export interface Tracing {
   readonly report: ReportHostEvent;
-  /** What the host of a login is to be called, where that is known. */
+  /** Returns the log name of a login's host, or undefined if it is unknown. */
   readonly nameOf?: (login: Login) => string | undefined;
-  /** Whether the user's own commands and what they answer are left out: nobody knows what in them is secret. */
+  /** Whether user-supplied commands and their output are omitted, because they may contain unidentified secrets. */
   readonly hidesCommands?: boolean;
 }
 
-/** The event with every text of it changed. */
+/** Returns a copy of an event with `change` applied to every string field except `kind`, `request` and `host`. */
 export function mapEventStrings(event: HostEvent, change: (text: string) => string): HostEvent {
   const entries = Object.entries(event).map(([name, value]) =>
     typeof value === "string" && !["kind", "request", "host"].includes(name)

@@ -11,32 +11,32 @@ const redactorWith = (...secrets: string[]) => {
 
 describe("conceal", () => {
   test.each([
-    ["as it is", "x hunter2 y", "x (secret) y"],
+    ["in plain text", "x hunter2 y", "x (secret) y"],
     ["as base64", `x ${Buffer.from("hunter2").toString("base64")} y`, "x (secret)== y"],
     [
-      "as base64 with more behind it",
+      "at the start of a longer base64 string",
       `x ${Buffer.from("hunter2!more").toString("base64")} y`,
       /^x \(secret\)\S+ y$/,
     ],
-    ["nowhere", "hunter 2", "hunter 2"],
-  ])("finds it %s", (_, text, expected) => {
+    ["only if it matches exactly", "hunter 2", "hunter 2"],
+  ])("masks a secret %s", (_, text, expected) => {
     expect(redactorWith("hunter2").conceal(text)).toEqual(
       typeof expected === "string" ? expected : expect.stringMatching(expected),
     );
   });
 
-  test("finds each line of a key, and what begins with another secret", () => {
+  test("masks each line of a multi-line secret, and a secret that starts with another secret", () => {
     const { conceal } = redactorWith("first line\nsecond line\n", "hunt", "hunter2");
     expect(conceal("a second line, hunter2, hunt")).toBe("a (secret), (secret), (secret)");
   });
 
-  test("finds what JSON and URLs make of it", () => {
+  test("masks JSON-escaped and URL-encoded secrets", () => {
     const { conceal } = redactorWith('a"b\\c d');
     expect(conceal(JSON.stringify({ x: 'a"b\\c d' }))).toBe('{"x":"(secret)"}');
     expect(conceal(`?q=${encodeURIComponent('a"b\\c d')}`)).toBe("?q=(secret)");
   });
 
-  test("finds it in shell words, once and twice quoted, whatever its characters", () => {
+  test("masks any secret that is shell-quoted once or twice", () => {
     fc.assert(
       fc.property(fc.string({ minLength: 4, maxLength: 12 }), (secret) => {
         fc.pre(!secret.includes("\0") && !"'(secret)'".includes(secret) && !/^[')(]*$/.test(secret));
@@ -50,7 +50,7 @@ describe("conceal", () => {
   });
 });
 
-test("what is too short to be found is told of", () => {
+test("reports a secret that is too short to be masked", () => {
   expect(redactorWith("hunter2", "").hasShortSecret()).toBe(false);
   const { conceal, hasShortSecret: hasShort } = redactorWith("abc");
   expect(hasShort()).toBe(true);

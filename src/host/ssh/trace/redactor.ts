@@ -1,26 +1,24 @@
-/**
- * @module Finds what is secret in texts that are to be written down, in the forms in which it travels.
- */
+/** @module Masks secrets in text for logs and messages, including their quoted and encoded forms. */
 
 import { createHiddenTexts, shortestHidden } from "../../../diagnostics/hidden-texts.ts";
 import { secretForms } from "../../../diagnostics/secret-forms.ts";
 import { secretVariants } from "../../../diagnostics/secret-variants.ts";
 
 export interface Redactor {
-  /** Something that no text may show from now on. */
+  /** Registers a secret to be masked. */
   add(secret: string): void;
   /**
-   * The text with the mask instead of everything that was added; nothing of the text where that fails.
-   * @param isCut whether more follows that is not here
+   * Replaces all registered secrets in a string. If masking fails, the whole string is replaced with a notice.
+   * @param isCut whether the string was truncated, so that it may end with part of a secret
    */
   conceal(text: string, isCut?: boolean): string;
-  /** Whether something is too short to be looked for: texts that may hold it are not to be shown. */
+  /** Checks whether a secret is too short to be masked. Text that may contain it must then be omitted entirely. */
   hasShortSecret(): boolean;
 }
 
 const mask = "(secret)";
 
-/** @param placeholder what the text has instead of a secret */
+/** Creates a redactor that replaces secrets with a placeholder, by default `(secret)`. */
 export function createRedactor(placeholder = mask): Redactor {
   const hidden = createHiddenTexts(placeholder);
   let short = false;
@@ -47,5 +45,5 @@ export function createRedactor(placeholder = mask): Redactor {
   };
 }
 
-/** What stands for a text in which secrets could not be looked for. */
+/** The replacement for a whole string if masking has failed. */
 const redactionFailedText = "(not shown: too many secrets to redact)";

@@ -45,8 +45,8 @@ function createTracedSession(
   return { session: tracedSession(session, tracing), events };
 }
 
-describe("a request", () => {
-  test("is told when it is asked and when it is answered", async () => {
+describe("a traced request", () => {
+  test("emits one event when it is sent and one when it completes", async () => {
     const { session, events } = createTracedSession(commandResult("out", "err"));
     expect(await session.ask(raw("stat /srv"), { purpose: "look" })).toEqual(commandResult("out", "err"));
     await session.run({ script: "id", ours: true });
@@ -61,7 +61,7 @@ describe("a request", () => {
     ]);
   });
 
-  test("that fails says why", async () => {
+  test("includes the error message when it fails", async () => {
     const { session, events } = createTracedSession(
       new HostError("lost", "web1", "it was lost", "Try again."),
     );
@@ -70,7 +70,7 @@ describe("a request", () => {
     expect(events[1]).not.toHaveProperty("status");
   });
 
-  test("never has its input or a file's content", async () => {
+  test("never includes standard input or file content", async () => {
     const { session, events } = createTracedSession(commandResult(""));
     await session.run({ script: "cat", stdin: Buffer.from("planted"), timeout: 5 });
     await session.put({ path: "/srv/a", content: Buffer.from("planted"), mode: 0o600, follow: true });
@@ -79,7 +79,7 @@ describe("a request", () => {
     expect(events[2]).toMatchObject({ request: "file", text: "write /srv/a: 7 bytes, mode 0600" });
   });
 
-  test("has of its text and its answer what is for a log", async () => {
+  test("applies its log options to the script and the output", async () => {
     const { session, events } = createTracedSession(commandResult("planted and more"));
     await session.run({
       script: "echo planted",
@@ -90,7 +90,7 @@ describe("a request", () => {
     expect(events[1]).toMatchObject({ stdout: "(secret) and more" });
   });
 
-  test("of the user's is left out where nobody knows what is secret in it", async () => {
+  test("omits user-supplied commands when hidesCommands is set", async () => {
     const { session, events } = createTracedSession(commandResult("planted"), { hides: true });
     await session.run({ script: "echo planted", written: { purpose: "run the command" } });
     await session.put({ path: "/a", content: Buffer.from(""), follow: true, validate: "grep planted %s" });
@@ -100,7 +100,7 @@ describe("a request", () => {
     expect(events[4]).toMatchObject({ text: "ours" });
   });
 
-  test("does not tell what a validation said of secret content", async () => {
+  test("omits the validation output for secret content", async () => {
     const failure = new HostError("invalid", "web1", "did not pass grep planted", "It said:\nplanted");
     const put = { path: "/a", content: Buffer.from(""), follow: true, validate: "grep planted %s" };
     const quiet = createTracedSession(failure);
@@ -111,7 +111,7 @@ describe("a request", () => {
     expect(open.events[1]).toMatchObject({ error: "did not pass grep planted\nIt said:\nplanted" });
   });
 
-  test("with a long answer has its beginning, cut where no secret can be half in it", async () => {
+  test("truncates long output without revealing part of a secret", async () => {
     const conceal = (text: string): string => text.replaceAll("planted", "(secret)");
     for (const before of [16 * 1024 - 3, 64 * 1024 - 3]) {
       const { session, events } = createTracedSession(
@@ -129,7 +129,7 @@ describe("a request", () => {
   });
 });
 
-test.each([70_000, 40_000])("a cut through a secret of %i characters shows none of it", async (size) => {
+test.each([70_000, 40_000])("masks a secret of %i characters in truncated output", async (size) => {
   const secret = Array.from({ length: size / 10 }, (_, i) => `${i}`.padStart(10, "s")).join("");
   const { add, conceal } = createRedactor();
   add(secret);
@@ -143,7 +143,7 @@ test.each([70_000, 40_000])("a cut through a secret of %i characters shows none 
   expect(stdout).not.toMatch(/s\d/);
 });
 
-describe("a pool", () => {
+describe("a session pool", () => {
   const refusing: Transport = {
     connect: async ({ password, host }) => {
       throw new HostError("login_refused", host, `no login with ${password}`);
@@ -151,11 +151,11 @@ describe("a pool", () => {
   };
   const secret = resolveLogin({ address: "192.0.2.1", host: "web1", password: "planted-password" });
 
-  test("without anybody who follows gathers nothing", () => {
+  test("collects no secrets when tracing is disabled", () => {
     expect(createSessionPool({ transport: refusing }).conceal).toBeUndefined();
   });
 
-  test("keeps what logs in, what it is told of, and hashes out of everything", async () => {
+  test("masks credentials, registered secrets and hashes in all events", async () => {
     const events: HostEvent[] = [];
     const tracing = { report: (event: HostEvent) => events.push(event), nameOf: () => "first" };
     const pool = createSessionPool({ transport: refusing, tracing });
@@ -172,7 +172,7 @@ describe("a pool", () => {
     ]);
   });
 
-  test("leaves commands out once something is too short to be masked", async () => {
+  test("omits commands if a secret is too short to be masked", async () => {
     const events: HostEvent[] = [];
     const pool = createSessionPool({
       transport: refusing,

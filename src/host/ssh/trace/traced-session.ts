@@ -1,6 +1,4 @@
-/**
- * @module A session that reports its requests and their answers as events.
- */
+/** @module Wraps a session so that its requests and responses are reported as events. */
 import { StringDecoder } from "node:string_decoder";
 import { HostError, PipelineAbortedError } from "../host-error.ts";
 import type { HostSession } from "../host-session.ts";
@@ -10,21 +8,21 @@ import { describeError } from "./traced-transport.ts";
 
 const hiddenRequest = "(not shown: may contain sensitive values)";
 
-/** Replaces a request that may contain a secret in the log. */
+/** The log options that hide a request and its output because they may contain a secret. */
 export const hiddenFromLog: LogOptions = { text: hiddenRequest, output: () => hiddenRequest };
 
-/** Most bytes of a stream that are looked at, and most characters of it that are reported. */
+/** The maximum number of bytes of a stream that are decoded, and the maximum number of characters that are logged. */
 const maxLoggedBytes = 64 * 1024;
 const maxLoggedCharacters = 16 * 1024;
 
 export interface SessionTracing {
   report(event: HostEvent): void;
   /**
-   * Without secrets. It is done before a text is cut: the cut may go through one.
-   * @param isCut whether more follows that is not here
+   * Masks the secrets in a string. Masking precedes the final truncation, which could otherwise split a secret.
+   * @param isCut whether the string is only the start of the output
    */
   conceal(text: string, isCut?: boolean): string;
-  /** Whether the user's own commands and what they answer are left out. */
+  /** Returns whether user-supplied commands and their output are omitted. */
   hidesCommands(): boolean;
 }
 
@@ -72,7 +70,7 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
   };
   const formatOutput = (bytes: Buffer, output: (text: string) => string): string => {
     const isCut = bytes.length > maxLoggedBytes;
-    // Without a character that is not whole: it would be another.
+    // The decoder drops an incomplete last character, which would otherwise become a replacement character.
     const whole = new StringDecoder("utf8").write(bytes.subarray(0, maxLoggedBytes));
     const text = output(tracing.conceal(isCut ? whole : bytes.toString("utf8"), isCut));
     return isCut || text.length > maxLoggedCharacters
@@ -137,7 +135,7 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
   };
 }
 
-/** The text of a validation is in it, and what that reported of the content. */
+/** Checks whether an error comes from a validation command. Such an error contains the command and its output. */
 const isValidationError = (error: unknown): boolean => error instanceof HostError && error.code === "invalid";
 
 const unchangedText = (text: string): string => text;
@@ -152,13 +150,13 @@ const withSettings = ({ stdin, stdinSize, timeout }: RunRequest, script: string)
   return [...notes, script].join("\n");
 };
 
-/** Where the validation is not to be shown, what it says of the content is not either. */
+/** Hides the validation command of a file write in the log, along with its output, if the log options require it. */
 const hideValidation = (request: FilePut, written: LogOptions): LogOptions =>
   written.text === hiddenFromLog.text
     ? { ...written, text: describePut({ ...request, validate: "a hidden command" }) }
     : written;
 
-/** Never the content, nor its hash. */
+/** Describes a file write for the log, without the content or its hash. */
 function describePut(request: FilePut): string {
   const { path, content, mode, owner, group, follow, validate, backup, inPlace } = request;
   const size = Buffer.isBuffer(content) ? content.length : content.size;

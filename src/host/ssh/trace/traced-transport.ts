@@ -51,7 +51,7 @@ const tracedConnection = (connection: Connection, host: string, report: ReportHo
   },
 });
 
-/** An error as text for a person, with what to do about it. */
+/** Formats an error and its advice for the log. */
 export function describeError(error: unknown): string {
   if (error instanceof ChannelRefusedError) return error.message;
   if (!(error instanceof HostError)) return unexpectedLocation(error);

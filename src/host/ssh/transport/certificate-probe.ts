@@ -63,7 +63,10 @@ interface KexInitMessage {
   readonly constructor: new (lists: unknown) => KexInitMessage;
 }
 
-/** The public `algorithms` option rejects the names of certificate algorithms. */
+/**
+ * Adds certificate algorithms to the client's internal key exchange offer, because the public `algorithms` option
+ * rejects their names.
+ */
 function preferCertificates(client: ssh2.Client): void {
   const protocol = (client as unknown as { _protocol: { _offer: KexInitMessage } })._protocol;
   const { kex, serverHostKey, cs, sc } = protocol._offer.lists;

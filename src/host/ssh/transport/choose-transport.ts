@@ -1,6 +1,4 @@
-/**
- * @module All transports as one: each login uses the transport that it names.
- */
+/** @module Combines all transports into one that delegates each login to the transport that it selects. */
 
 import { mayStartPrograms } from "../../../platform/process/start.ts";
 import { findCertificateFile } from "../auth/private-key.ts";
@@ -28,7 +26,10 @@ export function createTransport(options: Ssh2TransportOptions = {}): Transport {
   };
 }
 
-/** A certificate can only be shown by one of them: also one that `ssh` would find beside the key. */
+/**
+ * Returns the transport for a login. The default is `ssh2`, or `openssh` if a certificate is configured or exists next
+ * to the key file, because only OpenSSH supports certificates.
+ */
 async function selectTransport({
   transport,
   privateKey,
@@ -50,7 +51,7 @@ async function selectTransport({
   return certificate === undefined ? "ssh2" : "openssh";
 }
 
-/** What belongs into settings of its own. */
+/** Rejects an address that is empty, is a URL, is in brackets, or includes a user name or port. */
 function checkAddress({ address, host }: Login): void {
   const refuse = (message: string, advice: string): never => {
     throw new HostError("login_settings", host, message, advice);

@@ -1,6 +1,6 @@
 /**
- * @module No more connections than this process may have files open: whoever needs one more waits until another host needs
- * its own no longer, and that is then ended.
+ * @module Keeps the number of connections within the process's open file limit. At the limit, a new connection waits
+ * until an idle connection to another host can be closed.
  */
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -9,29 +9,35 @@ import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Connection, Transport } from "./transport.ts";
 
-/** Files that are left for everything else: the program, its journal, keys, logs. */
+/** The file descriptors that are reserved for other uses, such as the program itself, the journal, keys and logs. */
 const reservedDescriptors = 40;
-/** What a connection takes: a socket and what is read for it, or processes with three pipes each. */
+/**
+ * The descriptors that a connection needs: a socket and a file read during login, or several processes with three pipes
+ * each.
+ */
 const [socketCost, processCost] = [2, 12];
-/** Milliseconds between looks for somebody who can do without. */
+/** The interval between checks for an idle connection. */
 const pollIntervalMs = 50;
-/** Milliseconds after which whoever waits goes on: those that have what it needs may wait for it. */
+/**
+ * The time after which a waiting connection proceeds anyway. This prevents a deadlock if the open connections depend on
+ * it.
+ */
 const maxWaitMs = 60_000;
 
-/** A holder of a connection. */
+/** A session whose connection can be closed to make room for another. */
 export interface ConnectionHolder {
   readonly login: Login;
-  /** Ends its connection, unless it is needed now. @returns whether it was ended */
+  /** Closes the connection if it is idle, and returns whether it did. */
   rest(): Promise<boolean>;
 }
 
 export interface ConnectionLimiter {
   readonly transport: Transport;
-  /** Whoever connects with the transport, from the one that may give up first to the last. */
+  /** Returns the sessions that use the transport, in the order in which their connections should be closed. */
   holders: () => Iterable<ConnectionHolder>;
 }
 
-/** Files that this process may have open; Infinity where that is not known. */
+/** Returns the process's soft limit on open files, or Infinity if it is unknown. */
 export function openFilesLimit(): number {
   try {
     const [, soft] = /^Max open files\s+(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8")) ?? [];
@@ -41,13 +47,13 @@ export function openFilesLimit(): number {
   }
 }
 
-/** @param limit see {@link openFilesLimit} */
+/** Wraps a transport so that its connections stay within `limit` file descriptors (see {@link openFilesLimit}). */
 export function createConnectionLimiter(transport: Transport, limit: number): ConnectionLimiter {
   let usedDescriptors = 0;
   const connected = new Set<Login>();
   const limiter: ConnectionLimiter = { transport: { connect }, holders: () => [] };
 
-  /** Ends one connection that nobody needs now. */
+  /** Closes one idle connection, if any exists. */
   async function closeIdleConnection(): Promise<void> {
     for (const holder of limiter.holders()) {
       if (connected.has(holder.login) && (await holder.rest())) return;
@@ -92,7 +98,7 @@ export function createConnectionLimiter(transport: Transport, limit: number): Co
   return limiter;
 }
 
-/** What no one foresaw still names its host. */
+/** Converts an unexpected error to a HostError, so that the message names the host. */
 function toHostError({ host }: Login, error: unknown): HostError {
   if (error instanceof HostError) return error;
   const message = `Failed to connect to ${host}: ${systemReason(error)}`;

@@ -1,6 +1,4 @@
-/**
- * @module The connection of a session: opened when first needed, reopened after it was lost, closed on demand.
- */
+/** @module Manages the connection of a session. It is opened on first use and reopened after it was lost. */
 import { needsDialogue } from "../auth/become-dialogue.ts";
 import { type HostError, TerminalRequiredError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
@@ -12,39 +10,48 @@ import { openFactShell } from "../shell/fact-shell.ts";
 import type { Transport } from "./transport.ts";
 
 export interface HostLink {
-  /** @throws HostError as `Transport.connect` */
+  /**
+   * Returns the channel pool, and connects if necessary.
+   * @throws HostError if the login fails
+   */
   channels(): Promise<ChannelPool>;
-  /** @throws HostError as {@link channels} and `openFactShell` */
+  /**
+   * Returns the fact shell, and opens it if necessary.
+   * @throws HostError if the login fails or the shell cannot be started
+   */
   facts(): Promise<FactShell>;
-  /** Whether shells on this host have a terminal. */
+  /** Returns whether shells on this host are opened with a terminal. */
   terminal(): boolean;
-  /** From now on they have. */
+  /** Requests a terminal for all shells that are opened from now on. */
   enableTerminal(): void;
-  /** Ends the connection and forgets what failed; whatever waits fails. The next call connects anew. */
+  /** Closes the connection, rejects pending requests and clears cached failures. The next call reconnects. */
   end(): Promise<void>;
 }
 
-/** Milliseconds for which what failed is not tried again: a plan asks about many steps, one after another. */
+/** How long a failure is cached. Without the cache, a plan would wait for an unreachable host again for each step. */
 const failureCacheMs = 30_000;
 
-/** One connection, standing or being made. */
+/** A connection that is open or being opened. */
 interface ActiveConnection {
   readonly channels: Promise<ChannelPool>;
   facts: Promise<FactShell> | undefined;
-  /** Gives up connecting. */
+  /** Aborts the connection attempt. */
   readonly stop: AbortController;
 }
 
 export interface LinkEvents {
-  /** A channel was opened. */
+  /** Called when a channel has been opened. */
   channel(): void;
-  /** A fact shell took requests and surely did not begin them. */
+  /** Called with requests that were sent to a fact shell but definitely did not start. */
   unstarted(requests: readonly FactRequest[]): void;
-  /** The host sends what nobody asked for: it is not to be asked again. */
+  /** Called when the host has sent too much data. No further requests may be sent to it. */
   flooded(error: HostError): void;
 }
 
-/** @param time that the host has for what is read in its fact shells */
+/**
+ * Creates a link that connects on first use.
+ * @param time the read budget for the link's fact shells
+ */
 export function createHostLink(
   login: Login,
   transport: Transport,

@@ -1,6 +1,4 @@
-/**
- * Names of hosts and users that are commands: whoever gives them, no shell gets to see them.
- */
+/** Checks that host and user names with shell syntax never reach a shell, regardless of where they are configured. */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,25 +11,28 @@ import { createSessionPool } from "../session-pool.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-names-"));
 const marker = join(directory, "ran");
-/** Creates the marker, in whatever shell; without blanks, which end a word of `ssh_config`. */
+/**
+ * A name that creates the marker file if a shell evaluates it. It contains no spaces, which would split an `ssh_config`
+ * argument.
+ */
 const evil = `x$(touch\${IFS}${marker})`;
 afterEach(() => rmSync(marker, { force: true }));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Proxy commands in which each token stands as a word of its own. */
+/** A proxy command that uses each name token as a separate word. */
 const command = "echo %h %r %n %k";
 
 type Changes = { readonly [K in keyof Login]?: Login[K] | undefined };
 
-/** The `ssh_config` file, settings of the login. */
+/** The test cases. Each consists of the content of `ssh_config` and the login settings. */
 const injectionCases: Readonly<Record<string, readonly [string, Changes]>> = {
   user: ["", { user: evil, proxyCommand: command }],
   address: ["", { address: evil, proxyCommand: command }],
-  "user for the file's command": [`ProxyCommand ${command}\n`, { user: evil }],
-  "address for the file's command": [`ProxyCommand ${command}\n`, { address: evil }],
-  "User of the file": [`User ${evil}\n`, { user: undefined, proxyCommand: command }],
-  "HostName of the file": [`HostName ${evil}\n`, { proxyCommand: command }],
-  "HostKeyAlias of the file": [`HostKeyAlias ${evil}\n`, { proxyCommand: command }],
+  "user with ProxyCommand in ssh_config": [`ProxyCommand ${command}\n`, { user: evil }],
+  "address with ProxyCommand in ssh_config": [`ProxyCommand ${command}\n`, { address: evil }],
+  "User in ssh_config": [`User ${evil}\n`, { user: undefined, proxyCommand: command }],
+  "HostName in ssh_config": [`HostName ${evil}\n`, { proxyCommand: command }],
+  "HostKeyAlias in ssh_config": [`HostKeyAlias ${evil}\n`, { proxyCommand: command }],
   "ProxyJump's user": [
     `Host gate\n  ProxyCommand ${command}\nHost t\n  ProxyJump ${evil.replaceAll("/", "_")}@gate\n`,
     {},
@@ -39,7 +40,10 @@ const injectionCases: Readonly<Record<string, readonly [string, Changes]>> = {
   "ProxyJump's host": [`ProxyJump ${evil.replaceAll("/", "_")}\nHost x*\n  ProxyCommand ${command}\n`, {}],
   "ProxyJump with a token": [`ProxyJump %r@gate\nHost gate\n  ProxyCommand ${command}\n`, { user: evil }],
   "proxy_jump's user": [`Host gate\n  ProxyCommand ${command}\n`, { proxyJump: `${evil}@gate` }],
-  "a second one's": [`Host gate\n  ProxyCommand ${command}\n`, { proxyJump: `gate,${evil}@gate2` }],
+  "user of the second jump host": [
+    `Host gate\n  ProxyCommand ${command}\n`,
+    { proxyJump: `gate,${evil}@gate2` },
+  ],
   "a bastion's user": [
     `Host gate\n  ProxyCommand ${command}\n`,
     { bastions: [{ address: "gate", user: evil }] },
@@ -53,8 +57,8 @@ const injectionCases: Readonly<Record<string, readonly [string, Changes]>> = {
   "an option as user": ["", { user: `-oProxyCommand=touch\${IFS}${marker}` }],
 };
 
-describe.each<TransportName>(["ssh2", "openssh"])("by %s", (transport) => {
-  it.each(Object.entries(injectionCases))("%s", async (_name, [config, changes]) => {
+describe.each<TransportName>(["ssh2", "openssh"])("the %s transport", (transport) => {
+  it.each(Object.entries(injectionCases))("rejects an unsafe name: %s", async (_name, [config, changes]) => {
     const sshConfigFile = join(directory, "config");
     writeFileSync(sshConfigFile, config);
     const settings = {

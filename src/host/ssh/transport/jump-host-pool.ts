@@ -1,20 +1,24 @@
 /**
- * @module Connections to jump hosts. All logins through one share its connection, which ends with the last of them.
+ * @module Shares one connection to each jump host among all logins that use it. The connection is closed when the last
+ * login releases it.
  */
 import { deferred, type RefCounted, retain } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { JumpPath } from "./jump-path.ts";
 import type { Ssh2Connection } from "./ssh2-connection.ts";
 
-/** A connection in use by whoever holds this. */
+/** A reference to a shared jump host connection, which keeps the connection open until it is released. */
 export interface JumpHostLease {
   readonly connection: Ssh2Connection;
-  /** May be called more than once. */
+  /** Releases the connection. It is safe to call more than once. */
   release(): void;
 }
 
 export interface JumpHostPool {
-  /** @throws HostError as the connecting function, or with code `closed` when the signal comes first */
+  /**
+   * Returns a lease on the connection to a jump host, and connects if necessary.
+   * @throws HostError if the login fails, or with code `closed` if the signal is aborted first
+   */
   acquire(jumpPath: JumpPath, signal: AbortSignal): Promise<JumpHostLease>;
 }
 
@@ -23,7 +27,10 @@ interface SharedConnection extends RefCounted {
   readonly stop: AbortController;
 }
 
-/** @param connect logs in on a jump host, by its own jump path */
+/**
+ * Creates an empty pool of jump host connections.
+ * @param connect logs in to a jump host along its own jump path
+ */
 export function createJumpHostPool(
   connect: (jumpPath: JumpPath, signal: AbortSignal) => Promise<Ssh2Connection>,
 ): JumpHostPool {
@@ -66,7 +73,7 @@ export function createJumpHostPool(
 interface AbortWatcher {
   /** Rejects with code `closed` when the signal is aborted. */
   readonly promise: Promise<never>;
-  /** Stops listening to the signal, which may outlive the promise by far. */
+  /** Removes the listener from the signal, which may live much longer than the promise. */
   forget(): void;
 }
 

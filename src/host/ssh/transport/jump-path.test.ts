@@ -20,7 +20,7 @@ function resolvePath(config: string, changes: Partial<Login> = {}): Promise<Jump
   );
 }
 
-/** `user@address:port` from the host back to the controller. */
+/** Returns `user@address:port` for each hop, from the target host back to the controller. */
 function listHops({ login, via }: JumpPath): string[] {
   const here = `${login.user}@${login.address}:${login.port}`;
   if (via === "network") return [here];
@@ -31,12 +31,12 @@ const previousHop = ({ via }: JumpPath): JumpPath => {
   return via.jumpHost;
 };
 
-describe("the way to a host", () => {
-  it("is straight without more", async () => {
+describe("resolveJumpPath", () => {
+  it("connects directly by default", async () => {
     expect(listHops(await resolvePath(""))).toEqual(["me@target:22"]);
   });
 
-  it("goes through jumps in their order, whoever names them", async () => {
+  it("keeps the order of jump hosts from proxy_jump, ProxyJump and bastions", async () => {
     const jumps = "a@one:2022,two,ssh://c@[2001:db8::1]:7";
     const wanted = ["me@target:22", "c@2001:db8::1:7", "me@two:22", "a@one:2022"];
     expect(listHops(await resolvePath("", { proxyJump: jumps }))).toEqual(wanted);
@@ -49,7 +49,7 @@ describe("the way to a host", () => {
     expect(listHops(await resolvePath("", { bastions }))).toEqual(wanted);
   });
 
-  it("looks each hop up, and what leads to the first", async () => {
+  it("applies ssh_config to each hop, including the route to the first jump host", async () => {
     const config =
       "Host target\n  ProxyJump one\nHost one\n  HostName 10.0.0.1\n  User x\n  ProxyJump two\nHost two\n  ProxyCommand nc %h %p\n";
     expect(listHops(await resolvePath(config))).toEqual([
@@ -60,7 +60,7 @@ describe("the way to a host", () => {
     ]);
   });
 
-  it("is what the login says, and not the file: also none", async () => {
+  it("prefers the login's proxy settings to ssh_config, including none", async () => {
     const config = "Host target\n  ProxyJump one\n";
     expect(listHops(await resolvePath(config, { proxyJump: "none" }))).toEqual(["me@target:22"]);
     expect(listHops(await resolvePath(config, { proxyJump: "two" }))).toEqual(["me@target:22", "me@two:22"]);
@@ -70,7 +70,7 @@ describe("the way to a host", () => {
     ]);
   });
 
-  it("that comes back to itself, or has no end, is an error with the chain", async () => {
+  it("rejects a circular or endless path and lists its hops", async () => {
     await expect(resolvePath("ProxyJump jump\n", { address: "jump" })).rejects.toMatchObject({
       code: "login_settings",
       message: "The jump hosts for jump form a loop: me@jump:22 via me@jump:22",
@@ -83,14 +83,14 @@ describe("the way to a host", () => {
     await expect(resolvePath("ProxyJump %h-x\n")).rejects.toMatchObject({ code: "login_settings" });
   });
 
-  it("refuses what is no jump", async () => {
+  it("rejects malformed jump hosts", async () => {
     for (const proxyJump of ["a,,b", "a:port", "[::1", ""]) {
       await expect(resolvePath("", { proxyJump })).rejects.toMatchObject({ code: "login_settings" });
     }
   });
 });
 
-describe("what a hop has of the login behind it", () => {
+describe("the login of a jump host", () => {
   const outer: Partial<Login> = {
     privateKey: "key",
     passphrase: "words",
@@ -102,7 +102,7 @@ describe("what a hop has of the login behind it", () => {
     knownHostsFile: "/known",
   };
 
-  it("is its key, and how host keys are checked; never its passwords or its host key", async () => {
+  it("inherits the private key and host key checking, but not passwords or the host key", async () => {
     const { login } = previousHop(await resolvePath("", { ...outer, proxyJump: "jump" }));
     expect(login).toMatchObject({
       privateKey: "key",
@@ -133,7 +133,7 @@ describe("what a hop has of the login behind it", () => {
     },
   );
 
-  it("comes from there, not from the hop after it", async () => {
+  it("inherits from the target host and not from the next jump host", async () => {
     const bastions = [
       { address: "one" },
       { address: "two", user: "x", privateKeyFile: "/two", password: "for two" },
@@ -143,7 +143,7 @@ describe("what a hop has of the login behind it", () => {
     expect([one.login.privateKeyFile, one.login.password]).toEqual([undefined, undefined]);
   });
 
-  it("gives way to what it says itself, and user and port to the file", async () => {
+  it("prefers its own settings, and takes the user and port from ssh_config", async () => {
     const bastions = [{ address: "jump", privateKeyFile: "/own", password: "own", hostKey: "SHA256:x" }];
     const { login } = previousHop(
       await resolvePath("Host jump\n  User filed\n  Port 9\n", { ...outer, bastions }),

@@ -1,6 +1,6 @@
 /**
- * @module A jump path: straight to the host, through a command's streams, or through other hosts, each looked up with its
- * own configuration.
+ * @module Resolves the route to a host: direct, through a proxy command, or through jump hosts that each have their own
+ * configuration.
  */
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import { loadEffectiveLogin } from "../config/effective-login.ts";
@@ -8,13 +8,15 @@ import { HostError } from "../host-error.ts";
 import { parseJumpHosts } from "../login/jump-hosts.ts";
 import type { Bastion, Login } from "../login/login.ts";
 
-/** How one host is reached. */
+/** The effective login of a host and the route by which the host is reached. */
 export interface JumpPath {
   readonly login: EffectiveLogin;
   readonly via: "network" | { readonly command: string } | { readonly jumpHost: JumpPath };
 }
 
-/** More jump hosts than anybody has; names that are made of tokens could go on without end. */
+/**
+ * The maximum number of hosts on a path. Jump host names that contain tokens could otherwise produce an endless path.
+ */
 const maxPathLength = 10;
 
 /**
@@ -26,8 +28,9 @@ export function resolveJumpPath(login: Login): Promise<JumpPath> {
 }
 
 /**
- * @param trail who leads here, the host itself first: `user@address:port` of each
- * @param declaringLogin who named the jump hosts before this one, and gives them what they do not say
+ * Resolves one host of a jump path and, recursively, the route to it.
+ * @param trail the `user@address:port` of each host that has been resolved so far, starting with the target
+ * @param declaringLogin the login that declared the preceding jump hosts, from which they inherit omitted settings
  */
 async function resolveHop(login: Login, trail: readonly string[], declaringLogin = login): Promise<JumpPath> {
   const reached = await loadEffectiveLogin(login);
@@ -44,7 +47,8 @@ async function resolveHop(login: Login, trail: readonly string[], declaringLogin
   const jumpHosts = listJumpHosts(reached);
   const last = jumpHosts.at(-1);
   if (last) {
-    // What leads to the last jump host was reported here; only where nothing was, the jump host's own configuration decides.
+    // The earlier entries of the list are the route to the last jump host. Its own configuration only decides the route
+    // if it is the sole entry.
     const before = jumpHosts.slice(0, -1);
     const jumpHost = jumpHostLogin(declaringLogin, last, before);
     return {
@@ -57,15 +61,18 @@ async function resolveHop(login: Login, trail: readonly string[], declaringLogin
   return { login: reached, via: isCommand ? { command: proxyCommand } : "network" };
 }
 
-/** The jump hosts that a login names, in their order. @throws HostError with code `login_settings` */
+/**
+ * Returns a login's jump hosts in order.
+ * @throws HostError with code `login_settings` if `proxyJump` is invalid
+ */
 export function listJumpHosts(login: Login): readonly Bastion[] {
   const { bastions, proxyJump } = login;
   return bastions && bastions.length > 0 ? bastions : parseJumpHosts(login, proxyJump);
 }
 
 /**
- * The login on a jump host. Its own settings say how it is reached, apart from the jump hosts before it.
- * @param before the jump hosts that lead to it, as far as they were named
+ * Builds the login for a jump host from its own settings and the settings that it inherits from `outer`.
+ * @param before the declared jump hosts that lead to this one
  */
 export function jumpHostLogin(outer: Login, jumpHost: Bastion, before: readonly Bastion[]): Login {
   const {

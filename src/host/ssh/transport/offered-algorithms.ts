@@ -1,6 +1,4 @@
-/**
- * @module What is offered to a host when keys are exchanged, and what is reported about what comes of it.
- */
+/** @module Builds the algorithm lists for the key exchange, and reports weak or incompatible algorithms. */
 import type ssh2 from "ssh2";
 import {
   type AlgorithmKind,
@@ -13,8 +11,9 @@ import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError } from "../host-error.ts";
 
 /**
- * @param keyTypes types of host keys to ask for first: a host then shows the key that we know
- * @throws HostError with code `login_settings` when a list leaves nothing
+ * Returns the login's allowed algorithms in the format of `ssh2`.
+ * @param keyTypes the host key types to prefer, so that the host presents a key that is already known
+ * @throws HostError with code `login_settings` if a list contains no supported algorithm
  */
 export function offeredAlgorithms(login: EffectiveLogin, keyTypes: readonly string[]): ssh2.Algorithms {
   const { algorithms, host } = login;
@@ -51,9 +50,9 @@ export interface NegotiatedAlgorithms {
 }
 
 /**
- * What is weaker than the defaults: what the login and the `ssh_config` files allow, and whatever is in use.
- * @param negotiated absent where another program does that
- * @returns whole sentences; what a file allows is one that names no host, since it is the same for many
+ * Returns warnings about weak algorithms that are allowed or in use. A warning about `ssh_config` omits the host name,
+ * because it usually applies to many hosts.
+ * @param negotiated the result of the key exchange, which is unavailable with the `openssh` transport
  */
 export function weakAlgorithmWarnings(
   login: EffectiveLogin,
@@ -96,7 +95,7 @@ export function weakAlgorithmWarnings(
     );
 }
 
-/** What `ssh2` calls each list when it finds nothing in common, and in what it reports of both sides. */
+/** The patterns that identify each category of algorithms in the error messages and debug output of `ssh2`. */
 const mismatchPatterns: readonly (readonly [error: RegExp, debug: RegExp, kind: AlgorithmKind])[] = [
   [/key exchange algorithm/, /KEX method/, "kexAlgorithms"],
   [/host key format/, /Host key format/, "hostKeyAlgorithms"],
@@ -105,9 +104,9 @@ const mismatchPatterns: readonly (readonly [error: RegExp, debug: RegExp, kind: 
 ];
 
 /**
- * The error of a host that has nothing in common with us.
- * @param error of `ssh2`
- * @param reported what it reported before, line by line
+ * Returns the error for a host that supports none of the allowed algorithms, or undefined if `error` has another cause.
+ * @param error the error from `ssh2`
+ * @param reported the debug lines from `ssh2` that list the host's algorithms
  */
 export function algorithmMismatchError(
   login: EffectiveLogin,

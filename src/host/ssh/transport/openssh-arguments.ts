@@ -1,22 +1,23 @@
 /**
- * @module The arguments of the system's `ssh`: the settings of the login itself. Everything else is left to `ssh` and its
- * configuration files. Arguments never have secrets.
+ * @module Converts a login's explicit settings to arguments for the system's `ssh`, which takes all other settings from
+ * its configuration files. The arguments never contain secrets.
  */
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import type { HostKeyChecking, Login } from "../login/login.ts";
 import { expandHome } from "../login/resolve-login.ts";
 
-/** What was made for one `ssh`. */
+/** The temporary agent and host key options that were prepared for one `ssh` process. */
 export interface PreparedCredentials {
-  /** The socket of the agent that holds the key which the login gives as text. */
+  /** The socket of the private agent that holds the login's `private_key`. */
   readonly agentSocket: string | undefined;
-  /** Options that let only the key pass which the login names. */
+  /** The options that restrict `ssh` to the login's `host_key`. */
   readonly hostKey: readonly string[] | undefined;
 }
 
 /**
- * @param login as the user set it
- * @param effective the same with what the configuration files say: for time limits, which we keep ourselves too
+ * Returns the `ssh` arguments for a login.
+ * @param login the login as the user configured it
+ * @param effective the login with `ssh_config` applied, for values such as timeouts that Conn3x also enforces itself
  */
 export function opensshArguments(
   login: Login,
@@ -26,7 +27,7 @@ export function opensshArguments(
   const isSet = (name: keyof Login): boolean => login[name] !== undefined && !login.defaulted?.includes(name);
   const option = (name: string, value: string | number): string[] => ["-o", `${name}=${value}`];
   const ownAgent = prepared.agentSocket;
-  // `path` escapes tokens such as %h, so they are expanded first.
+  // `quoteConfigPath` escapes tokens such as %h, so they are expanded first.
   const namedFile = login.knownHostsFile?.includes("%") ? effective.knownHostsFiles[0] : login.knownHostsFile;
   const configuredFile = isSet("knownHostsFile") ? namedFile : undefined;
   const hostKeyChecking = prepared.hostKey === undefined ? effective.hostKeyChecking : "strict";
@@ -42,13 +43,14 @@ export function opensshArguments(
       (knownHostsFile === undefined ? [] : option("UserKnownHostsFile", quoteConfigPath(knownHostsFile)))),
     ...(isSet("port") ? ["-p", String(login.port)] : []),
     ...(isSet("user") ? ["-l", login.user] : []),
-    // A weaker value from ssh_config is left to ssh, which also evaluates the blocks that `reached` omits, such as Match exec.
+    // A weaker value from ssh_config is left to ssh, which also evaluates the blocks that Conn3x ignores, such as Match
+    // exec.
     ...(isSet("hostKeyChecking") || hostKeyChecking === "strict"
       ? option("StrictHostKeyChecking", strictHostKeyCheckingValues[hostKeyChecking])
       : []),
     ...algorithmOptions(login, option),
     ...option("ConnectTimeout", Math.max(1, Math.ceil(effective.connectTimeout))),
-    // Attempts are made one by one here.
+    // The transport implements retries itself.
     ...option("ConnectionAttempts", 1),
     ...option("ServerAliveInterval", Math.ceil(effective.keepalive)),
     ...option("ServerAliveCountMax", effective.keepaliveCount),
@@ -83,7 +85,7 @@ function identityOptions(
   ];
 }
 
-/** Options for the algorithms that the login itself names. */
+/** Returns the `ssh` options for the algorithm settings of a login. */
 function algorithmOptions(
   login: Login,
   option: (name: string, value: string | number) => string[],
@@ -105,5 +107,5 @@ const strictHostKeyCheckingValues: Readonly<Record<HostKeyChecking, string>> = {
   off: "no",
 };
 
-/** A path in a configuration value: in quotes, with its percent signs doubled. */
+/** Quotes a path for an `ssh` option, and escapes its percent signs. */
 const quoteConfigPath = (name: string): string => `"${expandHome(name).replaceAll("%", "%%")}"`;

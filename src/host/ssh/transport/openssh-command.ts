@@ -1,6 +1,6 @@
 /**
- * @module The jump path of the system's `ssh`: the arguments of each `ssh` on it. Every host of it has a small
- * program of its own, which the next one runs as its ProxyCommand, so that it can have settings of its own.
+ * @module Builds the `ssh` invocations for a host and its jump hosts. Each jump host has a small wrapper script that
+ * the next hop runs as its ProxyCommand, so that every hop can have its own settings.
  */
 import { join } from "node:path";
 import { writeFile } from "../../../platform/files/write.ts";
@@ -16,27 +16,28 @@ import { askpassEnvironment, hasAskpassSecret, writeAskpass, writeProxyShell } f
 import type { AgentLease, PrivateAgentPool } from "./private-agent.ts";
 
 export interface OpensshCommand {
-  /** For the `ssh` that goes to the host itself, the address apart. */
+  /** The arguments of the `ssh` process for the target host, excluding the address. */
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
-  /** Ends what was started for it. */
+  /** Releases the private agents that the command uses. */
   release(): void;
 }
 
-/** Written by a host's program when its `ssh` fails. */
+/** The prefix of the line that a jump host's wrapper script prints if its `ssh` fails. */
 export const jumpHostFailurePrefix = "conn3x: on the way: ";
 
-/** What jump paths are made with. */
+/** The services that are needed to prepare an `ssh` command. */
 export interface CommandDependencies {
   readonly agents: PrivateAgentPool;
   readonly passphrases: PassphraseProvider | undefined;
-  /** Called for each jump host, and for the host itself, that is allowed weak algorithms. */
+  /** Called for each host on the path for which weak algorithms are allowed. */
   warn?(text: string): void;
 }
 
 /**
- * @param directory private; what is written there is no secret
- * @throws HostError with code `login_settings`
+ * Prepares the arguments, environment and helper scripts for running `ssh`.
+ * @param directory a private directory for the helper files, which contain no secrets
+ * @throws HostError with code `login_settings` if a setting is invalid
  */
 export async function prepareOpensshCommand(
   login: Login,
@@ -102,11 +103,14 @@ export async function prepareOpensshCommand(
   }
 }
 
-/** The passphrase of a key that an agent of ours holds was asked for before. */
+/**
+ * Checks whether `ssh` must be allowed to prompt for a secret. An inline `private_key` needs no prompt, because the
+ * private agent has already decrypted it.
+ */
 const needsAskpass = ({ password, passphrase, privateKey }: Login): boolean =>
   password !== undefined || (passphrase !== undefined && privateKey === undefined);
 
-/** Called with the address and the port that the next host is reached at from this one. */
+/** Returns the wrapper script for a jump host. The script's arguments are the address and port of the next host. */
 function jumpHostProgram({ address }: Login, index: number, args: readonly string[]): string {
   const fixed = ["ControlMaster=no", "ControlPath=none", "ForwardAgent=no", "PermitLocalCommand=no"];
   const options = [...fixed, "RemoteCommand=none"].flatMap((option) => ["-o", option]);
@@ -120,10 +124,10 @@ function jumpHostProgram({ address }: Login, index: number, args: readonly strin
   ].join("\n");
 }
 
-/** The name under which a key that the login names is looked up. */
+/** The HostKeyAlias under which `ssh` looks up a pinned host key. */
 const pinnedHostAlias = "conn3x-host";
 
-/** Options that let no other key pass than the one that the login names, if it names one. */
+/** Returns the `ssh` options that accept only the login's `host_key`, or undefined if it is not set. */
 async function hostKeyOptions(
   { hostKey, host }: Login,
   directory: string,

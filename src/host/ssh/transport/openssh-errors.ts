@@ -1,33 +1,33 @@
-/**
- * @module Errors for the messages of the system's `ssh` when it ends without a connection.
- */
+/** @module Translates the error output of a failed `ssh` connection attempt into a HostError. */
 
 import { HostError, type HostErrorCode } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { jumpHostFailurePrefix } from "./openssh-command.ts";
 
-/** What kept a connection from being made, where another attempt may make it. */
+/**
+ * Returns the type of a transient connection failure in the output of `ssh`, or undefined if a retry would not help.
+ */
 export function classifyTransientFailure(stderr: string): "dropped" | "refused" | undefined {
   const jumpHost = findFailedJumpHost(stderr);
-  // What comes after is reported of a connection that ended with that of the jump host.
+  // Any output after a jump host's failure only describes the consequences of that failure.
   const cause = jumpHost === undefined ? stderr : jumpHostOutput(jumpHost, stderr);
   if (isRefused(cause)) return "refused";
   return isDroppedEarly(cause) ? "dropped" : undefined;
 }
 
-/** Whether a busy sshd may have dropped the connection before anything was reported. */
+/** Checks whether the connection was dropped before the key exchange, as an overloaded sshd does. */
 function isDroppedEarly(stderr: string): boolean {
   return /kex_exchange_identification|Connection reset by .* port|: Connection reset by peer/.test(stderr);
 }
 
-/** Whether there was no connection at all, for a reason that may pass. */
+/** Checks whether the TCP connection failed for a reason that may be temporary. */
 function isRefused(stderr: string): boolean {
   return /Connection refused|No route to host|Network is unreachable|Temporary failure in name resolution|open failed: connect failed/.test(
     stderr,
   );
 }
 
-/** @param stderr the last of its standard error */
+/** Returns the error for a failed connection attempt, based on the end of the standard error of `ssh`. */
 export function opensshError(login: Login, stderr: string): HostError {
   const jumpHost = findFailedJumpHost(stderr);
   if (jumpHost !== undefined) return jumpHostError(login, jumpHost, stderr);
@@ -45,7 +45,7 @@ export function opensshError(login: Login, stderr: string): HostError {
   );
 }
 
-/** The first jump host whose `ssh` failed: those that came through it failed with it. */
+/** Returns the first jump host whose `ssh` failed. Failures of later hops are a consequence of that one. */
 const findFailedJumpHost = (stderr: string): string | undefined =>
   stderr
     .split("\n")
@@ -53,7 +53,7 @@ const findFailedJumpHost = (stderr: string): string | undefined =>
     ?.slice(jumpHostFailurePrefix.length)
     .trim();
 
-/** What was reported before the jump host gave up is about the jump host. */
+/** Returns the output that precedes a jump host's failure line, which describes that jump host. */
 const jumpHostOutput = (jumpHost: string, stderr: string): string =>
   stderr.split(`${jumpHostFailurePrefix}${jumpHost}`)[0]!;
 
@@ -68,7 +68,10 @@ function jumpHostError(login: Login, jumpHost: string, stderr: string): HostErro
   );
 }
 
-/** The error where `ssh` takes a new host key and cannot record it: the next run would take any. */
+/**
+ * Returns an error if `ssh` accepted a new host key but could not record it, because the next run would then accept any
+ * key.
+ */
 export function checkKeyRecorded(login: Login, stderr: string): HostError | undefined {
   const file = /^Failed to add the host to the list of known hosts \((.*)\)\./m.exec(stderr)?.[1];
   if (file === undefined) return undefined;
@@ -79,7 +82,7 @@ export function checkKeyRecorded(login: Login, stderr: string): HostError | unde
 interface FailureKind {
   readonly code: HostErrorCode;
   readonly message: (login: Login) => string;
-  /** Whether all that it reported is worth showing. */
+  /** Whether the last lines of the output are included in the error's advice. */
   readonly detail?: true;
 }
 
@@ -106,7 +109,7 @@ function classifyFailure(login: Login, stderr: string): FailureKind {
   if (/Bad configuration option|bad configuration options|Could not create directory/.test(stderr)) {
     return { code: "login_settings", message: ({ host }) => `ssh rejected the settings for ${host}` };
   }
-  // What ssh calls the other end of a command's streams.
+  // ssh uses this name for the peer of a proxy command.
   if (/UNKNOWN port 65535/.test(stderr)) {
     return {
       code: "unreachable",
@@ -114,7 +117,7 @@ function classifyFailure(login: Login, stderr: string): FailureKind {
       detail: true,
     };
   }
-  // What was closed before anything was reported has another line before it.
+  // A connection that was closed before the key exchange also produces a kex_exchange_identification line.
   if (/Connection closed by .* port/.test(stderr) && !isDroppedEarly(stderr)) {
     return {
       code: "unreachable",

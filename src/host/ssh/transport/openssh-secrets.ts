@@ -1,6 +1,6 @@
 /**
- * @module How the system's `ssh` gets passwords and passphrases: it asks a program (ssh(1), SSH_ASKPASS), which answers from
- * its environment. So they are in no argument and in no file.
+ * @module Passes passwords and passphrases to the system's `ssh` through an askpass program that reads them from its
+ * environment (ssh(1), SSH_ASKPASS). The secrets never appear in arguments or files.
  */
 
 import { writeFile } from "../../../platform/files/write.ts";
@@ -10,16 +10,21 @@ import askpassScript from "./askpass.sh";
 
 type Secrets = Pick<Login, "password" | "passphrase">;
 
-/** Whether `ssh` may have to ask for something that is there to be answered. */
+/** Checks whether a login has a password or passphrase for the askpass program to provide. */
 export const hasAskpassSecret = ({ password, passphrase }: Secrets): boolean =>
   password !== undefined || passphrase !== undefined;
 
 const askpass = `#!/bin/sh\n${askpassScript}\n`;
 
-/** @param path in a private directory, beside which marks are made */
+/**
+ * Writes the askpass program. `path` must be in a private directory, because the program records its attempts there.
+ */
 export const writeAskpass = (path: string): Promise<void> => writeFile(path, askpass, { mode: 0o700 });
 
-/** @param logins the host's own, then those of the jump hosts; `CONN3X_HOP` says whose answers are meant */
+/**
+ * Returns the environment variables that make `ssh` use the askpass program.
+ * @param logins the secrets of the target host and then of its jump hosts. `CONN3X_HOP` is an index into this list.
+ */
 export function askpassEnvironment(program: string, logins: readonly Secrets[]): NodeJS.ProcessEnv {
   const variables = logins.flatMap(({ password, passphrase }, index) => [
     [`CONN3X_PASSWORD_${index}`, password ?? ""],

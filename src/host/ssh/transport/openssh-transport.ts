@@ -1,6 +1,7 @@
 /**
- * @module Hosts reached with the system's `ssh`: one process holds the connection, each channel is another one that goes
- * through its control socket (ssh_config(5), ControlPath). For certificates, hardware keys, GSSAPI.
+ * @module A transport that uses the system's `ssh`, which supports certificates, hardware keys and GSSAPI. A master
+ * process holds the connection, and each channel is another process that uses its control socket (ssh_config(5),
+ * ControlPath).
  */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { join } from "node:path";
@@ -23,11 +24,11 @@ import { canRetry, retryDelay, withAttemptCount } from "./retries.ts";
 import type { ChannelEvents, Connection, LoginWarning, Transport } from "./transport.ts";
 import { ChannelRefusedError } from "./transport.ts";
 
-/** Milliseconds that a process has to end by itself. */
+/** How long the master process may take to exit before it is killed. */
 const exitTimeoutMs = 1000;
-/** Milliseconds after which a channel without a word counts as open: `ssh` does not report that. */
+/** The time after which a channel without output is assumed to be open, because `ssh` does not report that event. */
 const assumeOpenAfterMs = 500;
-/** Milliseconds in which the end of the connection follows that of its channels. */
+/** The maximum expected delay between the end of a lost connection's channels and the exit of its master process. */
 const masterExitGraceMs = 500;
 
 export function createOpensshTransport(
@@ -47,7 +48,7 @@ export function createOpensshTransport(
   return {
     async connect(login, signal) {
       const effective = await loadEffectiveLogin(login);
-      // A person takes the time that it takes.
+      // The passphrase prompt comes first, so that it does not count against the connect timeout.
       await options.passphrases?.(effective);
       const leave = await handshakes.acquire();
       try {
@@ -71,7 +72,9 @@ export function createOpensshTransport(
   };
 }
 
-/** @returns the connection, or what `ssh` reported when it ended without one */
+/**
+ * Starts the master process. Returns the connection, or the standard error of `ssh` if it exited without connecting.
+ */
 async function startMaster(
   login: Login,
   effective: EffectiveLogin,
@@ -107,7 +110,7 @@ async function startMaster(
     if (signal.aborted) abort();
     master.on("error", (error) => outcome.reject(sshStartError(login, error)));
     master.on("close", () => outcome.resolve(false));
-    // LocalCommand runs when the login has succeeded and the socket is there.
+    // LocalCommand runs after the login has succeeded and the control socket exists.
     master.stdout.on("data", () => outcome.resolve(true));
     try {
       if (await outcome.promise) {
@@ -131,7 +134,9 @@ async function startMaster(
   }
 }
 
-/** What it has started, such as a proxy command that takes no notice of its end, may hold its streams. */
+/**
+ * Closes the master process's streams, which a child such as a proxy command may keep open after the master has exited.
+ */
 function destroyStreams(master: ChildProcessWithoutNullStreams): void {
   for (const stream of [master.stdin, master.stdout, master.stderr]) stream.destroy();
 }
@@ -154,13 +159,13 @@ function masterArguments(login: Login, common: readonly string[], socket: string
   ];
 }
 
-/** The process that holds the connection. */
+/** The `ssh` master process that holds a connection. */
 interface MasterProcess {
   readonly master: ChildProcessWithoutNullStreams;
   readonly socket: string;
-  /** Ends and removes what was made for it. */
+  /** Releases the private agents and removes the temporary directory. */
   leave(): Promise<void>;
-  /** The last of its standard error. */
+  /** Returns the end of the process's standard error. */
   reported(): string;
 }
 
@@ -202,7 +207,7 @@ function opensshConnection(
       if (dead || ending) throw endError();
       const line = terminal ? `stty raw -echo; ${command}` : command;
       const own = ["-F", "none", "-o", "ControlMaster=no", "-o", `ControlPath=${socket}`];
-      // Without the socket it must not connect by itself.
+      // If the control socket is missing, ssh must fail instead of opening a new connection.
       const alone = ["-o", "ProxyCommand=exit 1", "-o", "BatchMode=yes", "-o", "LogLevel=ERROR"];
       const tty = terminal ? "-tt" : "-T";
       const child = startProgram("ssh", [...own, ...alone, tty, "--", effective.address, line], {
@@ -225,7 +230,7 @@ function opensshConnection(
   };
 }
 
-/** Events of a channel before it is known to be open are kept until then. */
+/** Waits until a channel is known to be open, and buffers its events until then. */
 async function waitForChannel(
   child: ChildProcessWithoutNullStreams,
   events: ChannelEvents,

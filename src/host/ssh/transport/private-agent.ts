@@ -1,5 +1,6 @@
 /**
- * @module Keys that are given as text, for the system's `ssh`: each is held by a private agent, so that it is in no file.
+ * @module Provides inline private keys to the system's `ssh` through dedicated ssh-agent processes, so that the keys
+ * are never written to disk.
  */
 import type { ChildProcessByStdio } from "node:child_process";
 import { join } from "node:path";
@@ -13,22 +14,22 @@ import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { askpassEnvironment, writeAskpass } from "./openssh-secrets.ts";
 
-/** An agent in use by whoever holds this. */
+/** A reference to a private ssh-agent, which keeps the agent running until it is released. */
 export interface AgentLease {
   readonly socket: string;
-  /** May be called more than once. */
+  /** Releases the agent. It is safe to call more than once. */
   release(): void;
 }
 
 export interface PrivateAgentPool {
   /**
-   * An agent that holds the login's `privateKey` and nothing else.
-   * @throws HostError with code `login_settings` when the key or its passphrase cannot be used
+   * Returns a lease on an agent that holds only the login's `privateKey`.
+   * @throws HostError with code `login_settings` if the key or its passphrase is unusable
    */
   acquire(login: Login): Promise<AgentLease>;
 }
 
-/** Milliseconds for an agent to be there. */
+/** The timeout for starting ssh-agent. */
 const startTimeoutMs = 5000;
 
 interface SharedAgent extends RefCounted {
@@ -64,7 +65,7 @@ export function createPrivateAgentPool(): PrivateAgentPool {
 async function startAgent(login: Login): Promise<RunningAgent> {
   const { path: directory, remove } = await makeShortDirectory();
   const socket = join(directory, "s");
-  // The agent ends by itself some seconds after the command does: also when this process is killed.
+  // The agent exits a few seconds after its command does, so it is cleaned up even if Conn3x is killed.
   const command = startProgram("ssh-agent", ["-a", socket, "sh", "-c", "echo $SSH_AGENT_PID; exec cat"], {
     stdio: ["pipe", "pipe", "ignore"],
   });
@@ -88,11 +89,11 @@ function endProcess(pid: number): void {
   try {
     process.kill(pid);
   } catch {
-    // It has ended.
+    // The process has already exited.
   }
 }
 
-/** @returns the agent's process, which makes its socket before it runs the command */
+/** Waits for ssh-agent to run its command, by which time the socket exists, and returns the agent's process ID. */
 function waitForAgent(login: Login, command: ChildProcessByStdio<Writable, Readable, null>): Promise<number> {
   return new Promise((resolve, reject) => {
     const fail = (why: string): void => {
@@ -127,13 +128,13 @@ async function addKey(login: Login, socket: string, directory: string): Promise<
     SSH_AUTH_SOCK: socket,
   });
   if (reported === undefined) return;
-  // It says better what is wrong with the key.
+  // Parsing the key here throws a more specific error for most problems.
   await loadConfiguredKey(login);
   const message = `The key in private_key cannot be used: ${reported}`;
   throw new HostError("login_settings", login.host, message, "The key must be in OpenSSH or PEM format.");
 }
 
-/** @returns undefined when the program did what it was to do, else what it reported */
+/** Runs a program with `text` as its input. Returns undefined on success, and the error output otherwise. */
 function runWithInput(
   program: string,
   args: readonly string[],

@@ -1,6 +1,4 @@
-/**
- * @module A process of this machine as a channel: its three streams and its end.
- */
+/** @module Adapts the streams and exit status of a local process to the Channel interface. */
 import type { ChildProcess, ChildProcessWithoutNullStreams } from "node:child_process";
 import { constants } from "node:os";
 import { systemErrorAdvice, systemReason } from "../../../diagnostics/system-error.ts";
@@ -8,20 +6,20 @@ import { HostError } from "../host-error.ts";
 import type { Channel, ChannelEvents } from "./transport.ts";
 
 export interface ProcessChannel extends Channel {
-  /** Reports `closed` now, unless that was reported: the process that the channel depends on has ended. */
+  /** Closes the channel with an error because its connection has ended. `closed` is reported at most once. */
   lose(why: HostError): void;
 }
 
 /**
- * Waits until a process has been started.
- * @param host the label of whose process it is
- * @param program in words: `the program ssh`
- * @throws HostError with code `login_settings` when it cannot be
+ * Waits until a process has been spawned.
+ * @param host the name of the host for the error
+ * @param program the description of the program in the error, such as `The ssh program`
+ * @throws HostError with code `login_settings` if the process cannot be started
  */
 export function waitForSpawn(child: ChildProcess, host: string, program: string): Promise<void> {
   return new Promise((resolve, reject) => {
     child.once("spawn", resolve);
-    // The listener stays: a signal that cannot be sent is reported by this event as well.
+    // The listener remains registered, because a failure to send a signal also emits this event.
     child.on("error", (error) =>
       reject(
         new HostError(
@@ -36,8 +34,10 @@ export function waitForSpawn(child: ChildProcess, host: string, program: string)
 }
 
 /**
- * @param child has been started, and nothing of it was read
- * @param whyLost asked when the process has ended: whether its end means that a connection was lost
+ * Wraps a process as a channel.
+ * @param child a spawned process whose output has not been read yet
+ * @param whyLost called with the exit status. It returns an error if the process exited because the connection was
+ *   lost.
  */
 export function createProcessChannel(
   child: ChildProcessWithoutNullStreams,
@@ -55,7 +55,7 @@ export function createProcessChannel(
     child[stream].on("data", (chunk: Buffer) => {
       if (open) events[stream](chunk);
     });
-    // Its end is reported as that of the process.
+    // Stream errors are ignored, because the process's exit reports the failure.
     child[stream].on("error", () => {});
   }
   child.stdin.on("error", () => {});

@@ -1,22 +1,20 @@
-/**
- * @module A command on this machine whose standard streams are the connection to a host (ssh_config(5), ProxyCommand).
- */
+/** @module Runs a local command whose standard streams carry the connection to a host (ssh_config(5), ProxyCommand). */
 
 import { Duplex } from "node:stream";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { tailAtWordBoundary } from "../host-error.ts";
 
-/** Characters of the command's complaints that are kept for messages. */
+/** The number of characters of the command's standard error that are kept for messages. */
 const maxStderrLength = 500;
 
 export interface CommandStream {
   readonly stream: Duplex;
-  /** How the command ended and what it wrote to its standard error, once it has. */
+  /** Returns the command's exit reason and standard error, or undefined while it is running. */
   complaint(): string | undefined;
 }
 
-/** Starts the command; it is ended with its stream, by SIGHUP as `ssh` does. */
+/** Starts a proxy command. Destroying the stream sends SIGHUP to the command, as `ssh` does. */
 export function startProxyCommand(command: string): CommandStream {
   const child = startProgram(process.env.SHELL || "/bin/sh", ["-c", `exec ${command}`], { stdio: "pipe" });
   let stderr = "";
@@ -30,13 +28,13 @@ export function startProxyCommand(command: string): CommandStream {
     final: (done) => child.stdin.end(() => done()),
     destroy(error, done) {
       child.kill("SIGHUP");
-      // What it has started, or itself where it takes no notice, finds its streams closed, and is not waited for.
+      // The command may ignore the signal or leave children behind, so its streams are closed and it is not awaited.
       for (const one of [child.stdin, child.stdout, child.stderr]) one.destroy();
       child.unref();
       done(error);
     },
   });
-  // Their end is reported as that of the command.
+  // Stream errors are ignored, because the command's exit reports the failure.
   for (const one of [child.stdin, child.stdout, child.stderr]) one.on("error", () => {});
   child.stdout.on("data", (chunk: Buffer) => {
     if (!stream.push(chunk)) child.stdout.pause();

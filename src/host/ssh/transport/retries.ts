@@ -1,13 +1,11 @@
-/**
- * @module Repeated connection attempts: after which errors, how often, and with which pauses.
- */
+/** @module Decides whether a failed connection attempt is retried, and after which delay. */
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 
-/** Milliseconds, more or less; the last one stands for all that follow. */
+/** The base delay before each retry. The last value applies to all further retries. */
 const backoffMs = [200, 400, 800, 1600, 3200];
 
-/** What the system says of a host that may be there in a moment. */
+/** The system error codes that may indicate a temporary failure. */
 const transientErrorCodes = [
   "ECONNREFUSED",
   "EHOSTUNREACH",
@@ -17,19 +15,21 @@ const transientErrorCodes = [
   "ETIMEDOUT",
 ];
 
-/** RFC 4254, 5.1: SSH_OPEN_CONNECT_FAILED, which is what a jump host answers. */
+/** SSH_OPEN_CONNECT_FAILED (RFC 4254, 5.1), which a jump host returns if it cannot reach the target. */
 const connectFailed = 2;
 
-/** Milliseconds before another attempt: not the same for all hosts of a fleet. @param attempts made so far */
+/**
+ * Returns the delay in milliseconds after `attempts` failed attempts. Random jitter keeps many hosts from retrying at
+ * the same moment.
+ */
 export const retryDelay = (attempts: number): number =>
   (backoffMs[attempts - 1] ?? backoffMs.at(-1)!) * (0.75 + Math.random() / 2);
 
 /**
- * Whether there is to be another attempt. Unless the login says how many, a host that refuses is not asked again: most
- * often nothing listens there.
- *
- * @param failure `dropped` when the connection was closed before anything was reported, `refused` when there was none
- * @param attempts made so far
+ * Checks whether another connection attempt is allowed. Unless the login sets `retries`, a refused connection is not
+ * retried, because it usually means that no server is listening.
+ * @param failure `dropped` if the connection was closed before the key exchange, `refused` if it was never established
+ * @param attempts the number of attempts so far
  */
 export function canRetry(
   { retries }: Pick<Login, "retries">,
@@ -39,7 +39,7 @@ export function canRetry(
   return retries === undefined ? failure === "dropped" : attempts <= retries;
 }
 
-/** Whether there was no connection at all, for a reason that may pass. */
+/** Checks whether the TCP connection failed for a reason that may be temporary. */
 export function wasRefused(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const { code, reason } = error as { code?: unknown; reason?: unknown };
@@ -47,7 +47,7 @@ export function wasRefused(error: unknown): boolean {
   return reason === connectFailed || wasRefused(error.cause);
 }
 
-/** The error of the last attempt, which says how many there were. */
+/** Adds the number of attempts to an error's message if more than one was made. */
 export function withAttemptCount(error: HostError, attempts: number): HostError {
   if (attempts < 2) return error;
   const { code, host, message, advice } = error;

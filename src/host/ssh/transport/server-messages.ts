@@ -5,20 +5,25 @@
 import type { Duplex } from "node:stream";
 import type { Client } from "ssh2";
 
-/** Called as it comes, before `ssh2` acts on it. */
+/** The callbacks for server messages. Each is called before `ssh2` handles the message. */
 export interface ServerMessageEvents {
-  /** A text for people. */
+  /** Called with a human-readable message from the server. */
   message(text: string): void;
-  /** The answer to an offer: what else the host takes, and whether the offer was good for a part (RFC 4252, 5.1). */
+  /**
+   * Called for an authentication failure, with the methods that can continue and whether the offer was a partial
+   * success (RFC 4252, 5.1).
+   */
   authFailure(methods: readonly string[], partial: boolean): void;
-  /** The host wants another password. */
+  /** Called when the host requires a password change. */
   wantsNewPassword(): void;
 }
 
-/** Characters that are taken of lines before SSH. */
+/** The maximum number of characters that are captured before the SSH version line. */
 const maxGreetingLength = 1000;
 
-/** Lines that are no SSH: RFC 4253, 4.2 allows them before it, and sshd says there why it takes nobody. */
+/**
+ * Captures the lines before the SSH version line (RFC 4253, 4.2), in which sshd explains why it rejects connections.
+ */
 export function captureGreeting(stream: Duplex, reported: (text: string) => void): void {
   let greeting = "";
   const take = (chunk: Buffer): void => {
@@ -33,7 +38,7 @@ export function captureGreeting(stream: Duplex, reported: (text: string) => void
     if (text.trim() !== "") reported(Buffer.from(text, "latin1").toString("utf8"));
     greeting = "";
   };
-  // In front of the listeners that report what the end means.
+  // These listeners must run before those that turn the end of the stream into an error.
   stream.on("data", take).prependListener("end", end).prependListener("close", end);
 }
 
@@ -43,10 +48,9 @@ const protocolHandlers = (client: Client): Record<string, Handler> | undefined =
   (client as unknown as { _protocol?: { _handlers?: Record<string, Handler> } })._protocol?._handlers;
 
 /**
- * `ssh2` has OpenSSH's sshd sign with every host key that it announces, and verifies each: for `UpdateHostKeys`, which nothing
- * here does. It refuses a request that it does not know.
- *
- * @param client has begun to connect
+ * Makes `ssh2` ignore the host keys that sshd announces. `ssh2` would request and verify a signature for each key,
+ * which is only useful for `UpdateHostKeys`. Clearing the name of the request makes `ssh2` reject it as unknown.
+ * @param client a client on which `connect` has been called
  */
 export function ignoreAnnouncedKeys(client: Client): void {
   const handlers = protocolHandlers(client);
@@ -55,7 +59,10 @@ export function ignoreAnnouncedKeys(client: Client): void {
     handlers!.GLOBAL_REQUEST = (protocol, _name, wantsReply) => handle(protocol, "", wantsReply);
 }
 
-/** Listens to messages of the protocol. @param client has begun to connect */
+/**
+ * Intercepts the protocol messages that explain a failed login.
+ * @param client a client on which `connect` has been called
+ */
 export function captureServerMessages(client: Client, events: ServerMessageEvents): void {
   const handlers = protocolHandlers(client);
   if (handlers === undefined) return;
@@ -75,7 +82,7 @@ export function captureServerMessages(client: Client, events: ServerMessageEvent
     events.authFailure(Array.isArray(methods) ? methods.map(String) : [], partial === true),
   );
   intercept("USERAUTH_INFO_REQUEST", (name, instructions, prompts) => {
-    // With questions they are for who answers.
+    // Requests with prompts are reported by the keyboard-interactive handler.
     if (Array.isArray(prompts) && prompts.length > 0) return;
     record(name);
     record(instructions);

@@ -1,6 +1,4 @@
-/**
- * @module A channel of `ssh2` that runs a command, as a {@link Channel}.
- */
+/** @module Adapts an `ssh2` exec channel to the {@link Channel} interface. */
 import { constants } from "node:os";
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel, PseudoTtyOptions } from "ssh2";
@@ -9,37 +7,37 @@ import { printableExcerpt } from "../host-error.ts";
 import type { Channel, ChannelEvents } from "./transport.ts";
 import { ChannelRefusedError } from "./transport.ts";
 
-/** What a channel has to do with its connection. */
+/** The parts of an `ssh2` connection that its channels use. */
 export interface ChannelContext {
   readonly client: Client;
-  /** What the connection goes over. */
+  /** The stream that carries the connection. */
   readonly socket: Duplex;
-  /** Why the connection has ended, once it has. */
+  /** Returns the error that ended the connection, or undefined while it is open. */
   whyDead(): HostError | undefined;
-  /** The error for a request that the end of the connection answers. */
+  /** Returns the error for a request that failed because the connection ended. */
   endError(): HostError;
-  /** Ends the connection: the host does what no server does. */
+  /** Closes the connection because the host has violated the protocol. */
   fail(why: string): void;
-  /** Counts bytes that came by a channel. */
+  /** Records bytes of channel data, so that they do not count as unsolicited traffic. */
   wanted(bytes: number): void;
 }
 
-/** A stream with listeners for what may come before anyone else can listen. */
+/** A channel stream whose events are buffered until a listener is attached. */
 export interface BufferedStream {
   readonly stream: ClientChannel;
   listen(deliver: (event: (events: ChannelEvents) => void) => void): void;
-  /** The connection has ended: whatever the stream still waits for, it is closed. */
+  /** Reports the stream as closed because the connection has ended. */
   lose(): void;
 }
 
-/** The host gives no terminal. */
+/** The error for a host that refuses to allocate a terminal. */
 export class TerminalRefusedError extends Error {
   override readonly name = "NoTerminal";
 }
 
 /**
- * A terminal that is clean from its first moment: set in the request itself, since whatever comes before `stty` has run
- * would be repeated. Names of RFC 4254, 8.
+ * The options for a raw terminal (RFC 4254, 8). The modes are part of the request, because input that arrived before an
+ * `stty` command would be echoed.
  */
 const rawTerminal: PseudoTtyOptions = {
   term: "dumb",
@@ -49,21 +47,25 @@ const rawTerminal: PseudoTtyOptions = {
 };
 
 /**
- * Bytes of the smallest packets that a host may ask for: RFC 4253, 6.1 has all take 32,768. With none `ssh2` would send
- * empty ones without end, with few it would be busy with one host alone.
+ * The smallest packet size in bytes that a host may request. RFC 4253, 6.1 requires support for 32,768. With a size of
+ * 0, `ssh2` would send empty packets forever, and a tiny size would let one host monopolise the CPU.
  */
 const minPacketSize = 256;
 
-/** What `ssh2` keeps of a channel that its types leave out. */
+/** The internal fields of an `ssh2` channel, which its type declarations omit. */
 interface ChannelInternals {
   readonly outgoing?: { readonly packetSize?: number };
 }
 
-/** Whether nothing can be sent on a stream as the host wants it. */
+/** Checks whether the host has requested an unusably small packet size for a stream. */
 export const hasTinyPacketSize = (stream: unknown): boolean =>
   ((stream as ChannelInternals).outgoing?.packetSize ?? minPacketSize) < minPacketSize;
 
-/** @throws ChannelRefusedError, TerminalRefusedError, HostError */
+/**
+ * Opens a channel that executes a command.
+ * @throws ChannelRefusedError or TerminalRefusedError if the host refuses the request, or HostError if the connection
+ *   has ended
+ */
 export function openStream(
   context: ChannelContext,
   command: string,
@@ -91,7 +93,10 @@ export function openStream(
   });
 }
 
-/** `ssh2` reports `exit` and `close` once, perhaps in the packet that opened the channel: they are kept until wanted. */
+/**
+ * Buffers a stream's events until a listener is attached. `ssh2` can emit `exit` and `close` as soon as the channel
+ * opens, and emits them only once.
+ */
 function bufferEvents(stream: ClientChannel, context: ChannelContext): BufferedStream {
   let deliver: ((event: (events: ChannelEvents) => void) => void) | undefined;
   const early: ((events: ChannelEvents) => void)[] = [];
@@ -139,14 +144,14 @@ function bufferEvents(stream: ClientChannel, context: ChannelContext): BufferedS
 export function wrapStream(early: BufferedStream, events: ChannelEvents, context: ChannelContext): Channel {
   const { stream, listen } = early;
   let open = true;
-  // After this turn, so that whoever opened the channel holds it before the first event.
+  // Delivery starts in the next tick, so that the caller has the channel before the first event.
   setImmediate(() =>
     listen((event) => {
       if (open) event(events);
     }),
   );
   const usable = (): boolean => open && !context.whyDead() && stream.writable;
-  /** `ssh2` throws from whatever it can send no more. */
+  /** Runs a stream operation and closes the connection if it throws, which `ssh2` does when it can no longer send. */
   const attempt = (work: () => void): void => {
     try {
       work();
@@ -160,7 +165,7 @@ export function wrapStream(early: BufferedStream, events: ChannelEvents, context
     },
     async drained() {
       while (usable()) {
-        // A host whose window has no end holds nothing back: then the network does.
+        // If the host grants an unlimited window, only the socket applies backpressure.
         const full = [stream, context.socket].find((one) => one.writableNeedDrain);
         if (full === undefined) return;
         await waitForDrain(full, stream);
@@ -177,7 +182,7 @@ export function wrapStream(early: BufferedStream, events: ChannelEvents, context
   };
 }
 
-/** Resolves when the stream takes more, or the channel has ended. */
+/** Resolves when a full stream can accept more data, or when the channel has closed. */
 function waitForDrain(full: Duplex, channel: Duplex): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
@@ -190,7 +195,7 @@ function waitForDrain(full: Duplex, channel: Duplex): Promise<void> {
   });
 }
 
-/** RFC 4254, 6.10 names signals without "SIG"; `ssh2` puts it back. */
+/** Returns the number of a signal, or 0 if it is unknown. RFC 4254, 6.10 omits the "SIG" prefix, but `ssh2` adds it. */
 function signalNumber(name: string): number {
   return (constants.signals as Record<string, number | undefined>)[name] ?? 0;
 }

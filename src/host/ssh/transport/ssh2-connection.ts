@@ -1,6 +1,6 @@
 /**
- * @module A logged-in `ssh2` client as a {@link Connection}. Whatever goes wrong with it is the end of this connection and
- * an error of its host: nothing that a host sends is thrown at anybody else.
+ * @module Adapts an authenticated `ssh2` client to the {@link Connection} interface. Any failure closes only this
+ * connection and is reported as an error of its host, so a misbehaving host cannot affect others.
  */
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
@@ -19,31 +19,32 @@ import { describeSsh2Error } from "./ssh2-errors.ts";
 import type { TrafficMonitor } from "./traffic-monitor.ts";
 import type { Connection } from "./transport.ts";
 
-/** Milliseconds that a host has to close its side. */
+/** How long the host may take to close its side of the connection. */
 const closeTimeoutMs = 1000;
 
-/** A connection that can also carry others. */
+/** An `ssh2` connection, which can also forward connections as a jump host. */
 export interface Ssh2Connection extends Connection {
   /**
-   * A stream to a port as the host sees it, for a host that is reached through this one.
-   * @throws HostError with code `unreachable` when the host cannot, `lost` or `closed` when the connection has ended
+   * Opens a TCP connection from this host to the given address and port.
+   * @throws HostError with code `unreachable` if the host cannot connect, or `lost` or `closed` if this connection has
+   *   ended
    */
   forward(address: string, port: number): Promise<Duplex>;
 }
 
-/** What a logged-in client goes over. */
+/** The socket of an authenticated client and the monitor of its traffic. */
 export interface MonitoredSocket {
   readonly socket: Duplex;
   readonly traffic: TrafficMonitor;
-  /** To be called with why, when the host sends what nobody asked for. */
+  /** Registers the callback that receives the reason if the host exceeds a traffic limit. */
   onExcess(fail: (why: string) => void): void;
 }
 
-/** @param client has just become ready */
+/** Wraps an `ssh2` client that has just emitted `ready` as a connection. */
 export function wrapClient(client: Client, wire: MonitoredSocket, login: EffectiveLogin): Ssh2Connection {
   const { socket, traffic } = wire;
   const ended = deferred<HostError | undefined>();
-  /** Rejects when the connection has ended, for whoever waits for an answer on it. */
+  /** Rejects when the connection ends, which interrupts pending attempts to open a channel. */
   const dead = deferred<never>();
   const streams = new Set<BufferedStream>();
   let reason = "the host closed it";
@@ -61,7 +62,7 @@ export function wrapClient(client: Client, wire: MonitoredSocket, login: Effecti
     isDead = true;
     dead.reject(endError());
     ended.resolve(ending ? undefined : endError());
-    // What had arrived before is delivered first.
+    // The delay lets data that has already arrived be delivered first.
     setImmediate(() => {
       for (const stream of streams) stream.lose();
       streams.clear();
@@ -70,7 +71,8 @@ export function wrapClient(client: Client, wire: MonitoredSocket, login: Effecti
   const fail = (why: string): void => {
     if (isDead) return;
     reason = why;
-    // The stream of a connection through another host is closed when that one agrees.
+    // A forwarded stream only closes once the jump host confirms it, so the connection is marked as dead without
+    // waiting.
     socket.destroy();
     die();
   };
@@ -144,7 +146,7 @@ const lostError = (login: EffectiveLogin, reason: string): HostError =>
     reason === keepaliveTimeoutMessage ? unresponsiveHostAdvice : "",
   );
 
-/** What `ssh2` says of keep-alive messages that nobody answers. */
+/** The error message of `ssh2` for a host that does not respond to keep-alive messages. */
 const keepaliveTimeoutMessage = "Keepalive timeout";
 
 function openForward(
@@ -158,7 +160,7 @@ function openForward(
       context.client.forwardOut("127.0.0.1", 0, address, port, (error, stream) => {
         if (error) return reject(context.whyDead() ?? forwardingError(login, address, port, error));
         if (hasTinyPacketSize(stream)) context.fail("it requested a packet size that is too small");
-        // Paused, so that nothing is lost before its reader listens.
+        // The stream is paused so that no data is lost before its reader is attached.
         stream.pause();
         stream.on("data", (chunk: Buffer) => context.wanted(chunk.length));
         resolve(stream);
@@ -207,7 +209,7 @@ function noTerminalError({ host, becomeMethod }: EffectiveLogin): HostError {
   );
 }
 
-/** What `ssh2` keeps of its channels, which its types leave out. */
+/** The internal channel manager of an `ssh2` client, which its type declarations omit. */
 interface ClientInternals {
   _chanMgr?: { update?(id: number, channel: unknown): void };
 }

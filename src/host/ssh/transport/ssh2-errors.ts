@@ -1,28 +1,32 @@
-/**
- * @module Why an attempt to connect and log in with `ssh2` failed, in words for people.
- */
+/** @module Translates failures of an `ssh2` login attempt into errors for the user. */
 import type { Authentication } from "../auth/authentication.ts";
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import { HostError, printableExcerpt } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import { algorithmMismatchError } from "./offered-algorithms.ts";
 
-/** A handshake that ended before the keys were exchanged: nothing was reported yet, so it is safe to try again. */
+/**
+ * The error for a connection that closed before the key exchange finished. No credentials were sent yet, so a retry is
+ * safe.
+ */
 export class HandshakeDroppedError extends Error {
   override readonly name = "DroppedEarly";
 }
 
-/** How far the attempt has come; the words complete "no answer while …". */
+/** The stage that a login attempt has reached. */
 export type LoginStage = "connecting" | "exchanging keys" | "logging in";
 
-/** What has happened in an attempt so far. */
+/** The information about a login attempt that is needed to explain a failure. */
 export interface LoginProgress {
   stage: LoginStage;
-  /** What the host reported besides its answers: lines before SSH, banners, texts of PAM, its last words. */
+  /**
+   * The human-readable text from the host: lines before the version line, banners, PAM messages and the disconnect
+   * reason.
+   */
   reported: string;
-  /** What `ssh2` reported of both sides' algorithms. */
+  /** The debug lines of `ssh2` that list the host's algorithms. */
   readonly algorithms: string[];
-  /** Whether the host wants another password before it lets anybody in. */
+  /** Whether the host requires a password change before it allows the login. */
   wantsNewPassword: boolean;
 }
 
@@ -39,7 +43,10 @@ export function loginTimeoutError(login: Login, { stage, reported }: LoginProgre
   );
 }
 
-/** The connection was closed without an error: an expired account is reported before that (RFC 4252, 5.4). */
+/**
+ * Returns the error for a connection that the host closed without an error. Its earlier messages may give the reason,
+ * such as an expired account (RFC 4252, 5.4).
+ */
 export function closedEarlyError(
   login: Login,
   progress: LoginProgress,
@@ -69,7 +76,7 @@ export function translateSsh2Error(
     return algorithmMismatchError(login, error, algorithms) ?? handshakeError(login, error, reported);
   }
   if (progress.wantsNewPassword) return passwordExpiredError(login, reported);
-  // A disconnect message of the host carries a number: "Too many authentication failures".
+  // A numeric code indicates a disconnect message from the host, such as "Too many authentication failures".
   if (error.level === "client-authentication" || typeof error.code === "number")
     return authentication.refusalError(
       (error.level === "client-authentication" ? printableExcerpt(reported) : describeSsh2Error(error)) ||
@@ -102,7 +109,7 @@ function withServerMessage(message: string, reported: string): string {
   return words === "" ? message : `${message}. Server message: ${words}`;
 }
 
-/** The usual errors of a socket in words. */
+/** Returns the error for a failed TCP connection, with a readable message for common error codes. */
 function connectionError(login: Login, error: Ssh2Error): HostError {
   const where = `${login.address} port ${login.port}`;
   const known: Record<string, string> = {
@@ -117,17 +124,20 @@ function connectionError(login: Login, error: Ssh2Error): HostError {
   return new HostError("unreachable", login.host, message, "", false, { cause: error });
 }
 
-/** What `ssh2` adds to its errors. */
+/** An error with the fields that `ssh2` adds. */
 export interface Ssh2Error extends Error {
-  /** Where it comes from: `client-socket`, `protocol`, `handshake`. None for an error that it did not make itself. */
+  /**
+   * The layer that raised the error, such as `client-socket`, `protocol` or `handshake`. It is absent if `ssh2` did not
+   * create the error.
+   */
   readonly level?: string;
-  /** The reason that the host gave for ending the connection (RFC 4253, 11.1), or the system's name of an error. */
+  /** The host's disconnect reason code (RFC 4253, 11.1), or a system error code. */
   readonly code?: string | number;
 }
 
 /**
- * The words of `ssh2`, of the system or of the host. What was thrown while a packet of the host was read has words for
- * nobody: the packet was none of the protocol's.
+ * Returns the message of an error from `ssh2`, the system or the host. Any other error was thrown while parsing a
+ * malformed packet, and is described as a protocol violation.
  */
 export function describeSsh2Error(error: Ssh2Error): string {
   const isKnown = error.level !== undefined || error.code !== undefined;

@@ -1,6 +1,4 @@
-/**
- * @module One attempt to connect and log in with `ssh2`, every stage of it under one time limit.
- */
+/** @module Performs one attempt to connect and log in with `ssh2`, with a single timeout for all stages. */
 import { connect as connectTcp } from "node:net";
 import type { Duplex } from "node:stream";
 import type { AnyAuthMethod, AuthHandlerMiddleware } from "ssh2";
@@ -32,48 +30,53 @@ import type { AuthenticatedLogin } from "./transport.ts";
 /** The byte stream to a host's sshd. */
 export interface ServerStream {
   readonly stream: Duplex;
-  /** What the program at the other end of it reported when it ended, if it is one. */
+  /** Returns the exit reason and output of the proxy command, if the stream uses one and it has exited. */
   complaint?(): string | undefined;
 }
 
-/** Opens the stream; rejects with HostError, or with the system's error for a plain TCP connection. */
+/**
+ * Opens the stream to a host's sshd. It rejects with a HostError, or with a system error for a direct TCP connection.
+ */
 export type OpenStream = (signal: AbortSignal) => Promise<ServerStream>;
 
-/** How one attempt is made. */
+/** The options for one login attempt. */
 export interface LoginAttempt {
   readonly open: OpenStream;
-  /** Types of host keys to ask for first, besides those that are known. */
+  /** The host key types to prefer, in addition to the types of the known keys. */
   readonly keyTypes: readonly string[];
-  /** Milliseconds for all of it. */
+  /** The timeout for the whole attempt in milliseconds. */
   readonly limit: number;
   readonly signal: AbortSignal;
-  /** Gets what happens, in words. */
+  /** Receives progress messages for the log. */
   readonly report?: ((text: string) => void) | undefined;
-  /** Gets a sentence about a connection that may be weak. */
+  /** Receives warnings about weak algorithms. */
   readonly warn?: ((warning: string) => void) | undefined;
 }
 
-/** What has happened in an attempt so far. */
+/** The mutable state of a login attempt. */
 interface LoginState extends LoginProgress {
-  /** Set when the host key was refused: that is then the error, whatever `ssh2` says. */
+  /** The error for a rejected host key, which takes precedence over any error from `ssh2`. */
   refusedKey?: HostError;
   hostKey?: Buffer;
   opened?: ServerStream;
   traffic?: TrafficMonitor;
-  /** The host's answer to the last offer, until that is looked at. */
+  /** The host's response to the last offer, until the authentication handler consumes it. */
   lastAuthFailure?: { readonly methods: readonly string[]; readonly partial: boolean };
-  /** Whether the host has answered to any offer. */
+  /** Whether the host has responded to any authentication request. */
   hasAuthResponse?: true;
-  /** What the host says to everybody, before it knows who comes. */
+  /** The banner that the host sent before its first authentication response. */
   banner: string;
 }
 
-/** Characters of {@link LoginProgress.reported} that are kept. */
+/** The maximum number of characters of server messages that are kept. */
 const maxServerTextLength = 4000;
-/** Lines of what `ssh2` reports of algorithms, and characters of each. */
+/** The maximum number and length of the debug lines about the host's algorithms that are kept. */
 const [maxDebugLines, maxDebugLineLength] = [32, 2000];
 
-/** @throws HostError when there is no point in trying again, HandshakeDroppedError when there is */
+/**
+ * Connects to a host and authenticates.
+ * @throws HandshakeDroppedError if the connection closed before the key exchange, or HostError for other failures
+ */
 export async function logIn(login: EffectiveLogin, attempt: LoginAttempt): Promise<Ssh2Connection> {
   const { signal } = attempt;
   const [policy, authentication] = await Promise.all([loadHostKeyPolicy(login), createAuthentication(login)]);
@@ -100,7 +103,7 @@ export async function logIn(login: EffectiveLogin, attempt: LoginAttempt): Promi
   if (signal.aborted) abort();
 
   const fail = (error: Ssh2Error): void => {
-    // The agent's own trouble ends its offer, not the login: `ssh2` goes on with the next one.
+    // An agent error only fails the current offer, and `ssh2` continues with the next one.
     if (error.level === "agent") return;
     outcome.reject(
       findRootCause(login, progress) ?? translateSsh2Error(login, progress, error, authentication),
@@ -123,7 +126,7 @@ export async function logIn(login: EffectiveLogin, attempt: LoginAttempt): Promi
     progress.opened = opened;
     if (stop.signal.aborted) return void opened.stream.destroy();
     progress.stage = "exchanging keys";
-    // Called here before `ssh2` has marked it.
+    // This listener runs before `ssh2` has set the error's level.
     opened.stream.prependListener("error", (error) => fail(Object.assign(error, { level: "client-socket" })));
     client.connect({
       ...connectConfig(login, policy, attempt, progress),
@@ -193,7 +196,7 @@ function toAuthenticatedLogin(
   return { user, port, key: key === undefined ? null : text(key), hostKey: text(hostKey) };
 }
 
-/** @param negotiated gets the result of the first key exchange */
+/** Advances the login stage after the key exchange, and passes the result of the first exchange to `negotiated`. */
 function trackHandshake(
   client: ssh2.Client,
   progress: LoginState,
@@ -205,7 +208,7 @@ function trackHandshake(
   client.once("handshake", negotiated);
 }
 
-/** Keeps what the host says. */
+/** Stores the server's messages in the login state for use in errors. */
 function collectServerMessages(
   client: ssh2.Client,
   { stream }: ServerStream,
@@ -233,7 +236,10 @@ function collectServerMessages(
   });
 }
 
-/** The error that is known from elsewhere, and says more than what `ssh2` reports. */
+/**
+ * Returns the error for a rejected host key or a failed proxy command, which is more specific than the error from
+ * `ssh2`.
+ */
 const findRootCause = (login: EffectiveLogin, { refusedKey, opened }: LoginState): HostError | undefined =>
   refusedKey ?? proxyCommandError(login, opened);
 
@@ -247,7 +253,7 @@ const connectConfig = (
   readyTimeout: 0,
   keepaliveInterval: toTimerDelay(login.keepalive),
   keepaliveCountMax: login.keepaliveCount,
-  // For what it reports of the host's algorithms.
+  // The debug output is the only source for the host's algorithm lists.
   debug(text) {
     if (text.startsWith("Handshake: (remote)") && progress.algorithms.length < maxDebugLines)
       progress.algorithms.push(text.slice(0, maxDebugLineLength));
@@ -255,7 +261,7 @@ const connectConfig = (
   hostVerifier: createHostVerifier(policy, report, progress),
 });
 
-/** A plain connection over the network. */
+/** Opens a direct TCP connection to a host. */
 export function openTcp(login: EffectiveLogin, signal: AbortSignal): Promise<ServerStream> {
   const stream = connectTcp({ host: login.address, port: login.port, noDelay: true });
   return new Promise((resolve, reject) => {
@@ -268,14 +274,16 @@ export function openTcp(login: EffectiveLogin, signal: AbortSignal): Promise<Ser
   });
 }
 
-/** The error of a command that ended says more than that of the connection lost with it. */
+/**
+ * Returns an error if the proxy command has exited, which explains a failure better than the resulting connection loss.
+ */
 function proxyCommandError(login: EffectiveLogin, opened: ServerStream | undefined): HostError | undefined {
   const complaint = opened?.complaint?.();
   if (complaint === undefined) return undefined;
   return new HostError("unreachable", login.host, `The proxy command for ${login.host} failed: ${complaint}`);
 }
 
-/** @param progress gets the key, or the reason before its refusal ends the connection */
+/** Creates the `hostVerifier` callback for `ssh2`. It stores the accepted key or the refusal in `progress`. */
 function createHostVerifier(policy: HostKeyPolicy, report: LoginAttempt["report"], progress: LoginState) {
   return (key: Buffer): boolean => {
     const refusal = policy.verify(key);
@@ -293,7 +301,7 @@ function createAuthHandler(
   report: LoginAttempt["report"],
   failed: (error: unknown) => void,
 ): AuthHandlerMiddleware {
-  // Of an agent's key `ssh2` does not report that it was good for a part.
+  // The arguments are ignored because `ssh2` does not report the partial success of an agent key.
   return (_accepted, _partial, offer) => {
     const { methods: accepted, partial } = progress.lastAuthFailure ?? { methods: null, partial: false };
     delete progress.lastAuthFailure;
@@ -310,7 +318,7 @@ function createAuthHandler(
         );
         return method;
       })
-      // `false` ends the attempts; the package's types leave it out.
+      // `false` signals that no methods remain, but the type declarations omit this value.
       .then((method) => offer(method ?? (false as unknown as AnyAuthMethod)))
       .catch(failed);
   };

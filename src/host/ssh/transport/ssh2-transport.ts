@@ -1,6 +1,4 @@
-/**
- * @module The default transport: SSH in this process, by the `ssh2` package.
- */
+/** @module The default transport, which uses the `ssh2` package as an in-process SSH client. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { mayStartPrograms } from "../../../platform/process/start.ts";
@@ -22,17 +20,17 @@ import { logIn, type OpenStream, openTcp } from "./ssh2-login.ts";
 import type { LoginWarning, Transport } from "./transport.ts";
 
 export interface Ssh2TransportOptions {
-  /** Asked for the passphrase of a key that a login needs and has none for. */
+  /** Provides the passphrase for an encrypted key if the login does not set one. */
   readonly passphrases?: PassphraseProvider;
-  /** How many hosts may be connected to and logged in to at the same time; 64. */
+  /** The maximum number of concurrent logins (default: 64). */
   readonly handshakes?: number;
-  /** Gets what a person should know, once per connection. */
+  /** Receives warnings about a login, once per connection. */
   warn?(warning: LoginWarning): void;
-  /** Gets the progress of a login: host keys, offers, attempts. */
+  /** Receives progress events for a login, such as host key checks, offered credentials and retries. */
   readonly report?: ReportHostEvent;
 }
 
-/** Makes the transport; it holds nothing open by itself. */
+/** Creates the `ssh2` transport. No connection is opened until `connect` is called. */
 export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transport {
   const handshakes = createSemaphore(options.handshakes ?? 64);
   const jumpHosts = createJumpHostPool((jumpPath, signal) => connectAlongPath(jumpPath, signal));
@@ -43,7 +41,8 @@ export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transpo
       options.report?.({ host: hostLogName(jumpPath.login), kind: "login", text: describeRoute(via) });
     const passphrase = await options.passphrases?.(jumpPath.login);
     const login = passphrase === undefined ? jumpPath.login : { ...jumpPath.login, passphrase };
-    // Whoever waits for a jump host must not take the turn that the jump host needs.
+    // The jump host is acquired before the handshake slot. Otherwise, waiting logins could occupy the slot that the
+    // jump host needs.
     const jumpHost =
       via !== "network" && "jumpHost" in via
         ? await acquireJumpHost(jumpHosts, login, via.jumpHost, signal)
@@ -107,7 +106,7 @@ async function acquireJumpHost(
   }
 }
 
-/** An error of a jump host as one of the host behind it: the message names both. */
+/** Converts an error of a jump host to an error of the target host, with a message that names both. */
 function wrapJumpHostError(login: EffectiveLogin, error: unknown): unknown {
   if (!(error instanceof HostError) || error.code === "closed") return error;
   const message = `Cannot reach ${login.host} through its jump host: ${error.message}`;
@@ -121,7 +120,7 @@ function collectWarnings({ login, via }: JumpPath): readonly string[] {
   ];
 }
 
-/** Attempts until one counts, all of them within the login's time limit. */
+/** Logs in, and retries after transient failures until the login's connect timeout expires. */
 async function logInWithRetries(
   login: EffectiveLogin,
   open: OpenStream,
@@ -166,7 +165,7 @@ const finalError = (login: Login, error: unknown, attempts: number): HostError =
     ? handshakeDroppedError(login, attempts, error)
     : withAttemptCount(toHostError(login, error), attempts);
 
-/** What no one foresaw still names its host. */
+/** Converts an unexpected error to a HostError, so that the message names the host. */
 function toHostError(login: Login, error: unknown): HostError {
   if (error instanceof HostError) return error;
   const message = `Failed to log in to ${login.host}: ${systemReason(error)}`;

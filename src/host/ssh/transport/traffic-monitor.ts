@@ -5,20 +5,27 @@
 import type { Duplex } from "node:stream";
 
 export interface TrafficMonitor {
-  /** Counts bytes that somebody asked for. */
+  /** Records bytes of requested data, so that they do not count as unsolicited. */
   wanted(bytes: number): void;
 }
 
-/** Bytes that may come without having been asked for. */
+/** The maximum amount of unsolicited data that a host may send. */
 const maxUnsolicitedBytes = 16 * 1024 * 1024;
-/** A packet with one byte of output takes 44 bytes and more (RFC 4253, 6): as many are no excess. */
+/**
+ * The protocol overhead that is allowed per requested byte. A packet with one byte of output takes at least 44 bytes
+ * (RFC 4253, 6).
+ */
 const packetOverhead = 64;
-/** Bytes that wait to be read by the host. A channel holds its own back by its window. */
+/**
+ * The maximum amount of data that may be queued on the socket. Channel data is limited separately by the channel's
+ * window.
+ */
 const maxUnreadBytes = 64 * 1024 * 1024;
 
 /**
- * To be called when the socket has been paused: what comes before its reader listens would be lost.
- * @param onExcess called once with what the host does, in words that follow "the connection was lost:"
+ * Monitors the traffic on a socket. Call it only after the socket has been paused, because data would otherwise be lost
+ * before its reader is attached.
+ * @param onExcess called once if a limit is exceeded, with a phrase that completes "the connection was lost:"
  */
 export function watchTraffic(socket: Duplex, onExcess: (why: string) => void): TrafficMonitor {
   let received = 0;

@@ -1,66 +1,73 @@
 /**
- * @module How a host is reached, apart from what is reported there: a transport makes connections, a connection opens
- * channels, a channel runs one command line with three byte streams.
- *
- * Everything above (bootstrap, fact shell, runs, file writes) speaks to these interfaces only, and
- * `transport-contract.ts` holds what each implementation must do.
+ * @module Defines the transport interfaces. A transport opens connections, a connection opens channels, and a channel
+ * runs one command line with stdin, stdout and stderr.
+ * The higher layers (shell start-up, the fact shell, commands and file writes) use only these interfaces.
+ * `transport-contract.ts` tests the behaviour that every implementation must have.
  */
 import type { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 
-/** What a person should know about a login that is none the less tried: whole sentences. */
+/** A warning about a login that does not prevent the connection attempt. */
 export interface LoginWarning {
-  /** Something in an `ssh_config` file that is not honoured, or algorithms that are weak. */
+  /** The topic of the warning: an ignored `ssh_config` directive, or weak algorithms. */
   readonly about: "ssh_config" | "algorithms";
   readonly text: string;
 }
 
-/** How bytes reach a host: `ssh2`, OpenSSH's `ssh`, or none for this machine. */
+/** A way to connect to hosts: the `ssh2` package, the system's `ssh`, or local processes. */
 export interface Transport {
   /**
-   * Connects and logs in, within the login's `connectTimeout`.
-   * @param signal gives up early; the promise then rejects with code `closed`
-   * @throws HostError `unreachable`, `login_refused`, `login_settings`, `host_key_changed`, `host_key_unknown`, `closed`
+   * Connects and logs in within the login's `connectTimeout`.
+   * @param signal aborts the attempt, which then rejects with code `closed`
+   * @throws HostError with a code such as `unreachable`, `login_refused`, `login_settings`, `host_key_changed` or
+   *   `host_key_unknown`
    */
   connect(login: Login, signal: AbortSignal): Promise<Connection>;
 }
 
-/** What a connection logged in with, after `ssh_config` was applied. Keys as `TYPE BASE64`. */
+/**
+ * The user, port and keys that a connection actually used after `ssh_config` was applied. Keys have the form
+ * `TYPE BASE64`.
+ */
 export interface AuthenticatedLogin {
   readonly user: string;
   readonly port: number;
-  /** The public key that the host accepted last; null after another method; absent where the transport cannot know. */
+  /**
+   * The public key that the host accepted last. It is null if another method was used, and absent if the transport
+   * cannot determine it.
+   */
   readonly key?: string | null;
   readonly hostKey?: string;
 }
 
-/** One logged-in connection. */
+/** An authenticated connection to a host. */
 export interface Connection {
-  /** Absent without SSH. */
+  /** The details of the login. It is absent for the local transport. */
   readonly authenticated?: AuthenticatedLogin;
   /**
-   * Runs `command` with the login shell on a channel of its own.
-   * @param terminal whether it gets a terminal that changes no byte and repeats none; all output is then `stdout`, and
-   *   {@link Channel.end} cannot be seen by the command
-   * @throws ChannelRefusedError when the host allows no further channel
-   * @throws HostError with code `lost` when the connection was lost, `closed` after {@link end}
+   * Runs `command` with the login shell on a new channel.
+   * @param terminal whether to allocate a raw terminal without echo. All output then arrives on `stdout`, and
+   *   {@link Channel.end} has no effect on the command.
+   * @throws ChannelRefusedError if the host allows no further channel
+   * @throws HostError with code `lost` if the connection was lost, or `closed` after {@link end}
    */
   open(command: string, events: ChannelEvents, terminal?: boolean): Promise<Channel>;
-  /** Settles once, when the connection has ended: with the reason, or with `undefined` after {@link end}. */
+  /** Resolves when the connection has ended: to the error if it was lost, or to undefined after {@link end}. */
   readonly ended: Promise<HostError | undefined>;
-  /** Ends the connection; resolves when it is closed, within a second or so whatever the host does. */
+  /** Closes the connection. It resolves within about a second, even if the host does not respond. */
   end(): Promise<void>;
 }
 
-/** The events of a channel. None comes before {@link Connection.open} has resolved, or after `closed`. */
+/** The events of a channel. No event occurs before {@link Connection.open} has resolved or after `closed`. */
 export interface ChannelEvents {
   stdout(chunk: Buffer): void;
   stderr(chunk: Buffer): void;
-  /** The command ended: its status, or 128 + N for signal N. Output may still follow. */
+  /** Called with the command's exit status, or 128 + N for signal N. More output may follow. */
   exit(status: number): void;
   /**
-   * The host closed the channel, all output delivered before; or the connection was lost, and output with it.
-   * @param lost why the connection ended, with code `lost` or `closed`; `undefined` when it stands
+   * Called when the host has closed the channel after all output, or when the connection has ended and output may be
+   * missing.
+   * @param lost the error, with code `lost` or `closed`, if the connection has ended; otherwise undefined
    */
   closed(lost: HostError | undefined): void;
 }
@@ -69,13 +76,13 @@ export interface Channel {
   /** Queues bytes for the command's standard input. */
   write(data: Buffer): void;
   /**
-   * Resolves when more can be written without piling up here, or when nothing can be written any more. (Optional: a
-   * channel without it takes everything at once.)
+   * Resolves when the write buffer has room or the channel is no longer writable. A channel without this method accepts
+   * any amount of data immediately.
    */
   drained?(): Promise<void>;
-  /** End of file on the command's standard input, after what was written. */
+  /** Closes the command's standard input after the queued data has been written. */
   end(): void;
-  /** Closes the channel at once; `closed` is not reported any more. */
+  /** Closes the channel immediately, without reporting the `closed` event. */
   close(): void;
 }
 
