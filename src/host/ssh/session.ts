@@ -115,7 +115,7 @@ export interface Session {
    * Runs a short, read-only, built-in script in the fact shell as the become user. The script runs in `/` with the C
    * locale, umask 022, empty input, and without variables that change the behaviour of tools. Never pass a
    * user-supplied script.
-   * @param most the size limit of the response in bytes, for content of a known size (default: 16 MiB)
+   * @param maxBytes the size limit of the response in bytes, for content of a known size (default: 16 MiB)
    * @throws HostError if the host is unreachable, the connection is lost, the response is too large, or the read budget
    *   is exhausted
    */

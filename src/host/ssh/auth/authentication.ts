@@ -120,17 +120,17 @@ async function createOfferStages(login: EffectiveLogin, notes: string[]): Promis
   const fromFile = async (path: string): Promise<readonly AuthOffer[]> =>
     fromAgent(isOneOfKeys(await loadConfiguredPublicKeys(login, [path])));
 
-  const { key: named, trouble: keyProblem } = await tryLoadConfiguredKey(login);
+  const { key: named, problem: keyProblem } = await tryLoadConfiguredKey(login);
   const files =
     login.privateKey !== undefined || login.privateKeyFile !== undefined
       ? []
       : await loadIdentityFiles(login);
   const fileStages = files.map((file): OfferStage => {
-    const { path, key, trouble } = file;
+    const { path, key, problem } = file;
     return keyStage(`key ${path}`, async () => {
       if (key !== undefined) return createOffers(key.key, `key ${key.label}`);
       const offers = await fromFile(path);
-      if (offers.length === 0 && trouble !== undefined) notes.push(trouble);
+      if (offers.length === 0 && problem !== undefined) notes.push(problem);
       return offers;
     });
   });
@@ -191,11 +191,11 @@ const agentLabel = (key: ParsedKey): string => `key ${fingerprint(key.getPublicS
  */
 async function tryLoadConfiguredKey(
   login: EffectiveLogin,
-): Promise<{ readonly key?: PrivateKey | undefined; readonly trouble?: string }> {
+): Promise<{ readonly key?: PrivateKey | undefined; readonly problem?: string }> {
   try {
     return { key: await loadConfiguredKey(login) };
   } catch (error) {
     if (!(error instanceof LockedKeyError) || !(await canAgentProvideKey(login))) throw error;
-    return { trouble: error.message };
+    return { problem: error.message };
   }
 }

@@ -19,10 +19,10 @@ const maxAttempts = 3;
 
 /**
  * Creates a provider that prompts for passphrases and caches them by key file.
- * @param ask undefined in a non-interactive run, in which case the provider always returns undefined
+ * @param promptSecret undefined in a non-interactive run, in which case the provider always returns undefined
  */
-export function createPassphraseProvider(ask: SecretPrompt | undefined): PassphraseProvider {
-  if (ask === undefined) return async () => undefined;
+export function createPassphraseProvider(promptSecret: SecretPrompt | undefined): PassphraseProvider {
+  if (promptSecret === undefined) return async () => undefined;
   const passphrasesByPath = new Map<string, Promise<string | undefined>>();
   let previousPrompt: Promise<unknown> = Promise.resolve();
   return async (login) => {
@@ -31,7 +31,7 @@ export function createPassphraseProvider(ask: SecretPrompt | undefined): Passphr
     const cached = passphrasesByPath.get(locked.path);
     if (cached !== undefined) return cached;
     // Prompts share the terminal, so they are shown one at a time.
-    const passphrase = previousPrompt.then(() => promptForPassphrase(locked, ask));
+    const passphrase = previousPrompt.then(() => promptForPassphrase(locked, promptSecret));
     previousPrompt = passphrase.catch(() => {});
     passphrasesByPath.set(locked.path, passphrase);
     return passphrase;
@@ -43,9 +43,12 @@ interface KeyFile {
   readonly text: string;
 }
 
-async function promptForPassphrase({ path, text }: KeyFile, ask: SecretPrompt): Promise<string | undefined> {
+async function promptForPassphrase(
+  { path, text }: KeyFile,
+  promptSecret: SecretPrompt,
+): Promise<string | undefined> {
   for (let attempt = 1; attempt <= maxAttempts; attempt++) {
-    const passphrase = await ask(
+    const passphrase = await promptSecret(
       `${attempt === 1 ? "" : "Incorrect passphrase. "}Enter passphrase for ${path}: `,
     );
     if (passphrase === undefined || passphrase === "") return undefined;

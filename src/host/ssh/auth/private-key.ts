@@ -43,7 +43,7 @@ export interface IdentityFile {
   /** The key in the file, if it is usable. */
   readonly key?: PrivateKey;
   /** The reason why the key is unusable. It is absent if the file does not exist. */
-  readonly trouble?: string;
+  readonly problem?: string;
 }
 
 /** Loads the login's `identityFiles` in order. */
@@ -55,7 +55,7 @@ export const loadIdentityFiles = (login: EffectiveLogin): Promise<readonly Ident
       try {
         return { path, key: parseCached(login, text, path) };
       } catch (error) {
-        return { path, trouble: (error as Error).message };
+        return { path, problem: (error as Error).message };
       }
     }),
   );

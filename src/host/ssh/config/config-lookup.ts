@@ -23,7 +23,7 @@ export const isOperatorConfig = (file: string): boolean =>
  * Checks that a checkout may name a file as an `ssh_config` file.
  *
  * @param shown the name in the error
- * @throws UnusableFile if `-untrusted` forbids reading it
+ * @throws SshConfigError if `-untrusted` forbids reading it
  */
 export function checkConfigPath(path: string, shown = path): void {
   try {
@@ -37,7 +37,7 @@ export function checkConfigPath(path: string, shown = path): void {
  * Returns the files that an `Include` pattern matches. An error names the pattern, because it must not reveal other file names.
  *
  * @param isTrusted whether the pattern comes from the operator's own files
- * @throws UnusableFile if `-untrusted` forbids reading one of the files
+ * @throws SshConfigError if `-untrusted` forbids reading one of the files
  */
 export function permittedIncludes(pattern: string, isTrusted: boolean): readonly string[] {
   const files = expandIncludePattern(pattern);

@@ -23,7 +23,7 @@ function queue() {
 
 test("sends identical queued queries once unless a change is queued between them", async () => {
   const { askOnce, act, flushes } = queue();
-  const answers = await Promise.all([
+  const results = await Promise.all([
     askOnce("look"),
     askOnce("look"),
     act("do"),
@@ -31,7 +31,7 @@ test("sends identical queued queries once unless a change is queued between them
     askOnce("look"),
   ]);
   expect(flushes).toEqual([["look", "do", "look"]]);
-  expect(answers.map(({ stdout }) => stdout.toString())).toEqual(["1", "1", "2", "3", "3"]);
+  expect(results.map(({ stdout }) => stdout.toString())).toEqual(["1", "1", "2", "3", "3"]);
 });
 
 test("never deduplicates changes", async () => {

@@ -16,7 +16,7 @@ describe.each(shells)("in %s", (shell) => {
       ([, output, status]) => `${output}:${status}`,
     );
   };
-  const answers = (requests: readonly ShellRequest[], terminal = false) =>
+  const runRequests = (requests: readonly ShellRequest[], terminal = false) =>
     run(createRequestWriter("T", terminal)(requests, 1));
   const tidy = (script: string) => ({ script, isTidy: true });
 
@@ -32,22 +32,22 @@ describe.each(shells)("in %s", (shell) => {
         { script: "printf d" },
         { script: "printf e", link: one() },
       ];
-      expect(answers(requests, terminal)).toEqual(["a:0", ":3", "b:0", ":1000", "d:0", ":1000"]);
+      expect(runRequests(requests, terminal)).toEqual(["a:0", ":3", "b:0", ":1000", "d:0", ":1000"]);
     },
   );
 
   test("does not resume a pipeline in a new shell", () => {
-    expect(answers([{ script: "printf a", link: { chain: 0, position: 1 } }])).toEqual([":1000"]);
+    expect(runRequests([{ script: "printf a", link: { chain: 0, position: 1 } }])).toEqual([":1000"]);
   });
 
   test("runs adjacent tidy queries in one subshell and isolates other requests", () => {
     const show = 'printf "[$x]"';
     const requests = [tidy("x=1; cd /tmp; cat; false"), tidy(`${show}$PWD`), { script: show }];
-    expect(answers(requests)).toEqual([":1", "[1]/:0", "[]:0"]);
+    expect(runRequests(requests)).toEqual([":1", "[1]/:0", "[]:0"]);
   });
 
   test("exits the shell if a tidy query calls exit", () => {
-    expect(answers([tidy("printf a"), tidy("exit"), { script: "printf b" }])).toEqual(["a:0"]);
+    expect(runRequests([tidy("printf a"), tidy("exit"), { script: "printf b" }])).toEqual(["a:0"]);
   });
 
   test("sends shared shell functions only once", () => {

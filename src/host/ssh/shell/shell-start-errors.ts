@@ -19,7 +19,7 @@ export interface ShellStartFailure {
   readonly printed: { readonly stdout: string; readonly stderr: string };
   readonly terminal: boolean;
   /** Whether a password was sent. */
-  readonly answered: boolean;
+  readonly hasSentPassword: boolean;
 }
 
 export function shellStartError(login: Login, end: ShellStartFailure): HostError {
@@ -91,7 +91,10 @@ const knownFailures: readonly KnownFailure[] = [
   },
 ];
 
-function becomeError(login: Login, { why, printed, terminal, answered }: ShellStartFailure): HostError {
+function becomeError(
+  login: Login,
+  { why, printed, terminal, hasSentPassword }: ShellStartFailure,
+): HostError {
   const { becomeMethod: method, becomeUser, host, user } = login;
   const message = `${method} on ${host} did not allow ${user} to run /bin/sh as ${becomeUser}`;
   const output = terminal ? printed.stdout : printed.stderr;
@@ -136,7 +139,7 @@ function becomeError(login: Login, { why, printed, terminal, answered }: ShellSt
       `Install ${method}, or log in directly as ${becomeUser}.`,
     );
   }
-  if (answered) return rejectedPasswordError(login, messages);
+  if (hasSentPassword) return rejectedPasswordError(login, messages);
   return becomeRefusedError(login, messages === "" ? message : `${message}: ${messages}`, "");
 }
 

@@ -79,7 +79,7 @@ export function createShellStartup(settings: StartupSettings, events: ShellEvent
       status,
       printed,
       terminal,
-      answered: dialogue?.hasSentPassword() ?? false,
+      hasSentPassword: dialogue?.hasSentPassword() ?? false,
     } as const;
     const error = why instanceof HostError ? why : shellStartError(login, { ...end, why });
     stage = "over";

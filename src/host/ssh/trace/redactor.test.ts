@@ -4,9 +4,9 @@ import { quote } from "../../shell/script.ts";
 import { createRedactor } from "./redactor.ts";
 
 const redactorWith = (...secrets: string[]) => {
-  const concealer = createRedactor();
-  for (const secret of secrets) concealer.add(secret);
-  return concealer;
+  const redactor = createRedactor();
+  for (const secret of secrets) redactor.add(secret);
+  return redactor;
 };
 
 describe("conceal", () => {

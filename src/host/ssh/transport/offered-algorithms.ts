@@ -73,7 +73,7 @@ export function weakAlgorithmWarnings(
     if (found.size === 0) return [];
     return [
       {
-        what: `${[...found].join(", ")} (${source ?? toSettingName(kind)})`,
+        description: `${[...found].join(", ")} (${source ?? toSettingName(kind)})`,
         isOwn: source === undefined || login[kind] !== undefined,
       },
     ];
@@ -81,7 +81,7 @@ export function weakAlgorithmWarnings(
   const { requiredRsaSize: bits, rsaSizeSource } = algorithms;
   if (bits < defaultRsaSize)
     weak.push({
-      what: `RSA with ${bits} bits (${rsaSizeSource})`,
+      description: `RSA with ${bits} bits (${rsaSizeSource})`,
       isOwn: login.requiredRsaSize !== undefined,
     });
   return [
@@ -91,7 +91,7 @@ export function weakAlgorithmWarnings(
     .filter(({ found }) => found.length > 0)
     .map(
       ({ subject, found }) =>
-        `${subject} allows ${found.map(({ what }) => what).join(" and ")}. This is weak cryptography that an attacker on the network may be able to break.`,
+        `${subject} allows ${found.map(({ description }) => description).join(" and ")}. This is weak cryptography that an attacker on the network may be able to break.`,
     );
 }
 
@@ -122,12 +122,12 @@ export function algorithmMismatchError(
     .filter((name) => /^[\w@.+-]{1,64}$/.test(name))
     .slice(0, 20);
   const weak = kind === undefined ? [] : offers.filter((name) => isWeak(kind, name));
-  const what = kind === undefined ? "algorithms" : kindLabels[kind];
+  const description = kind === undefined ? "algorithms" : kindLabels[kind];
   const source = kind && algorithms.sources[kind];
   return new HostError(
     "algorithms",
     host,
-    `${host} supports none of the allowed ${what}${source ? ` (${source})` : ""}. It offers: ${offers.join(", ") || "none"}`,
+    `${host} supports none of the allowed ${description}${source ? ` (${source})` : ""}. It offers: ${offers.join(", ") || "none"}`,
     weak.length > 0
       ? `These algorithms are weak, so upgrade or reconfigure sshd on the host. To allow one until then, set ${toSettingName(kind!)} = "+${weak[0]}" in the ssh block of this host.`
       : 'Try transport = "openssh", which may support one of them.',

@@ -78,14 +78,14 @@ export function createOpensshTransport(
 async function startMaster(
   login: Login,
   effective: EffectiveLogin,
-  means: CommandDependencies,
+  dependencies: CommandDependencies,
   limit: number,
   signal: AbortSignal,
 ): Promise<Connection | string> {
   const { path: directory, remove } = await makeShortDirectory();
   let leave = async (): Promise<void> => remove();
   try {
-    const invocation = await prepareOpensshCommand(login, directory, means);
+    const invocation = await prepareOpensshCommand(login, directory, dependencies);
     const removeAll = leave;
     leave = () => {
       invocation.release();

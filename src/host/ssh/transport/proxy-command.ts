@@ -11,7 +11,7 @@ const maxStderrLength = 500;
 export interface CommandStream {
   readonly stream: Duplex;
   /** Returns the command's exit reason and standard error, or undefined while it is running. */
-  complaint(): string | undefined;
+  exitDetails(): string | undefined;
 }
 
 /** Starts a proxy command. Destroying the stream sends SIGHUP to the command, as `ssh` does. */
@@ -51,7 +51,7 @@ export function startProxyCommand(command: string): CommandStream {
   });
   return {
     stream,
-    complaint() {
+    exitDetails() {
       const words = tailAtWordBoundary(stderr, maxStderrLength).trim().replace(/\s+/g, " ");
       return end === undefined ? undefined : `${end}${words === "" ? "" : `. Output: ${words}`}`;
     },

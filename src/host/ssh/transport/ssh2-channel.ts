@@ -32,7 +32,7 @@ export interface BufferedStream {
 
 /** The error for a host that refuses to allocate a terminal. */
 export class TerminalRefusedError extends Error {
-  override readonly name = "NoTerminal";
+  override readonly name = "TerminalRefusedError";
 }
 
 /**

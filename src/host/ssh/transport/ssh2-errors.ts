@@ -10,7 +10,7 @@ import { algorithmMismatchError } from "./offered-algorithms.ts";
  * safe.
  */
 export class HandshakeDroppedError extends Error {
-  override readonly name = "DroppedEarly";
+  override readonly name = "HandshakeDroppedError";
 }
 
 /** The stage that a login attempt has reached. */

@@ -31,7 +31,7 @@ import type { AuthenticatedLogin } from "./transport.ts";
 export interface ServerStream {
   readonly stream: Duplex;
   /** Returns the exit reason and output of the proxy command, if the stream uses one and it has exited. */
-  complaint?(): string | undefined;
+  exitDetails?(): string | undefined;
 }
 
 /**
@@ -178,7 +178,7 @@ async function openChecked(
     const probe = await open(signal);
     const certificate = await probeHostCertificate(probe.stream, algorithms, signal).catch((error) => {
       // A failed proxy command is not retried: the login fails in the same way and reports the command's output.
-      if (probe.complaint?.() === undefined) throw error;
+      if (probe.exitDetails?.() === undefined) throw error;
       return undefined;
     });
     const refusal = certificate && checkCertificate(certificate);
@@ -278,9 +278,13 @@ export function openTcp(login: EffectiveLogin, signal: AbortSignal): Promise<Ser
  * Returns an error if the proxy command has exited, which explains a failure better than the resulting connection loss.
  */
 function proxyCommandError(login: EffectiveLogin, opened: ServerStream | undefined): HostError | undefined {
-  const complaint = opened?.complaint?.();
-  if (complaint === undefined) return undefined;
-  return new HostError("unreachable", login.host, `The proxy command for ${login.host} failed: ${complaint}`);
+  const exitDetails = opened?.exitDetails?.();
+  if (exitDetails === undefined) return undefined;
+  return new HostError(
+    "unreachable",
+    login.host,
+    `The proxy command for ${login.host} failed: ${exitDetails}`,
+  );
 }
 
 /** Creates the `hostVerifier` callback for `ssh2`. It stores the accepted key or the refusal in `progress`. */

@@ -88,5 +88,5 @@ export interface Channel {
 
 /** The host refused a further channel on this connection (`MaxSessions`). */
 export class ChannelRefusedError extends Error {
-  override readonly name = "ChannelRefused";
+  override readonly name = "ChannelRefusedError";
 }
