@@ -15,7 +15,9 @@ const { commands, globals } = commandSet;
 
 /** The inline code and the lines of shell examples. */
 const snippets = [
-  readFileSync(join(docs, "troubleshooting.md"), "utf8").replaceAll("```sh\n", "`").replaceAll("\n```", "`"),
+  readFileSync(join(docs, "guides/troubleshooting.md"), "utf8")
+    .replaceAll("```sh\n", "`")
+    .replaceAll("\n```", "`"),
   ...explanations.flatMap(({ cause, fix, notes = [] }) => [...cause, ...fix, ...notes]),
 ]
   .flatMap((text) => [...text.matchAll(/`([^`]+)`/g)].map(([, snippet]) => snippet!))

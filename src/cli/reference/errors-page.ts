@@ -10,7 +10,7 @@ export const errorsPage = (): string =>
     "# Errors and warnings explained",
     "This page describes the causes of common errors and warnings, and how to fix them. To read an explanation in your terminal, pass its code to `conn3x explain`:",
     fenced("sh", "conn3x explain host-key-changed"),
-    "[Diagnostic codes](diagnostics.md) lists all codes with their summaries. For problems without an error message, see [Troubleshooting](../troubleshooting.md).",
+    "[Diagnostic codes](diagnostics.md) lists all codes with their summaries. For problems without an error message, see [Troubleshooting](../guides/troubleshooting.md).",
     ...topics.flatMap(({ title, explanations }) => [`## ${title}`, ...explanations.flatMap(section)]),
   );
 

@@ -50,7 +50,7 @@ function indexPage(all: readonly KindReference[]): string {
         .filter((kind) => !isFacts(kind))
         .map((kind) => [`[${kindTitle(kind)}](${kindPath(kind)})`, firstSentence(kind.schema.description)]),
     ),
-    "Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block. The `ssh` block of a circuit has the same settings. [The circuit language](../language.md) describes the rest of the syntax.",
+    "Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block. The `ssh` block of a circuit has the same settings. [The circuit language](language.md) describes the rest of the syntax.",
     "[`host.facts`](facts.md) contains information that Conn3x gathers from each host. You can reference it without adding a step.",
     "[Data sources](data.md) read files, command output and facts from hosts. [Provider functions](functions.md) load hosts from Ansible inventories and `ssh_config` files.",
     "[Rules](rules.md) lists the checks of `conn3x lint` and the built-in analyzers. [Diagnostic codes](diagnostics.md) identify errors and warnings in `-json` output. [Errors and warnings explained](errors.md) describes common causes and how to fix them.",

@@ -20,7 +20,7 @@ export function rulePages(): readonly [string, string][] {
       "rules.md",
       page(
         "# Rules",
-        "The built-in [analyzers](../analyzers.md) check the following rules.",
+        "The built-in [analyzers](../guides/analyzers.md) check the following rules.",
         table(["Rule", "Severity", "Finding"], rows),
       ),
     ],
@@ -42,6 +42,6 @@ const rulePage = (id: string, { description, severity, needsPlan, help, example 
           fenced("hcl", example.right),
         ]),
     "## Allowing a finding",
-    "To [allow a finding](../../analyzers.md#allowing-a-finding), add `allow_findings` to the step, handler, module or circuit:",
+    "To [allow a finding](../../guides/analyzers.md#allowing-a-finding), add `allow_findings` to the step, handler, module or circuit:",
     fenced("hcl", `allow_findings = { "${id}" = "The reason for this exception." }`),
   );

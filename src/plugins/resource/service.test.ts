@@ -41,7 +41,7 @@ test.each(root.lookupService("Resource").methodsArray)(
 );
 
 test("docs/guides/write-a-plugin.md has each field as the .proto describes it", () => {
-  const page = readFileSync(join(protoFile, "../../docs/plugins.md"), "utf8");
+  const page = readFileSync(join(protoFile, "../../docs/guides/write-a-plugin.md"), "utf8");
   const fields = [...source.matchAll(/^ +((?:repeated )?\w+) (\w+) = (\d+);(?: \/\/ (.*))?/gm)];
   const rows = fields
     .filter(([, type]) => type !== "Error")

@@ -83,8 +83,8 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
   });
 
   test.each([
-    ["tutorial-fleet.md", [0, 0, 1, 0, 0]],
-    ["from-roles.md", [0, 0, 0]],
+    ["tutorials/fleet.md", [0, 0, 1, 0, 0]],
+    ["guides/migrate-from-ansible.md", [0, 0, 0]],
   ])("%s", async (page, expected) => {
     const directory = workplace(page);
     const statuses: number[] = [];

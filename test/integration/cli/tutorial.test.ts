@@ -40,7 +40,7 @@ const ours = (text: string): string =>
     .replaceAll("/srv/site", join(host.root, "srv/site"));
 
 test("the tutorial", async () => {
-  const commands = await followPage("tutorial.md", {
+  const commands = await followPage("tutorials/getting-started.md", {
     directory,
     ours,
     async run(args) {

@@ -14,7 +14,7 @@ export const state: Topic = {
         "Wait for the other run, for example with `-lock-timeout=5m`. Only if you are certain that the run has ended, release the lock with the ID from the message:",
       ],
       example: shell("conn3x force-unlock LOCK_ID"),
-      guide: "state.md",
+      guide: "guides/state.md",
     },
     {
       codes: ["state-write-failed"],
@@ -27,7 +27,7 @@ export const state: Topic = {
         "Free up disk space or restore access to the backend. Then repeat the command in the same directory, which recovers the changes from the journal. Alternatively, if `errored.tfstate` was written, upload it before any other run:",
       ],
       example: shell("conn3x state push errored.tfstate"),
-      guide: "state.md",
+      guide: "guides/state.md",
     },
     {
       codes: ["errored-state-recovered"],
@@ -51,7 +51,7 @@ export const state: Topic = {
         "Otherwise, move the journal that the message names out of the way. The next plan reads the hosts and adopts existing objects. Review it carefully, because commands from the interrupted run may run again:",
       ],
       example: shell("mv .terraform.tfstate.journal journal.saved", "conn3x plan"),
-      guide: "state.md",
+      guide: "guides/state.md",
     },
     {
       codes: ["state-file-empty"],
@@ -90,7 +90,7 @@ export const state: Topic = {
         "# Or use the state that the new backend already contains",
         "conn3x init -reconfigure",
       ),
-      guide: "state.md",
+      guide: "guides/state.md",
     },
   ],
 };
