@@ -1,21 +1,22 @@
-/**
- * @module Addresses of resources, instances and modules, as written in `moved`, `removed` and `import` blocks.
- */
+/** @module Parses the addresses of resources, instances and modules in `moved`, `removed` and `import` blocks. */
 
 import type { Expression } from "../lang/hcl/tree.ts";
 import type { InstanceKey } from "../values/address.ts";
 import { literalString } from "./hosts/literal.ts";
 import type { Address } from "./model.ts";
 
-/** One name in an address, with the key in brackets after it. */
+/** One segment of an address: a name and its optional instance key. */
 interface AddressSegment {
   readonly name: string;
   readonly key: InstanceKey;
 }
 
 /**
- * @param toKey gives the key for the expression in brackets; default: only string and number literals are keys
- * @returns undefined for an expression that is not an address
+ * Parses an expression as the address of a module, resource or instance.
+ *
+ * @param toKey converts the expression in brackets to an instance key. By default, only string and number literals are
+ *   accepted.
+ * @returns undefined if the expression is not an address
  */
 export function parseAddress(
   expression: Expression,

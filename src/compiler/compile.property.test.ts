@@ -18,7 +18,7 @@ const text = fc
   .string({ maxLength: 12, unit: "grapheme" })
   .map((value) => JSON.stringify(value).replace(/[$%]\{/g, "x"));
 
-/** What may stand in a step's settings, given how many steps are before it. */
+/** Generates an expression that is valid in a step's settings, given the steps that precede it. */
 const expression = (earlier: readonly Step[]): fc.Arbitrary<string> =>
   fc.oneof(
     text,
@@ -82,7 +82,7 @@ const circuitSpec: fc.Arbitrary<CircuitSpec> = fc.record({
   handlers: fc.uniqueArray(identifier, { minLength: 3, maxLength: 3 }),
 });
 
-/** A circuit's text without anything wrong in it. */
+/** Generates the source of a valid circuit. */
 const circuit: fc.Arbitrary<{ readonly text: string; readonly drawn: CircuitSpec }> = circuitSpec.chain(
   (drawn) =>
     fc.tuple(...drawn.steps.map((_, index) => expression(drawn.steps.slice(0, index)))).map((contents) => {
@@ -107,7 +107,7 @@ ${ssh ? "    ssh {\n      user = host.name\n    }\n" : ""}    notify = [${notify
     }),
 );
 
-/** Root names in all expressions, `for` variables apart. */
+/** Returns the root names in all resource expressions, excluding the variables of `for` expressions. */
 function collectRootNames(configuration: Configuration): ReadonlySet<string> {
   const names = new Set<string>();
   const visit = (items: Configuration["resources"][number]["body"]["items"]): void => {
@@ -123,14 +123,14 @@ function collectRootNames(configuration: Configuration): ReadonlySet<string> {
   return names;
 }
 
-describe("any circuit without mistakes", () => {
+describe("any valid circuit", () => {
   const check = (property: (drawn: CircuitSpec, source: string) => void): void =>
     fc.assert(
       fc.property(circuit, ({ drawn, text: source }) => property(drawn, source)),
       { numRuns: 50 },
     );
 
-  it("compiles without errors, in the same way each time", () => {
+  it("compiles without errors and produces the same output each time", () => {
     check((_, source) => {
       const configuration = compile(source);
       expect(hasErrors(configuration.diagnostics)).toBe(false);
@@ -139,14 +139,14 @@ describe("any circuit without mistakes", () => {
     });
   });
 
-  it("leaves no name that OpenTofu does not know", () => {
+  it("compiles to expressions that use only names defined by OpenTofu", () => {
     check((_, source) => {
       const allowed = new Set(["each", "local", "conn3x_file"]);
       expect([...collectRootNames(compile(source))].filter((name) => !allowed.has(name))).toEqual([]);
     });
   });
 
-  it("C8: makes each step wait for the one before it, and handlers for the last step and each other", () => {
+  it("C8: makes each step depend on the previous step, and each handler on the last step and the previous handler", () => {
     check(({ steps, handlers }, source) => {
       const addresses = steps.map((step) => `conn3x_file.c__${step.name}`);
       const expected = [
@@ -167,7 +167,7 @@ describe("any circuit without mistakes", () => {
     });
   });
 
-  it("C6: makes of a handler a resource on every host, with its arguments and the login that a step has", () => {
+  it("C6: compiles each handler to a resource on every host, with its arguments and the same login as a step", () => {
     check(({ handlers }, source) => {
       const output = emitHcl(compile(source)).get("main.circuit.tf")!;
       const getBlockLines = (name: string): readonly string[] => {
@@ -221,7 +221,7 @@ describe("any circuit without mistakes", () => {
     });
   });
 
-  it("is written in canonical form, as text that says the same", () => {
+  it("produces canonically formatted HCL that declares the same resources and dependencies", () => {
     check((_, source) => {
       const configuration = compile(source);
       const output = emitHcl(configuration).get("main.circuit.tf")!;

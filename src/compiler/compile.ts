@@ -1,6 +1,6 @@
 /**
- * @module Configuration files → {@link Configuration}: everything that can be known without a host, a state or the
- * network. Pure.
+ * @module Compiles parsed configuration files into a {@link Configuration}. This step is pure: it does not access
+ * hosts, the state or the network.
  */
 
 import type { Report } from "../diagnostics/diagnostic.ts";
@@ -33,20 +33,20 @@ import { findGaps } from "./source/gaps.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
 
 export interface CompileOptions {
-  /** The directory as the user named it. */
+  /** The directory as the user specified it. */
   readonly directory: string;
   readonly kinds: KindRegistry;
-  /** What was found wrong before: unreadable files, hand-edited outputs. */
+  /** The diagnostics from loading the directory, such as unreadable files or modified generated files. */
   readonly diagnostics?: readonly Diagnostic[];
   /** Whether a file could not be read. */
   readonly incomplete?: boolean;
-  /** Configurations of the local modules that it calls, by `source` as written. */
+  /** The configurations of the local modules that the directory calls, keyed by `source` as written. */
   readonly modules?: ReadonlyMap<string, Configuration>;
-  /** Whether another configuration calls it, and so no provider can be configured in it. */
+  /** Whether the directory is a child module, which cannot configure the provider. */
   readonly isModule?: boolean;
 }
 
-/** The one backend block: a second one is an error, as in OpenTofu. */
+/** Returns the first backend block. A second block is reported as an error, as in OpenTofu. */
 function selectBackend([first, second]: readonly Backend[], report: Report): Backend | undefined {
   if (second !== undefined)
     report(
@@ -62,7 +62,11 @@ function selectBackend([first, second]: readonly Backend[], report: Report): Bac
   return first;
 }
 
-/** @param parsed files in the order in which their blocks count, without outputs of the compiler */
+/**
+ * Compiles the parsed files of one directory. Errors are returned in the diagnostics of the result.
+ *
+ * @param parsed the files in load order, excluding files that the compiler generated
+ */
 export function compileSources(parsed: ParsedSources, options: CompileOptions): Configuration {
   const { sources } = parsed;
   const files = sources.map((source) => source.file);
@@ -114,7 +118,10 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   };
 }
 
-/** What the files declare and what circuits become: of each name the first, in the order of the files. */
+/**
+ * Merges the hand-written and generated declarations. Duplicate names are reported, and only the first declaration is
+ * kept.
+ */
 function mergeDeclarations(
   found: Declarations,
   circuits: readonly LoweredCircuit[],
@@ -147,7 +154,10 @@ function mergeDeclarations(
   };
 }
 
-/** Reports references that lead nowhere. `reportNew` drops a problem where another one was reported before. */
+/**
+ * Reports invalid references. The `reportNew` callback skips a diagnostic if another was already reported at its
+ * position.
+ */
 function checkReferences(
   declared: DeclaredObjects,
   lost: SkippedDeclarations,
@@ -162,7 +172,9 @@ function checkReferences(
   findMissingOutputs(expressions, declared.modules).forEach(report);
 }
 
-/** Drops what is reported close to text that was not understood: it would be an error that follows from the first. */
+/**
+ * Wraps `report` to drop diagnostics near source that could not be parsed, because they would only be follow-up errors.
+ */
 function suppressFollowUpErrors(
   { unclear }: ParsedSources,
   gaps: readonly SourceRange[],
@@ -175,14 +187,17 @@ function suppressFollowUpErrors(
   };
 }
 
-/** Drops errors about unknown circuits: such a circuit may be one that was not understood. */
+/**
+ * Wraps `report` to drop errors about unknown circuits, because the circuit may have been skipped after an earlier
+ * error.
+ */
 const suppressUnknownCircuits =
   (report: Report): Report =>
   (diagnostic) => {
     if (diagnostic.code !== "unknown-circuit") report(diagnostic);
   };
 
-/** A local value that needs itself has no value. */
+/** Replaces the expression of a local value that is part of a cycle with an error placeholder. */
 const breakLocalCycle = (local: NamedExpression, { members }: Cycles): NamedExpression =>
   members.has(`local.${local.name}`) ? { ...local, expression: buildAt(local.range).broken() } : local;
 
@@ -203,7 +218,7 @@ function compileCircuits(
   );
 }
 
-/** The first of each name; the others are reported. */
+/** Indexes items by name. Duplicates are reported, and only the first item with each name is kept. */
 function indexByName<T extends { readonly range: SourceRange }>(
   items: readonly T[],
   getName: (item: T) => string,
@@ -229,7 +244,7 @@ function indexByName<T extends { readonly range: SourceRange }>(
   return found;
 }
 
-/** Sorted by file and position, so that the members of a circuit keep their order. */
+/** Sorts items by file and position, which preserves the order of a circuit's members. */
 const sortBySourceOrder = <T extends { readonly range: SourceRange }>(
   items: readonly T[],
   files: readonly SourceFile[],
@@ -241,7 +256,7 @@ const sortBySourceOrder = <T extends { readonly range: SourceRange }>(
 
 const positionKey = ({ range }: Diagnostic): string => `${range?.file.name}:${range?.start}`;
 
-/** What a circuit sets for all of its members is checked with each of them: the same error is reported once. */
+/** Removes duplicate diagnostics. They occur because circuit-level settings are checked once for each member. */
 function deduplicateDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const seen = new Map<string, Diagnostic>();
   for (const diagnostic of diagnostics) {

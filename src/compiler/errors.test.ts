@@ -10,551 +10,551 @@ const step = (content: string) => inCircuit(`  step "a" {\n${content}\n  }`);
 const file = (content: string) => step(`    file {\n${content}\n    }`);
 
 const cases: Readonly<Record<string, ErrorCase>> = {
-  "no hosts": {
+  "warns about a circuit without hosts": {
     text: '«circuit "web"» {\n}\n',
     summary: 'Circuit "web" has no hosts',
     severity: "warning",
     detail: "hosts =",
   },
-  "a circuit without a name": {
+  "rejects a circuit without a name": {
     text: "«circuit» {\n  hosts = {}\n}\n",
     summary: "Missing circuit name",
     detail: 'circuit "name" { … }',
   },
-  "a circuit with two names": {
+  "rejects a circuit with two labels": {
     text: 'circuit "a" «"b"» {\n  hosts = {}\n}\n',
     summary: "Too many labels on circuit block",
     detail: 'circuit "a" { … }',
   },
-  "a double underscore in a circuit's name": {
+  "rejects a double underscore in a circuit name": {
     text: 'circuit «"we__b"» {\n  hosts = {}\n}\n',
     summary: 'Invalid circuit name "we__b"',
     detail: 'Use a single underscore: "we_b".',
   },
-  "an underscore at the end of a circuit's name": {
+  "rejects a circuit name that ends with an underscore": {
     text: 'circuit «"web_"» {\n  hosts = {}\n}\n',
     summary: 'Invalid circuit name "web_"',
     detail: "cannot end with an underscore",
   },
-  "a step's name that is no identifier": {
+  "rejects a step name that is not an identifier": {
     text: inCircuit('  step «"1st"» {\n  }'),
     summary: 'Invalid step name "1st"',
     detail: "must start with a letter",
   },
-  "two circuits of one name": {
+  "rejects two circuits with the same name": {
     text: 'circuit "a" {\n  hosts = {}\n}\ncircuit «"a"» {\n  hosts = {}\n}\n',
     summary: 'Duplicate circuit "a"',
     detail: "main.circuit.hcl:1",
   },
-  "two steps of one name": {
+  "rejects two steps with the same name": {
     text: inCircuit(`  ${validStep("a")}\n  ${validStep("a").replace('"a"', '«"a"»')}`),
     summary: 'Duplicate step "a"',
     detail: "main.circuit.hcl:3",
   },
-  "two handlers of one name": {
+  "rejects two handlers with the same name": {
     text: inCircuit(
       `  ${validStep("a", "notify = [handler.reload]")}\n  ${reload}\n  ${reload.replace('"reload"', '«"reload"»')}`,
     ),
     summary: 'Duplicate handler "reload"',
     detail: "main.circuit.hcl:9",
   },
-  "an unknown block at the top": {
+  "rejects an unknown top-level block": {
     text: '«circiut» "web" {\n}\n',
     summary: 'Unknown block "circiut"',
     detail: 'Did you mean "circuit"?',
   },
-  "an argument at the top": {
+  "rejects a top-level argument": {
     text: "«workers» = 4\n",
     summary: 'Unexpected top-level argument "workers"',
     detail: "locals",
   },
-  "a data source that Conn3x does not have": {
+  "rejects an unknown Conn3x data source": {
     text: 'data «"conn3x_fact"» "a" {\n}\n',
     summary: 'Unknown data source type "conn3x_fact"',
     detail: "conn3x_facts",
   },
-  "a check that asserts nothing": {
+  "rejects a check block without assertions": {
     text: '«check "a"» {\n}\n',
     summary: 'Missing assert block in check "a"',
     detail: "Add assert {",
   },
-  "an unknown argument of a circuit": {
+  "rejects an unknown argument in a circuit": {
     text: inCircuit("  «depend_on» = []"),
     summary: 'Unknown argument "depend_on"',
     detail: 'Did you mean "depends_on"?',
   },
-  "an unknown block of a circuit": {
+  "rejects an unknown block in a circuit": {
     text: inCircuit('  «stpe» "a" {\n  }'),
     summary: 'Unknown block "stpe"',
     detail: 'Did you mean "step"?',
   },
-  "hosts as a block": {
+  "rejects a hosts block": {
     text: 'circuit "web" {\n  hosts = {}\n  «hosts» {\n  }\n}\n',
     summary: '"hosts" must be an argument',
     detail: "hosts = ….",
   },
-  "hosts from a variable that is a list": {
+  "rejects a list variable as hosts": {
     text: 'circuit "web" {\n  hosts = «var.l»\n}\nvariable "l" {\n  type = list(string)\n}\n',
     summary: '"hosts" must be a map, not a list',
     detail: "must be a map keyed by host name",
   },
-  "hosts from a variable that is a set": {
+  "rejects a set variable as hosts": {
     text: 'circuit "web" {\n  hosts = «var.l»\n}\nvariable "l" {\n  type = set(string)\n}\n',
     summary: '"hosts" must be a map, not a set',
     detail: "must be a map keyed by host name",
   },
-  "hosts from a variable with a list as its default": {
+  "rejects a variable with a list default as hosts": {
     text: 'circuit "web" {\n  hosts = «var.l»\n}\nvariable "l" {\n  default = ["10.0.0.1"]\n}\n',
     summary: '"hosts" must be a map, not a list',
     detail: "must be a map keyed by host name",
   },
-  "hosts that are a set": {
+  "rejects a set as hosts": {
     text: 'circuit "web" {\n  hosts = «toset(["10.0.0.1"])»\n}\n',
     summary: '"hosts" must be a map, not a set',
     detail: "must be a map keyed by host name",
   },
-  "hosts that are null": {
+  "rejects null as hosts": {
     text: 'circuit "web" {\n  hosts = «null»\n}\n',
     summary: '"hosts" must be a map',
     detail: "maps host names to addresses",
   },
-  "a host that is null": {
+  "rejects a host that is null": {
     text: 'circuit "web" {\n  hosts = { a = «null» }\n}\n',
     summary: "Invalid host",
     detail: "This host is null, but it must be an address",
   },
-  "a host whose address is null": {
+  "rejects a host whose address is null": {
     text: 'circuit "web" {\n  hosts = { a = { address = «null» } }\n}\n',
     summary: "Invalid host address",
     detail: "The address of this host is null,",
   },
-  "a host that is empty": {
+  "rejects a host that is an empty string": {
     text: 'circuit "web" {\n  hosts = { a = «""» }\n}\n',
     summary: "Empty host address",
     detail: "Set a DNS name or an IP address",
   },
-  "a host whose address is empty": {
+  "rejects a host whose address is empty": {
     text: 'circuit "web" {\n  hosts = { a = { address = «""» } }\n}\n',
     summary: "Empty host address",
     detail: "Set a DNS name or an IP address",
   },
-  "a step as an argument": {
+  "rejects a step that is written as an argument": {
     text: inCircuit("  «step» = {}"),
     summary: '"step" must be a block',
     detail: "step { … }",
   },
-  "waiting for a connection, which this version does not have": {
+  "reports connect_wait as unsupported in this version": {
     text: inCircuit("  ssh {\n    «connect_wait» = 3\n  }"),
     summary: 'Unsupported feature "connect_wait"',
     detail: "in ssh",
   },
-  "a step without a kind": {
+  "rejects a step without a kind block": {
     text: inCircuit('  «step "a"» {\n  }'),
     summary: "Missing kind block in step",
     detail: "file { … }",
   },
-  "a step with two kinds": {
+  "rejects a step with two kind blocks": {
     text: step('    file {\n      path = "/a"\n    }\n    «widget» {\n      name = "b"\n    }'),
     summary: "Multiple kind blocks in step",
     detail: 'already has a "file" block',
   },
-  "an unknown kind of step": {
+  "rejects an unknown step kind": {
     text: step('    «fiel» {\n      path = "/a"\n    }'),
     summary: 'Unknown step kind "fiel"',
     detail: 'Did you mean "file"?',
   },
-  "a kind with a label": {
+  "rejects a label on a kind block": {
     text: step('    file «"x"» {\n      path = "/a"\n    }'),
     summary: 'Unexpected label on "file" block',
     detail: "The name belongs on the enclosing step or handler",
   },
-  "a kind as an argument": {
+  "rejects a kind that is written as an argument": {
     text: step('    widget {\n      name = "a"\n    }\n    «file» = { path = "/a" }'),
     summary: 'Unknown argument "file"',
     detail: "file { … }",
   },
-  "count in a step": {
+  "rejects count in a step": {
     text: step('    «count» = 2\n    file {\n      path = "/a"\n    }'),
     summary: 'Unknown argument "count"',
     detail: "use for_each",
   },
-  "a setting of the kind beside it": {
+  "rejects a kind's setting outside the kind block": {
     text: step('    «mode» = "0644"\n    file {\n      path = "/a"\n    }'),
     summary: 'Unknown argument "mode"',
     detail: "move it into the kind block",
   },
-  "an unknown kind of handler": {
+  "rejects an unknown handler kind": {
     text: inCircuit(
       `  ${validStep("a", "notify = [handler.h]")}\n  handler "h" {\n    «servce» {\n    }\n  }`,
     ),
     summary: 'Unknown handler kind "servce"',
     detail: 'Did you mean "service"?',
   },
-  "depends_on in a handler": {
+  "rejects depends_on in a handler": {
     text: inCircuit(
       `  ${validStep("a", "notify = [handler.reload]")}\n  ${reload.replace("service {", "«depends_on» = []\n    service {")}`,
     ),
     summary: 'Unknown argument "depends_on"',
     detail: "runs after all steps",
   },
-  "triggers in a handler": {
+  "rejects triggers in a handler": {
     text: inCircuit(
       `  ${validStep("a", "notify = [handler.reload]")}\n  ${reload.replace("name =", "«triggers» = []\n      name =")}`,
     ),
     summary: 'Misplaced setting "triggers"',
     detail: "triggered by the steps that notify it",
   },
-  "an unknown setting": {
+  "rejects an unknown setting": {
     text: file('      path = "/a"\n      «contnet» = "x"'),
     summary: 'Unknown setting "contnet"',
     detail: 'Did you mean "content"?',
   },
-  "a setting that is computed": {
+  "rejects a value for a computed attribute": {
     text: file('      path = "/a"\n      «sha256» = "x"'),
     summary: '"sha256" cannot be set',
     detail: "Remove the argument",
   },
-  "a missing required setting": {
+  "reports a missing required setting": {
     text: step("    «file» {\n    }"),
     summary: 'Missing required setting "path" in "file"',
     detail: "Absolute path.",
   },
-  "two settings that exclude each other": {
+  "rejects two mutually exclusive settings": {
     text: file('      path = "/a"\n      content = "x"\n      «content_base64» = "eA=="'),
     summary: 'Conflicting settings "content_base64" and "content"',
     detail: "only one",
   },
-  "a login inside the kind": {
+  "rejects an ssh block inside the kind block": {
     text: file('      path = "/a"\n      «ssh» {\n      }'),
     summary: 'Misplaced setting "ssh"',
     detail: "Move them out of the kind block",
   },
-  "a setting missing in a block of the kind": {
+  "reports a missing required setting in a kind's nested block": {
     text: step('    widget {\n      name = "a"\n      «limits» {\n      }\n    }'),
     summary: 'Missing required setting "soft" in "limits"',
     detail: "Soft limit.",
   },
-  "a second block of the kind": {
+  "rejects a duplicate nested block in a kind": {
     text: step(
       '    widget {\n      name = "a"\n      limits {\n        soft = "1"\n      }\n      «limits» {\n        soft = "2"\n      }\n    }',
     ),
     summary: 'Duplicate "limits" block',
     detail: "Merge the blocks",
   },
-  "a block of the kind as an argument": {
+  "rejects a kind's nested block that is written as an argument": {
     text: step('    widget {\n      name = "a"\n      «limits» = {}\n    }'),
     summary: '"limits" must be a block',
     detail: "limits { … }",
   },
-  "on_remove where nothing can be removed": {
+  "rejects on_remove for a kind that has nothing to remove": {
     text: step('    «on_remove» = "keep"\n    widget {\n      name = "a"\n    }'),
     summary: '"on_remove" is not supported for "widget"',
     detail: "Remove the argument",
   },
-  "on_remove in both places": {
+  "rejects on_remove in both the step and the kind block": {
     text: step('    on_remove = "keep"\n    file {\n      path = "/a"\n      «on_remove» = "keep"\n    }'),
     summary: 'Duplicate setting "on_remove"',
     detail: "Remove it from the kind block",
   },
-  "a list for for_each": {
+  "rejects a list as for_each": {
     text: step('    for_each = «["a"]»\n    file {\n      path = "/a"\n    }'),
     summary: '"for_each" cannot be a list',
     detail: "toset(…)",
   },
-  "a list by its type for for_each": {
+  "rejects a list variable as for_each": {
     text: `${step('    for_each = «var.names»\n    file {\n      path = "/a"\n    }')}variable "names" {\n  type = list(string)\n}\n`,
     summary: '"for_each" cannot be a list',
     detail: "toset(…)",
   },
-  "a list through a local value for for_each": {
+  "rejects a local value that is a list as for_each": {
     text: `${step('    for_each = «local.names»\n    file {\n      path = "/a"\n    }')}locals {\n  names = [for n in ["a"] : n]\n}\n`,
     summary: '"for_each" cannot be a list',
     detail: "toset(…)",
   },
-  "a list of hosts": {
+  "rejects a list as hosts": {
     text: 'circuit "web" {\n  hosts = «["10.0.0.1"]»\n}\n',
     summary: '"hosts" must be a map, not a list',
     detail: "must be a map keyed by host name",
   },
-  "hosts that are one address": {
+  "rejects a single address as hosts": {
     text: 'circuit "web" {\n  hosts = «"10.0.0.1"»\n}\n',
     summary: '"hosts" must be a map',
     detail: "maps host names to addresses",
   },
-  "each in for_each": {
+  "rejects a reference to each inside for_each": {
     text: step('    for_each = toset([«each.key»])\n    file {\n      path = "/a"\n    }'),
     summary: '"each" cannot be used in for_each',
     detail: 'Use "host" to refer to the current host',
   },
-  "notify that is no list": {
+  "rejects a notify value that is not a list": {
     text: inCircuit(`  ${validStep("a", "notify = «handler.reload»")}\n  ${reload}`),
     summary: '"notify" must be a list',
     detail: "notify = [handler.reload]",
   },
-  "notify of something else": {
+  "rejects a notify element that is not a handler": {
     text: inCircuit(
       `  ${validStep("a", "notify = [handler.reload, «var.x»]")}\n  ${reload}\n}\nvariable "x" {`,
     ),
     summary: 'Invalid handler reference in "notify"',
     detail: "handler.reload",
   },
-  "an unknown handler": {
+  "rejects a reference to an unknown handler": {
     text: inCircuit(`  ${validStep("a", "notify = [«handler.relaod»]")}\n  ${reload}`),
     summary: 'Unknown handler "relaod"',
     detail: 'Did you mean "reload"?',
   },
-  "an unknown handler as a string": {
+  "rejects an unknown handler that is named by a string": {
     text: inCircuit(`  ${validStep("a", 'notify = [«"x"»]')}`),
     summary: 'Unknown handler "x"',
     detail: "None are available.",
   },
-  "a handler notified twice": {
+  "warns about a handler that a step notifies twice": {
     text: inCircuit(`  ${validStep("a", 'notify = [handler.reload, «"reload"»]')}\n  ${reload}`),
     summary: 'Duplicate notification of handler "reload"',
     detail: "runs once",
     severity: "warning",
   },
-  "a handler that nothing notifies": {
+  "warns about a handler that is never notified": {
     text: inCircuit(`  ${validStep("a")}\n  ${reload.replace('"reload"', '«"reload"»')}`),
     summary: 'Unused handler "reload"',
     detail: "The handler never runs, because no step or module notifies it. Add notify = [handler.reload]",
     severity: "warning",
   },
-  "a handler used as a value": {
+  "rejects a handler that is used as a value": {
     text: file('      path = "/${«handler.reload».name}"'),
     summary: '"handler" cannot be used as a value',
     detail: "has no attributes",
   },
-  "a circuit used as a value": {
+  "rejects a circuit that is used as a value": {
     text: file('      path = "/${«circuit.web».name}"'),
     summary: '"circuit" cannot be used as a value',
     detail: "one of its resources",
   },
-  "an unknown step": {
+  "rejects a reference to an unknown step": {
     text: inCircuit(
       `  ${validStep("config")}\n  step "b" {\n    file {\n      path = step.«cnofig».path\n    }\n  }`,
     ),
     summary: 'Unknown step "cnofig"',
     detail: 'Did you mean "config"?',
   },
-  "a later step": {
+  "rejects a reference to a later step": {
     text: inCircuit(
       `  step "b" {\n    file {\n      path = step.«config».path\n    }\n  }\n  ${validStep("config")}`,
     ),
     summary: 'Reference to later step "config"',
     detail: 'Step "b" may refer to earlier steps only',
   },
-  "the step itself": {
+  "rejects a step that refers to itself": {
     text: file("      path = step.«a».path"),
     summary: 'Step "a" refers to itself',
     detail: "earlier steps only",
   },
-  "step alone": {
+  "rejects a step reference without a name": {
     text: file("      path = keys(«step»)[0]"),
     summary: 'Incomplete reference to "step"',
     detail: "step.config",
   },
-  "an unknown attribute of the host": {
+  "rejects an unknown attribute of host": {
     text: file("      path = host.«adress»"),
     summary: 'Unknown attribute "adress" of host',
     detail: 'Did you mean "address"?',
   },
-  "a for variable that hides each": {
+  "rejects host inside a for expression that shadows each": {
     text: file('      path = join("", [for each in ["a"] : «host».name])'),
     summary: '"host" cannot be used here',
     detail: 'uses "each", but an enclosing for expression',
   },
-  "a host's name with a slash": {
+  "rejects a slash in a host name": {
     text: 'circuit "web" {\n  hosts = { «"a/b"» = "10.0.0.1" }\n}\n',
     summary: 'Invalid host name "a/b"',
     detail: "letters, digits, dots, underscores and dashes",
   },
-  "a host listed twice": {
+  "rejects a duplicate host": {
     text: 'circuit "web" {\n  hosts = { a = "10.0.0.1", «a» = "10.0.0.2" }\n}\n',
     summary: 'Duplicate host "a"',
     detail: "only once",
   },
-  "a host without an address": {
+  "rejects a host without an address": {
     text: 'circuit "web" {\n  hosts = { a = «{ port = 22 }» }\n}\n',
     summary: "Missing host address",
     detail: 'address = "10.0.1.5"',
   },
-  "a host that is a number": {
+  "rejects a host that is a number": {
     text: 'circuit "web" {\n  hosts = { a = «22» }\n}\n',
     summary: "Invalid host",
     detail: "must be an address",
   },
-  "an unknown setting of a host": {
+  "rejects an unknown setting in a host": {
     text: 'circuit "web" {\n  hosts = { a = { address = "10.0.0.1", «prot» = 22 } }\n}\n',
     summary: 'Unknown setting "prot"',
     detail: 'Did you mean "port"?',
   },
-  "a step's name in hosts": {
+  "rejects a step reference in hosts": {
     text: 'circuit "web" {\n  hosts = { a = "${«step».x.id}" }\n}\n',
     summary: '"step" cannot be used in hosts',
     detail: "available only in steps and handlers",
   },
-  "an unknown login setting": {
+  "rejects an unknown login setting": {
     text: inCircuit('  ssh {\n    «usr» = "a"\n  }'),
     summary: 'Unknown argument "usr"',
     detail: 'Did you mean "user"?',
   },
-  "an unknown login setting in an object": {
+  "rejects an unknown login setting in an object": {
     text: inCircuit('  ssh = { «usr» = "a" }'),
     summary: 'Unknown setting "usr"',
     detail: 'Did you mean "user"?',
   },
-  "an address for all hosts": {
+  "rejects an address in the circuit's ssh block": {
     text: inCircuit('  ssh {\n    «address» = "a"\n  }'),
     summary: 'Unknown argument "address"',
     detail: `in the circuit's "hosts" argument`,
   },
-  "ssh as a block and an argument": {
+  "rejects ssh as both a block and an argument": {
     text: inCircuit('  ssh = { user = "a" }\n  «ssh» {\n  }'),
     summary: 'Duplicate setting "ssh"',
     detail: "not both",
   },
-  "two ssh blocks": {
+  "rejects a second ssh block": {
     text: inCircuit("  ssh {\n  }\n  «ssh» {\n  }"),
     summary: 'Duplicate "ssh" block',
     detail: "Only one block of this type is allowed in a circuit",
   },
-  "depends_on that is no list": {
+  "rejects a depends_on value that is not a list": {
     text: inCircuit("  depends_on = «circuit.web»"),
     summary: '"depends_on" must be a list',
     detail: "depends_on = [ … ]",
   },
-  "depends_on of a string": {
+  "rejects a string in depends_on": {
     text: inCircuit('  depends_on = [«"circuit.web"»]'),
     summary: 'Invalid reference in "depends_on"',
     detail: "unquoted",
   },
-  "depends_on of an unknown circuit": {
+  "rejects a dependency on an unknown circuit": {
     text: `${inCircuit("  depends_on = [«circuit.bse»]")}circuit "base" {\n  hosts = {}\n}\n`,
     summary: 'Unknown circuit "bse"',
     detail: 'Did you mean "base"?',
   },
-  "depends_on of a handler": {
+  "rejects a step that both notifies and depends on a handler": {
     text: inCircuit(
       `  ${validStep("a", "notify = [«handler.reload»]\ndepends_on = [handler.reload]")}\n  ${reload}`,
     ),
     summary: 'Dependency cycle between "a" and handler "reload"',
     detail: "second handler",
   },
-  "depends_on of a later step": {
+  "rejects a dependency on a later step": {
     text: inCircuit(`  ${validStep("a", "depends_on = [«step.b»]")}\n  ${validStep("b")}`),
     summary: 'Invalid dependency on "step.b"',
     detail: "Only later steps",
   },
-  "a circuit that waits for itself": {
+  "rejects a circuit that depends on itself": {
     text: inCircuit("  depends_on = [«circuit.web»]"),
     summary: "Dependency cycle between circuits",
     detail: 'Circuit "web" cannot depend on itself',
   },
-  "circuits that wait for each other": {
+  "rejects circuits that depend on each other": {
     text: 'circuit "a" {\n  hosts = {}\n  depends_on = [circuit.b]\n}\ncircuit "b" {\n  hosts = {}\n  depends_on = [«circuit.a»]\n}\n',
     summary: "Dependency cycle between circuits",
     detail: "a → b → a",
   },
-  "a reference to a later step by its compiled name": {
+  "reports a cycle for a reference to a later step's compiled name": {
     text: inCircuit(
       `  step "a" {\n    file {\n      path = «conn3x_file.web__b»[host.name].path\n    }\n  }\n  ${validStep("b")}`,
     ),
     summary: "Dependency cycle",
     detail: "conn3x_file.web__a depends on conn3x_file.web__b depends on conn3x_file.web__a",
   },
-  "local values in a circle": {
+  "rejects a cycle of local values": {
     text: "locals {\n  a = «local.b»\n  b = local.a\n}\n",
     summary: "Dependency cycle",
     detail: "local.a depends on local.b depends on local.a",
   },
-  "a local value with the name of the compiler's": {
+  "rejects a local value with the same name as a generated one": {
     text: `${inCircuit("")}locals {\n  «conn3x_web_hosts» = {}\n}\n`,
     summary: 'Duplicate local value "conn3x_web_hosts"',
     detail: "main.circuit.hcl:2",
   },
-  "a resource with the name of a step's": {
+  "rejects a resource with the same address as a compiled step": {
     text: `${inCircuit(`  ${validStep("a")}`)}«resource "conn3x_file" "web__a"» {\n  path = "/x"\n}\n`,
     summary: 'Duplicate resource "conn3x_file.web__a"',
     detail: "main.circuit.hcl:3",
   },
-  "an unknown type of resource": {
+  "rejects an unknown resource type": {
     text: 'resource «"conn3x_fiel"» "a" {\n}\n',
     summary: 'Unknown resource type "conn3x_fiel"',
     detail: 'Did you mean "conn3x_file"?',
   },
-  "a variable that is not declared": {
+  "rejects an undeclared variable": {
     text: `${file("      path = «var.paht»")}variable "path" {\n}\n`,
     summary: 'Undeclared variable "paht"',
     detail: 'Did you mean "path"?',
   },
-  "a local value that is not declared, in the login of all steps": {
+  "reports an undeclared local value in the circuit's login only once": {
     text: inCircuit(`  ssh {\n    user = «local.user»\n  }\n  ${validStep("a")}\n  ${validStep("b")}`),
     summary: 'Undeclared local value "user"',
     detail: "None are available.",
   },
-  "a resource that is not declared": {
+  "rejects an undeclared resource": {
     text: file('      path = «conn3x_file.web__b»["web1"].path'),
     summary: 'Undeclared conn3x_file "web__b"',
     detail: 'Did you mean "web__a"?',
   },
-  "an attribute that the kind of an earlier step does not have": {
+  "rejects an unknown attribute of an earlier step": {
     text: inCircuit(
       `  ${validStep("a")}\n  step "b" {\n    file {\n      path = step.a.«revison»\n    }\n  }`,
     ),
     summary: 'Unknown attribute "revison" of conn3x_file.web__a',
     detail: 'Did you mean "revision"?',
   },
-  "an attribute that an earlier step with keys does not have": {
+  "rejects an unknown attribute of an earlier step with for_each": {
     text: inCircuit(
       `  ${validStep("a", '    for_each = toset(["x"])')}\n  step "b" {\n    file {\n      path = step.a["x"].«pth»\n    }\n  }`,
     ),
     summary: 'Unknown attribute "pth" of conn3x_file.web__a',
     detail: 'Did you mean "path"?',
   },
-  "a compiled name without a host": {
+  "rejects a reference to a compiled resource without a host key": {
     text: `${inCircuit(`  ${validStep("a")}`)}output "x" {\n  value = «conn3x_file.web__a.path»\n}\n`,
     summary: "Missing instance key for conn3x_file.web__a",
     detail: "conn3x_file.web__a[host.name].path",
   },
-  "a key where there is one instance": {
+  "rejects an instance key on a single-instance resource": {
     text: 'resource "conn3x_file" "x" {\n  path = "/x"\n}\noutput "x" {\n  value = conn3x_file.x[«"a"»].path\n}\n',
     summary: "Unexpected instance key for conn3x_file.x",
     detail: "Remove the brackets",
   },
-  "an unknown argument of lifecycle": {
+  "rejects an unknown argument in lifecycle": {
     text: step('    lifecycle {\n      «ignore_change» = []\n    }\n    file {\n      path = "/a"\n    }'),
     summary: 'Unknown argument "ignore_change"',
     detail: 'Did you mean "ignore_changes"?',
   },
-  "an unknown block of a resource's lifecycle": {
+  "rejects an unknown block in a resource's lifecycle": {
     text: 'resource "conn3x_file" "x" {\n  path = "/x"\n  lifecycle {\n    «precondtion» {\n    }\n  }\n}\n',
     summary: 'Unknown block "precondtion"',
     detail: 'Did you mean "precondition"?',
   },
-  "a misspelt required setting, which is not missing as well": {
+  "does not also report a misspelt required setting as missing": {
     text: file('      «pth» = "/a"'),
     summary: 'Unknown setting "pth"',
     detail: 'Did you mean "path"?',
   },
-  "a misspelt address, which is not missing as well": {
+  "does not also report a misspelt address setting as missing": {
     text: 'circuit "web" {\n  hosts = { a = { «adress» = "10.0.0.1" } }\n}\n',
     summary: 'Unknown setting "adress"',
     detail: 'in a host. Did you mean "address"?',
   },
-  "an output without a value": {
+  "rejects an output without a value": {
     text: '«output "x"» {\n}\n',
     summary: 'Missing required argument "value" in "output"',
     detail: "value = …",
   },
-  "an unknown argument of a variable": {
+  "rejects an unknown argument in a variable": {
     text: 'variable "x" {\n  «defualt» = 1\n}\n',
     summary: 'Unknown argument "defualt"',
     detail: 'Did you mean "default"?',
   },
 };
 
-testErrors("errors of circuits", cases);
+testErrors("circuit errors", cases);
 
 describe("several errors at once", () => {
   const summaries = (...texts: readonly string[]) =>
@@ -563,7 +563,7 @@ describe("several errors at once", () => {
       { directory: ".", kinds: testKinds },
     ).diagnostics.map(({ summary }) => summary);
 
-  it("names that are not declared are missed whatever else is wrong", () => {
+  it("reports undeclared names together with unrelated errors", () => {
     const text = inCircuit(
       '  step "a" {\n    file {\n      path = var.x\n      mod  = "1"\n    }\n  }\n  step "b" {\n  }',
     );
@@ -574,7 +574,7 @@ describe("several errors at once", () => {
     ]);
   });
 
-  it("but not where what was not understood may declare them", () => {
+  it("does not report names that an invalid block may declare", () => {
     const uses = inCircuit(
       `  ${validStep("a", "when = var.x && conn3x_file.web__b[host.name].path != null")}`,
     );
@@ -583,7 +583,7 @@ describe("several errors at once", () => {
     expect(summaries(text)).toEqual(['Unknown step kind "fil"']);
   });
 
-  it("a file that cannot be understood does not hide what is wrong in the others", () => {
+  it("reports errors in other files when one file cannot be parsed", () => {
     const other = `circuit "two" {\n  hosts = { a = "b" }\n  depends_on = [circuit.three]\n  ${validStep("a", "when = var.y")}\n  nonsense = 1\n}\n`;
     expect(summaries('variable "y" {\n', other)).toEqual([
       expect.stringContaining("brace"),
@@ -592,27 +592,27 @@ describe("several errors at once", () => {
   });
 });
 
-describe("names that are no line", () => {
+describe("names with control characters", () => {
   it.each([
     ['circuit "a\\nb" {\n}\n', 'Invalid circuit name "a\\nb"'],
     ['circuit "a" {\n  hosts = { "x\\u001b[2J" = "h" }\n}\n', 'Invalid host name "x\\u001b[2J"'],
     ['circuit "a" {\n  hosts = { x = { address = "h", "po\\nrt" = 1 } }\n}\n', 'Unknown setting "po\\nrt"'],
     ['resource "conn3x_a\\nb" "x" {\n}\n', 'Unknown resource type "conn3x_a\\nb"'],
-  ])("%j", (text, summary) => {
+  ])("escapes the name in the error for %j", (text, summary) => {
     const { diagnostics } = diagnose(text);
     expect(diagnostics.map((diagnostic) => diagnostic.summary)).toEqual([summary]);
     expect(JSON.stringify(diagnostics.map(({ detail }) => detail))).not.toMatch(/\\[nu]/);
   });
 });
 
-describe("errors of a file", () => {
+describe("errors in one file", () => {
   it("reports only the syntax errors of a broken file", () => {
     const { diagnostics } = compileText('circuit "web" {\n  hosts = [\n  step "a" {\n  }\n}\n');
     expect(diagnostics.length).toBeGreaterThan(0);
     expect(diagnostics.map((diagnostic) => diagnostic.summary)).not.toContain("Missing kind block in step");
   });
 
-  it("reports all errors of a file, in its order", () => {
+  it("reports all errors in source order", () => {
     const { diagnostics } = compileText(inCircuit('  step "a" {\n  }\n  step "b" {\n    fiel {\n    }\n  }'));
     expect(diagnostics.map((diagnostic) => diagnostic.summary)).toEqual([
       "Missing kind block in step",

@@ -1,9 +1,10 @@
 /**
- * @module The front of the compiler: a configuration directory → its {@link Configuration} (`loadConfiguration`) → HCL or JSON
- * for other engines (`emitTree`, `writeOutputs`). The embedded engine evaluates the model itself.
+ * @module The public interface of the compiler. `loadConfiguration` compiles a configuration directory into a
+ * {@link Configuration}, which the embedded engine evaluates directly. `emitTree` and `writeOutputs` write it as HCL or
+ * JSON files for OpenTofu and Terraform.
  */
 
-// The model: what a configuration means.
+// The model of a compiled configuration, and the functions that load it.
 export type {
   Address,
   Allowance,
@@ -35,7 +36,7 @@ export { type FileAction, type OutputPlan, planOutputs } from "./outputs/outputs
 export { checkOutputs, writeOutputs } from "./outputs/write-outputs.ts";
 export { findEmbeddedOnlyFeatures, findSettingsIgnoredByExternalEngines } from "./source/embedded-only.ts";
 
-// Helpers over the model that the engine needs to evaluate it.
+// Helpers that the engine needs to evaluate the model.
 export { parseAddress } from "./address.ts";
 export { failedWhenPlaceholder, isGeneratedName, whenVariable } from "./calls/interface.ts";
 export { mayBeSkippedDeclaration } from "./check/references.ts";
@@ -48,13 +49,13 @@ export { rewriteBody, rewriteExpression, visitExpression } from "./lower/rewrite
 export { runOnceInstancesRoot, instancesOnHostRoot } from "./lower/step-instances.ts";
 export { hostsLocalName, inheritedHostsLocalName, isHostsLocalName, splitResourceName } from "./names.ts";
 
-// The JSON syntax, for programs that write configurations.
+// Helpers for programs that write configurations in the JSON syntax.
 export { BlockTree } from "./emit/json-body.ts";
 export { expressionToJson, referenceToJson } from "./emit/json-expression.ts";
 export { getAttributeForm } from "./json/forms.ts";
 export { resourceName } from "./names.ts";
 
-// JSON with positions, for files with values.
+// A JSON parser that records source positions, used for variable files.
 export { duplicateAttributeError } from "./json/body.ts";
 export { toNativeSyntax } from "./json/tree.ts";
 export { parseJson } from "./json/parse.ts";

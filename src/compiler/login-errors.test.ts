@@ -1,6 +1,4 @@
-/**
- * What is wrong with login secrets.
- */
+/** Tests the diagnostics for invalid login settings and secrets. */
 import { describe, expect, it } from "vitest";
 import { SourceFile } from "../diagnostics/source.ts";
 import { compileFiles } from "./testing/compile-files.ts";
@@ -9,80 +7,80 @@ import { testKinds } from "./testing/kinds.ts";
 import { compileText, inCircuit, readMarks, validStep } from "./testing/marked-source.ts";
 
 const cases: Readonly<Record<string, ErrorCase>> = {
-  "a secret from a resource of ours": {
+  "rejects a secret that comes from a Conn3x resource": {
     text: `${inCircuit(`  ssh {\n    password = «conn3x_file.x.path»\n  }\n  ${validStep("a")}`)}resource "conn3x_file" "x" {\n  path = "/x"\n}\n`,
     summary: "A login secret cannot come from a Conn3x resource or function",
     detail: "would create a dependency cycle. Use a variable, a file or a resource of another provider",
   },
-  "a secret from a resource of ours, through a local value": {
+  "rejects a secret that comes from a Conn3x resource through a local value": {
     text: `${inCircuit(`  ssh {\n    password = «local.p»\n  }\n  ${validStep("a")}`)}resource "conn3x_file" "x" {\n  path = "/x"\n}\nlocals {\n  p = conn3x_file.x.path\n}\n`,
     summary: "A login secret cannot come from a Conn3x resource or function",
     detail: "would create a dependency cycle. Use a variable, a file or a resource of another provider",
   },
-  "a host's secret from a resource of ours": {
+  "rejects a host's secret that comes from a Conn3x resource": {
     text: `circuit "web" {\n  hosts = { a = { address = "10.0.0.1", password = «conn3x_file.x.path» } }\n  ${validStep("a")}\n}\nresource "conn3x_file" "x" {\n  path = "/x"\n}\n`,
     summary: "A login secret cannot come from a Conn3x resource or function",
     detail: "would create a dependency cycle. Use a variable, a file or a resource of another provider",
   },
-  "a secret of hosts that come from a resource of ours": {
+  "rejects a per-host secret if the hosts come from a Conn3x resource": {
     text: `circuit "web" {\n  hosts = { a = { address = conn3x_file.x.path, password = «"x"» } }\n  ${validStep("a")}\n}\nresource "conn3x_file" "x" {\n  path = "/x"\n}\n`,
     summary: "Computed hosts cannot have per-host login secrets",
     detail: "for the whole circuit",
   },
-  "each in the secret of a step with keys": {
+  "rejects each.key in the secret of a step with for_each": {
     text: inCircuit(
       `  ${validStep("a", '    for_each = toset(["x"])\n    ssh {\n      password = «each.key»\n    }')}`,
     ),
     summary: '"each" cannot be used in a login secret here',
     detail: 'Use "host" to refer to the current host',
   },
-  "facts in a secret": {
+  "rejects host.facts in a secret": {
     text: inCircuit(`  ${validStep("a", "    ssh {\n      password = «host.facts».os\n    }")}`),
     summary: '"host.facts" cannot be used to log in',
     detail: "vars",
   },
-  "a bastion without an address": {
+  "rejects a bastion without an address": {
     text: inCircuit(`  ssh {\n    «bastion» {\n      user = "x"\n    }\n  }\n  ${validStep("a")}`),
     summary: "Missing bastion address",
     detail: "Set a DNS name or an IP address",
   },
-  "a bastion with a setting that it cannot have": {
+  "rejects an unsupported setting in a bastion": {
     text: inCircuit(
       `  ssh {\n    bastion {\n      address = "x"\n      «become» = true\n    }\n  }\n  ${validStep("a")}`,
     ),
     summary: 'Unknown argument "become"',
     detail: "in bastion",
   },
-  "a host's bastion with a misspelt setting": {
+  "reports a misspelt setting in a host's bastion": {
     text: `circuit "web" {\n  hosts = { a = { address = "10.0.0.1", bastion = [{ address = "x", «usr» = "y" }] } }\n  ${validStep("a")}\n}\n`,
     summary: 'Unknown setting "usr"',
     detail: '"user"',
   },
-  "a host's bastion that is an address": {
+  "rejects a host's bastion that is a string instead of an object": {
     text: `circuit "web" {\n  hosts = { a = { address = "10.0.0.1", bastion = [«"gate"»] } }\n  ${validStep("a")}\n}\n`,
     summary: "Invalid bastion",
     detail: "{ address",
   },
-  "bastions that are no list": {
+  "rejects a bastion argument that is not a list": {
     text: inCircuit(`  ssh = { bastion = «{ address = "x" }» }\n  ${validStep("a")}`),
     summary: "Invalid bastion list",
     detail: "is an object, but it must be a list with one object for each jump host",
   },
-  "bastions as blocks and as a list": {
+  "rejects bastion as both a block and an argument": {
     text: inCircuit(
       `  ssh {\n    bastion = «[]»\n    bastion {\n      address = "x"\n    }\n  }\n  ${validStep("a")}`,
     ),
     summary: 'Duplicate setting "bastion"',
     detail: "not both",
   },
-  "a bastion and a jump host": {
+  "rejects bastion together with proxy_jump": {
     text: inCircuit(
       `  ssh {\n    proxy_jump = "x"\n    «bastion» {\n      address = "x"\n    }\n  }\n  ${validStep("a")}`,
     ),
     summary: 'Conflicting settings "bastion" and "proxy_jump"',
     detail: "only one",
   },
-  "the same bastion twice": {
+  "warns about a duplicate bastion block": {
     text: inCircuit(
       `  ssh {\n    bastion {\n      address = "x"\n      port    = 22\n    }\n    bastion {\n      address = "x"\n    }\n    bastion {\n      address = «"x"»\n    }\n  }\n  ${validStep("a")}`,
     ),
@@ -90,49 +88,49 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     detail: "Remove one of the entries",
     severity: "warning",
   },
-  "the same bastion twice in a host's list": {
+  "warns about a duplicate bastion in a host's list": {
     text: `circuit "web" {\n  hosts = { a = { address = "y", bastion = [{ address = "x" }, { address = «"x"» }] } }\n  ${validStep("a")}\n}\n`,
     summary: 'Duplicate jump host "x"',
     detail: "Remove one of the entries",
     severity: "warning",
   },
-  "the same jump host twice": {
+  "warns about a duplicate host in proxy_jump": {
     text: inCircuit(`  ssh {\n    proxy_jump = «"a@x:22,y,b@x:22"»\n  }\n  ${validStep("a")}`),
     summary: 'Duplicate jump host "x:22"',
     detail: "Remove one of the entries",
     severity: "warning",
   },
-  "a bastion's secret from a resource of ours": {
+  "rejects a bastion's secret that comes from a Conn3x resource": {
     text: `${inCircuit(`  ssh {\n    bastion {\n      address  = "x"\n      password = «conn3x_file.x.path»\n    }\n  }\n  ${validStep("a")}`)}resource "conn3x_file" "x" {\n  path = "/x"\n}\n`,
     summary: "A login secret cannot come from a Conn3x resource or function",
     detail: "would create a dependency cycle. Use a variable, a file or a resource of another provider",
   },
-  "the entry's name written by hand": {
+  "rejects the generated login setting in an ssh block": {
     text: inCircuit(`  ssh {\n    «login» = "x"\n  }\n  ${validStep("a")}`),
     summary: 'Unknown argument "login"',
     detail: "Conn3x sets it automatically",
   },
-  "logins written by hand beside the compiler's": {
+  "rejects a hand-written circuit_logins if the compiler generates one": {
     text: `${inCircuit(`  ssh {\n    password = "x"\n  }\n  ${validStep("a")}`)}provider "conn3x" {\n  «circuit_logins» = {}\n}\n`,
     summary: 'Conflicting "circuit_logins" setting',
     detail: "remove the setting from the provider block",
   },
-  "hosts that are sensitive as a whole": {
+  "rejects a sensitive variable as hosts": {
     text: `circuit "web" {\n  hosts = «var.hosts»\n  ${validStep("a")}\n}\nvariable "hosts" {\n  sensitive = true\n}\n`,
     summary: "Invalid sensitive value for hosts",
     detail: "such as passwords",
   },
-  "hosts made of something sensitive": {
+  "rejects hosts that are derived from a sensitive value": {
     text: `circuit "web" {\n  hosts = «{ for k, v in local.all : k => v }»\n  ${validStep("a")}\n}\nlocals {\n  all = merge({ a = "10.0.0.1" }, sensitive({}))\n}\n`,
     summary: "Invalid sensitive value for hosts",
     detail: "such as passwords",
   },
 };
 
-testErrors("errors of logins", cases);
+testErrors("login errors", cases);
 
-describe("secrets that are not in the text", () => {
-  it("are not looked for where hosts come from a resource of ours", () => {
+describe("hosts that are decoded from a Conn3x resource", () => {
+  it("compile without errors and produce no circuit_logins", () => {
     const { circuitLogins, diagnostics } = compileText(
       `circuit "web" {\n  hosts = { a = jsondecode(conn3x_file.x.path) }\n  ${validStep("a")}\n}\nresource "conn3x_file" "x" {\n  path = "/x"\n}\n`,
     );
@@ -142,7 +140,7 @@ describe("secrets that are not in the text", () => {
 });
 
 describe("secrets in a module", () => {
-  it("are refused", () => {
+  it("are rejected", () => {
     const { text, expected } = readMarks(
       inCircuit(`  ssh {\n    password = «"x"»\n  }\n  ${validStep("a")}`),
     );
@@ -154,7 +152,7 @@ describe("secrets in a module", () => {
     expect(diagnostics[0]!.range).toMatchObject(expected);
   });
 
-  it("are refused for a bastion as well, and left out of its block", () => {
+  it("are also rejected for a bastion, and omitted from its compiled block", () => {
     const hop = 'bastion {\n      address  = "gate"\n      password = «"x"»\n    }';
     const { text, expected } = readMarks(inCircuit(`  ssh {\n    ${hop}\n  }\n  ${validStep("a")}`));
     const file = new SourceFile("main.circuit.hcl", text);

@@ -3,10 +3,10 @@ import { compileText, inCircuit, validStep } from "./testing/marked-source.ts";
 
 const reload = 'handler "reload" {\n    service {\n      name = "nginx"\n      action = "reload"\n    }\n  }';
 
-describe("what a configuration says of addresses", () => {
+describe("addresses in the compiled model", () => {
   const resource = (type: string, name: string, key?: string | number) => ({ type, name, key });
 
-  it("has the addresses of moved blocks in parts", () => {
+  it("parses the addresses of moved blocks into modules and a resource", () => {
     const { moved, diagnostics } = compileText(`
 moved {
   from = module.a["x"].module.b.conn3x_file.web__a["h/1"]
@@ -37,7 +37,7 @@ moved {
   });
 
   it.each(["a.b.c", "module", 'module["x"].a', "a.b[var.x]", '"a.b"', "a", "a[0].b"])(
-    "takes %s for no address",
+    "rejects %s as an address",
     (text) => {
       const { moved, diagnostics } = compileText(`moved {\n  from = ${text}\n  to = a.b\n}\n`);
       expect(moved).toEqual([]);
@@ -45,7 +45,7 @@ moved {
     },
   );
 
-  it("has what is removed, and whether that is to go from its host", () => {
+  it("records removed blocks and whether they destroy their objects", () => {
     const { removed } = compileText(`
 removed {
   from = conn3x_file.a
@@ -63,7 +63,7 @@ removed {
     ]);
   });
 
-  it("has what is imported", () => {
+  it("records import blocks", () => {
     const { imports } = compileText(
       'import {\n  for_each = { a = "x" }\n  to = conn3x_file.a[each.key]\n  id = each.value\n}\n',
     );
@@ -72,7 +72,7 @@ removed {
     ]);
   });
 
-  it("has the moves of a circuit's members among the others", () => {
+  it("includes the moves of a circuit's members in the configuration's moves", () => {
     const { moved, circuits } = compileText(
       inCircuit(`  ${validStep("a")}\n  moved {\n    from = step.b\n    to = step.a\n  }`),
     );
@@ -83,8 +83,8 @@ removed {
   });
 });
 
-describe("what a configuration says of circuits", () => {
-  it("has how a circuit goes through its hosts", () => {
+describe("circuits in the compiled model", () => {
+  it("records the order, failure handling and rollout of a circuit", () => {
     const { circuits, diagnostics } = compileText(
       inCircuit(
         `  order = "host"\n  on_failure = "stop"\n  on_host_gone = "forget"\n  rollout {\n    batch = "25%"\n    max_failures = 1\n  }`,
@@ -99,7 +99,7 @@ describe("what a configuration says of circuits", () => {
     expect(diagnostics).toEqual([]);
   });
 
-  it("has the usual ways where nothing is said", () => {
+  it("uses the defaults when those settings are omitted", () => {
     const { circuits } = compileText(inCircuit(`  ${validStep("a")}`));
     expect(circuits[0]).toMatchObject({
       order: "step",
@@ -110,7 +110,7 @@ describe("what a configuration says of circuits", () => {
     });
   });
 
-  it("names the resource of a circuit's facts, which is where they are asked for", () => {
+  it("adds a facts resource before the first step when a step refers to host.facts", () => {
     const { circuits, resources } = compileText(
       inCircuit(`  ${validStep("a", "    when = host.facts.os == 1")}`),
     );
@@ -121,7 +121,7 @@ describe("what a configuration says of circuits", () => {
     ]);
   });
 
-  it("says of a resource what its step does differently", () => {
+  it("records a step's run_once, retries and ignore_errors in the origin of its resource", () => {
     const { resources } = compileText(
       inCircuit(
         `  ${validStep("a", "    run_once = true\n    ignore_errors = host.vars.x\n    retries {\n      attempts = 3\n    }\n    notify = [handler.reload]")}\n  ${reload}`,

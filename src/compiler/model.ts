@@ -1,6 +1,6 @@
 /**
- * @module What a configuration directory means after compiling: resources and the values they refer to, as syntax
- * trees. The emitters print it; the embedded engine evaluates it.
+ * @module The model of a compiled configuration directory: its resources and the values that they refer to, as syntax
+ * trees. The emitters print the model, and the embedded engine evaluates it.
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
@@ -10,51 +10,55 @@ import type { Allowance, AnalyzerAnnotations, AnalyzerBlock } from "./analyzer-m
 
 export type { Allowance, AnalyzerAnnotations, AnalyzerBlock };
 
+/** The compiled configuration of one directory, which is either the root module or a local child module. */
 export interface Configuration {
-  /** The directory as the user named it; `path.module` of the root module. */
+  /** The directory as the user specified it. For the root module, this is the value of `path.module`. */
   readonly directory: string;
   readonly files: readonly SourceFile[];
-  /** The same files, parsed: the emitters copy from them what is not compiled. */
+  /** The parsed source files. The emitters copy the blocks that need no compilation from them. */
   readonly sources: readonly ParsedFile[];
   readonly circuits: readonly Circuit[];
-  /** Compiled and hand-written `conn3x_*` resources, in source order. Other providers' are in `foreign`. */
+  /**
+   * The compiled and hand-written `conn3x_*` resources, in source order. Resources of other providers are in `foreign`.
+   */
   readonly resources: readonly Resource[];
   readonly variables: ReadonlyMap<string, Variable>;
   readonly locals: ReadonlyMap<string, NamedExpression>;
   readonly outputs: ReadonlyMap<string, Output>;
-  /** `module` blocks by name; those in circuits by the name that they compile to: `web__nginx`. */
+  /** The module calls, keyed by name. A module in a circuit is keyed by its compiled name, such as `web__nginx`. */
   readonly modules: ReadonlyMap<string, ModuleCall>;
-  /** Moves from blocks of the configuration and of its circuits. */
+  /** The moves from top-level `moved` blocks and from `moved` blocks in circuits. */
   readonly moved: readonly Moved[];
   readonly removed: readonly Removed[];
   readonly imports: readonly Import[];
   readonly checks: readonly Check[];
   readonly analyzers: readonly AnalyzerBlock[];
-  /** Where its state is kept. Absent: in a file beside it. */
+  /** The backend that stores the state. If it is absent, the state is stored in a local file. */
   readonly backend?: Backend | undefined;
-  /** `provider "conn3x"` blocks, with what circuits add to them. */
+  /** The `provider "conn3x"` blocks, including the login secrets that circuits add to them. */
   readonly providers: readonly Block[];
-  /** What circuits add to the provider's configuration: the login secrets of their hosts, by `CIRCUIT/HOST`. */
+  /** The login secrets that circuits add to the provider configuration, keyed by entry names such as `CIRCUIT/HOST`. */
   readonly circuitLogins?: Expression | undefined;
-  /** Blocks that the embedded engine does not support, each with the reason. `-engine=tofu` supports them. */
+  /** The blocks that the embedded engine does not support, each with the reason. They require `-engine=tofu`. */
   readonly foreign: readonly { readonly block: Block; readonly why: string }[];
   readonly diagnostics: readonly Diagnostic[];
-  /** Whether a file could not be read or understood: the configuration may have more than what is here. */
+  /** Whether a file could not be read or parsed, so that declarations may be missing from this model. */
   readonly incomplete: boolean;
-  /** Ranges, also in its modules, that were not understood after syntax errors: nothing more is reported about them. */
+  /** The ranges that could not be parsed, including those in child modules. Follow-up errors in them are suppressed. */
   readonly gaps?: readonly SourceRange[];
-  /** Declarations that were not understood, which was reported. Absent: none. */
+  /** The declarations that were skipped because of errors that are already reported. Absent if nothing was skipped. */
   readonly lost?: SkippedDeclarations;
 }
 
+/** The declarations that were skipped because of errors. References to them are not reported as undeclared. */
 export interface SkippedDeclarations {
-  /** What blocks with unknown names would declare. */
+  /** The categories of the skipped blocks whose names are unknown. */
   readonly blocks: ReadonlySet<SkippedBlockCategory>;
-  /** Names of resources, of any type, that members of circuits would become, or that may lack something. */
+  /** The names (without the type) of the resources that are missing or incomplete because their blocks have errors. */
   readonly members: ReadonlySet<string>;
 }
 
-/** `anything` for a block of an unknown type. */
+/** The category of a skipped block. `anything` means that even the block type is unknown. */
 export type SkippedBlockCategory = "variable" | "local" | "module" | "resource" | "anything";
 
 export interface ParsedFile {
@@ -63,135 +67,155 @@ export interface ParsedFile {
   readonly comments: readonly Comment[];
 }
 
+/** A compiled `circuit` block. */
 export interface Circuit extends AnalyzerAnnotations {
   readonly name: string;
   readonly range: SourceRange;
-  /** As written: addresses, or objects with settings. The local value has them in a uniform form. */
+  /**
+   * The `hosts` expression as written, with addresses or host objects. A generated local value holds the normalised
+   * form.
+   */
   readonly hosts: Expression;
-  /** Whether it has no `hosts` of its own, and runs on those of the circuit that calls its directory. */
+  /** Whether the circuit has no `hosts` argument and runs on the hosts of the circuit that calls it as a module. */
   readonly isCalled: boolean;
-  /** Addresses of its steps, modules and handlers in order of execution: `conn3x_file.web__config`, `module.web__nginx`. */
+  /** The addresses of the steps, modules and handlers in execution order, such as `conn3x_file.web__config`. */
   readonly sequence: readonly string[];
-  /** In order of execution. */
+  /** The steps, in execution order. */
   readonly steps: readonly CircuitMember[];
   readonly handlers: readonly CircuitMember[];
-  /** Address of the resource with the facts of its hosts, if a member uses them: `conn3x_facts.web__facts`. */
+  /**
+   * The address of the resource that gathers host facts (`conn3x_facts.web__facts`), or undefined if facts are not
+   * used.
+   */
   readonly facts: string | undefined;
-  /** Its own `moved` blocks; they are also among those of the configuration. */
+  /** The moves declared in this circuit. {@link Configuration.moved} includes them as well. */
   readonly moved: readonly Moved[];
   readonly rollout: Rollout | undefined;
-  /** `step` (default): a step starts when the one before it has finished on every host. `host`: hosts do not wait for each other. */
+  /**
+   * The execution order. With `step` (the default), a step starts once the previous step has finished on every host.
+   * With `host`, hosts do not wait for each other.
+   */
   readonly order: "step" | "host";
-  /** What a failure stops: the later instances of its host (`host`, the default), or everything (`stop`). */
+  /**
+   * The scope of a failure: `host` (the default) skips the remaining steps on the failed host, and `stop` stops the
+   * run.
+   */
   readonly onFailure: "host" | "stop";
-  /** What happens to the instances of a host that was removed from `hosts` and does not answer. */
+  /** How to handle the instances of a host that was removed from `hosts` and is unreachable. */
   readonly onHostGone: "fail" | "forget";
-  /** `on_unreachable = "skip"`: a host that does not answer when a run begins is left out of it. Absent: no. */
+  /** Whether `on_unreachable = "skip"` is set, which excludes hosts that are unreachable at the start of a run. */
   readonly skipsUnreachable?: boolean;
 }
 
-/** How many hosts go first. */
+/** The settings of a `rollout` block, which applies a circuit in host batches. */
 export interface Rollout {
-  /** A number of hosts, a percentage of them (`"25%"`), or a list of either, one for each batch. */
+  /** The batch size: a number of hosts, a percentage (`"25%"`), or a list with one such value for each batch. */
   readonly batch: Expression | undefined;
-  /** How many hosts may fail before the rollout stops: a number or a percentage. */
+  /** The number or percentage of hosts that may fail before the rollout stops. */
   readonly maxFailures: Expression | undefined;
-  /** Duration between batches: `"30s"`. */
+  /** The time to wait between batches, such as `"30s"`. */
   readonly pause: Expression | undefined;
-  /** A list of hosts, groups and patterns of them, which go before the other hosts, in this order. */
+  /** The host names, groups and patterns that are rolled out before all other hosts, in the listed order. */
   readonly first?: Expression | undefined;
 }
 
+/** A step or handler of a compiled circuit. */
 export interface CircuitMember {
   readonly name: string;
-  /** Kind of step: `file`; of handler: `service`. */
+  /** The name of the kind, such as `file` for a step or `service` for a handler. */
   readonly kind: string;
-  /** `conn3x_file.web__config` */
+  /** The address of the compiled resource, such as `conn3x_file.web__config`. */
   readonly resource: string;
   readonly range: SourceRange;
 }
 
-/** A `backend` block. Its type is whatever is written: each engine has backends of its own. */
+/** A `backend` block. The compiler accepts any type, because each engine supports different backends. */
 export interface Backend {
-  /** `http` */
+  /** The backend type, such as `http`. */
   readonly type: string;
   readonly body: Body;
-  /** The block's header. */
+  /** The range of the block header. */
   readonly range: SourceRange;
 }
 
-/** One `resource` block. */
+/** A resource or data source, either hand-written or compiled from a step or handler. */
 export interface Resource {
-  /** Set for a `data` block, whose address starts with `data.`; absent for a managed resource. */
+  /** The value `"data"` for a data source, whose address starts with `data.`. Absent for a managed resource. */
   readonly mode?: "data";
-  /** `conn3x_file` */
+  /** The resource type, such as `conn3x_file`. */
   readonly type: string;
-  /** `web__config` */
+  /** The resource name, such as `web__config`. */
   readonly name: string;
-  /** `conn3x_file.web__config` */
+  /** The address within the module, such as `conn3x_file.web__config`. */
   readonly address: string;
   readonly forEach: Expression | undefined;
   readonly count: Expression | undefined;
-  /** Arguments and nested blocks of the resource's schema, without meta-arguments. */
+  /** The arguments and nested blocks that the resource schema defines, without meta-arguments. */
   readonly body: Body;
-  /** Addresses of resources in `depends_on` (`conn3x_file.web__a`), without what expressions refer to. */
+  /**
+   * The addresses in `depends_on`, such as `conn3x_file.web__a`. Implicit dependencies from expressions are not
+   * included.
+   */
   readonly dependsOn: readonly string[];
-  /** By address, where those are written that come from a circuit's or step's own `depends_on`. */
+  /** The source range of each `depends_on` entry that the user wrote, keyed by address. */
   readonly dependsOnRanges?: ReadonlyMap<string, SourceRange>;
-  /** `lifecycle` block, when there is one. */
+  /** The body of the `lifecycle` block, if the resource has one. */
   readonly lifecycle: Body | undefined;
-  /** The member of a circuit that it was compiled from; undefined for a resource block. */
+  /** The step or handler that the resource was compiled from, or undefined for a hand-written resource. */
   readonly origin: ResourceOrigin | undefined;
   /** The range for diagnostics about the whole resource. */
   readonly range: SourceRange;
 }
 
+/** The step or handler that a resource was compiled from. */
 export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly circuit: string;
   readonly member: string;
   readonly role: "step" | "handler";
   readonly kind: string;
   /**
-   * Whether the step has a `for_each` of its own. Keys are `HOST/KEY` then, and `each.value` has the host and the own key of
-   * an instance: `{ host, key, value }`. Otherwise a key is the host's name.
+   * Whether the step sets `for_each`. If it does, instance keys have the form `HOST/KEY` and `each.value` is
+   * `{ host, key, value }`. Otherwise the instance key is the host name.
    */
   readonly ownKeys: boolean;
-  /** These keys, where the text shows them. */
+  /** The keys of the step's `for_each`, if they are all literals. */
   readonly literalKeys?: readonly string[] | undefined;
-  /** Whether it runs on the circuit's first host only. */
+  /** Whether the step runs only on the first host of the circuit. */
   readonly runOnce?: boolean;
-  /** The other host that it runs on: its name in the circuit, or a login of its own. */
+  /** The host that the step is delegated to: the name of a host in the circuit, or an object with login settings. */
   readonly runOn?: Expression | undefined;
   readonly retries?: Retries | undefined;
-  /** Whether later steps run although it failed. Absent: they do not. */
+  /**
+   * The `ignore_errors` expression, which decides whether later steps run after this step fails. The default is false.
+   */
   readonly ignoreErrors?: Expression | undefined;
-  /** For `-tags` and `-skip-tags`. Absent: none. */
+  /** The tags that `-tags` and `-skip-tags` match. Absent if the step has no tags. */
   readonly tags?: readonly string[];
 }
 
 export interface Retries {
-  /** Number of attempts, including the first. */
+  /** The number of attempts, including the first. */
   readonly attempts: Expression | undefined;
-  /** Duration between attempts: `"10s"`. */
+  /** The time to wait between attempts, such as `"10s"`. */
   readonly interval: Expression | undefined;
 }
 
 /** A `module` block. */
 export interface ModuleCall {
   readonly name: string;
-  /** The source as written; undefined unless it is a string without `${…}`. */
+  /** The module source, or undefined if it is not a literal string. */
   readonly source: string | undefined;
-  /** The compiled directory that `source` names; undefined for a source that is not local. */
+  /** The compiled configuration of the module, or undefined if the source is not local. */
   readonly configuration: Configuration | undefined;
   readonly forEach: Expression | undefined;
   readonly count: Expression | undefined;
-  /** Values for the module's variables, by name. */
+  /** The values of the module's input variables, keyed by variable name. */
   readonly inputs: ReadonlyMap<string, Expression>;
-  /** Addresses named in `depends_on`. */
+  /** The addresses listed in `depends_on`. */
   readonly dependsOn: readonly string[];
-  /** As {@link Resource.dependsOnRanges}. */
+  /** The source range of each `depends_on` entry that the user wrote, keyed by address. */
   readonly dependsOnRanges?: ReadonlyMap<string, SourceRange>;
-  /** Absent outside of circuits. */
+  /** The block in a circuit that this call was compiled from. Absent for a module call outside a circuit. */
   readonly member?: CallOrigin;
   readonly range: SourceRange;
 }
@@ -199,42 +223,48 @@ export interface ModuleCall {
 /** The `module` block in a circuit that a call was compiled from. */
 export interface CallOrigin extends Pick<AnalyzerAnnotations, "allowances"> {
   readonly circuit: string;
-  /** As written: `nginx`. */
+  /** The module name as written in the circuit, such as `nginx`. */
   readonly name: string;
-  /** The location of its `when`; undefined without one. */
+  /** The range of the `when` expression, or undefined if the block has no `when` argument. */
   readonly when: SourceRange | undefined;
-  /** The circuit of the module that runs; undefined for the only one of a module that is not local. */
+  /**
+   * The name of the module's circuit that the call runs. Undefined if the module is remote and the call selects no
+   * circuit.
+   */
   readonly called: string | undefined;
-  /** Whether it runs on the circuit's first host only. */
+  /** Whether the module runs only on the first host of the calling circuit. */
   readonly runOnce: boolean;
   readonly tags: readonly string[];
-  /** Where its circuit sets login settings, by their names. */
+  /** The source range of each login setting of the calling circuit, keyed by setting name. */
   readonly login: ReadonlyMap<string, SourceRange>;
-  /** `source`, `version` and `providers` as written. */
+  /** The `source`, `version` and `providers` arguments as written. */
   readonly engineArguments: readonly Attribute[];
 }
 
-/** `module.a["x"].conn3x_file.web__config["web1"]`, or a module alone. */
+/** The parsed address of a module, resource or instance, such as `module.a["x"].conn3x_file.web__config["web1"]`. */
 export interface Address {
   readonly modules: readonly { readonly name: string; readonly key: InstanceKey }[];
-  /** Undefined for the address of a module. */
+  /** The resource part of the address, or undefined if the address refers to a module. */
   readonly resource: { readonly type: string; readonly name: string; readonly key: InstanceKey } | undefined;
 }
 
-/** Undefined: all instances, or the only one. */
+/** The key of an instance. Undefined refers to all instances, or to the only instance. */
 export type InstanceKey = string | number | undefined;
 
 export interface Moved {
   readonly from: Address;
   readonly to: Address;
-  /** Only the instances on a renamed host, whatever their own keys are. */
+  /**
+   * The old and new name of a renamed host. If set, the move applies to all instances on that host, regardless of their
+   * keys.
+   */
   readonly hosts?: { readonly from: string; readonly to: string };
   readonly range: SourceRange;
 }
 
 export interface Removed {
   readonly from: Address;
-  /** Whether the objects are removed from their hosts; otherwise they are only forgotten. */
+  /** Whether the objects are destroyed on their hosts. If false, they are only removed from the state. */
   readonly destroy: boolean;
   readonly range: SourceRange;
 }
@@ -247,7 +277,7 @@ export interface Import {
   readonly range: SourceRange;
 }
 
-/** A `check` block: conditions that are tested after everything else. One that fails is a warning. */
+/** A `check` block. Its assertions are evaluated last, and a failed assertion produces a warning. */
 export interface Check {
   readonly name: string;
   readonly assertions: readonly Condition[];
@@ -269,12 +299,12 @@ export interface NamedExpression {
 
 export interface Variable {
   readonly name: string;
-  /** Type expression as written; undefined is `any`. */
+  /** The type constraint as written. Undefined means `any`. */
   readonly type: Expression | undefined;
   readonly default: Expression | undefined;
   readonly description: string;
   readonly sensitive: boolean;
-  /** Whether its value is never stored: neither in a state nor in a plan. */
+  /** Whether the value is omitted from the state and from saved plans. */
   readonly ephemeral: boolean;
   readonly nullable: boolean;
   readonly validations: readonly Condition[];
@@ -284,10 +314,10 @@ export interface Variable {
 export interface Output extends NamedExpression {
   readonly description: string;
   readonly sensitive: boolean;
-  /** Whether it may give what is never stored. Only outputs of modules may. */
+  /** Whether the output may return ephemeral values. This is allowed only in child modules. */
   readonly ephemeral: boolean;
-  /** Addresses named in `depends_on`. Absent: none. */
+  /** The addresses listed in `depends_on`. Absent if the argument is not set. */
   readonly dependsOn?: readonly string[];
-  /** Absent: none. */
+  /** The `precondition` blocks. Absent if the output has no preconditions. */
   readonly preconditions?: readonly Condition[];
 }

@@ -1,16 +1,16 @@
-/**
- * @module Names: those of the resources that a circuit compiles to, and the rules for names that users choose.
- */
+/** @module Defines the names of generated resources and local values, and validates the names that users choose. */
 
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
 import type { SourceRange } from "../diagnostics/source.ts";
 import { isIdentifier } from "../values/strings.ts";
 
-/** Name of the resource that a step or handler becomes, and of the call that a module becomes: `web__config`. */
+/** Returns the name of the resource or module call that a circuit member compiles to, such as `web__config`. */
 export const resourceName = (circuit: string, member: string): string => `${circuit}__${member}`;
 
-/** The reverse of {@link resourceName}; undefined for a name that no circuit gives. */
+/**
+ * Splits a name such as `web__config` into circuit and member. Returns undefined if the name does not have that form.
+ */
 export function splitResourceName(
   name: string,
 ): { readonly circuit: string; readonly member: string } | undefined {
@@ -18,23 +18,26 @@ export function splitResourceName(
   return at <= 0 ? undefined : { circuit: name.slice(0, at), member: name.slice(at + 2) };
 }
 
-/** Type of the resource behind `host.facts`: the compiler adds it, no step becomes one. */
+/**
+ * The type of the resource that provides `host.facts`. The compiler adds this resource, and it cannot be used as a
+ * step.
+ */
 export const factsType = "conn3x_facts";
 
-/** Name of the local value with the hosts of a circuit. */
+/** Returns the name of the generated local value that holds the hosts of a circuit. */
 export const hostsLocalName = (circuit: string): string => `conn3x_${circuit}_hosts`;
 
-/** Name of the local value with all hosts that a module is given by the circuit that calls it. */
+/** The name of the generated local value that holds all hosts passed to a module by the calling circuit. */
 export const inheritedHostsLocalName = "conn3x_hosts";
 
-/** Whether a local value's name is one of these two. */
+/** Checks whether a name has the form of a generated local value that holds hosts. */
 export const isHostsLocalName = (name: string): boolean => /^conn3x_(.+_)?hosts$/.test(name);
 
 /**
- * What is wrong with the name of a circuit, step or handler.
+ * Validates the name of a circuit, step, handler or module. Returns an error, or undefined if the name is valid.
  *
- * `CIRCUIT__MEMBER` must be unambiguous to split: so no name contains a double underscore, and that of a circuit does not
- * end with one.
+ * A resource name `CIRCUIT__MEMBER` must split unambiguously. Therefore no name may contain a double underscore, and a
+ * circuit name may not end with an underscore.
  */
 export function validateName(
   role: "circuit" | "step" | "handler" | "module",

@@ -1,6 +1,4 @@
-/**
- * A null means what leaving the argument out means.
- */
+/** Tests that setting an argument to null is the same as omitting it. */
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "./emit/hcl.ts";
 import { compileText, inCircuit, validStep } from "./testing/marked-source.ts";
@@ -8,7 +6,7 @@ import { compileText, inCircuit, validStep } from "./testing/marked-source.ts";
 const body = (text: string): string | undefined => {
   const configuration = compileText(text);
   expect(configuration.diagnostics).toEqual([]);
-  // Not the header, and not the lines that are named in comments.
+  // Comments are removed because the header checksum and the source line numbers differ.
   return emitHcl(configuration)
     .get("main.circuit.tf")
     ?.replace(/^#.*\n/gm, "");
@@ -17,9 +15,9 @@ const body = (text: string): string | undefined => {
 const handler =
   'handler "reload" {\n    service {\n      name   = "nginx"\n      action = "reload"\n    }\n  }';
 
-describe("null is as if it was not written", () => {
+describe("null arguments", () => {
   it.each(["when", "on_remove", "run_once", "run_on", "notify", "ignore_errors", "depends_on", "ssh"])(
-    "%s of a step",
+    "treats a null %s in a step as omitted",
     (name) => {
       expect(body(inCircuit(`  ${validStep("a", `    ${name} = (null)`)}`))).toBe(
         body(inCircuit(`  ${validStep("a")}`)),
@@ -28,7 +26,7 @@ describe("null is as if it was not written", () => {
   );
 
   it.each(["ssh", "depends_on", "order", "on_failure", "on_host_gone", "on_unreachable"])(
-    "%s of a circuit",
+    "treats a null %s in a circuit as omitted",
     (name) => {
       expect(body(inCircuit(`  ${validStep("a")}\n  ${name} = null`))).toBe(
         body(inCircuit(`  ${validStep("a")}`)),
@@ -36,7 +34,7 @@ describe("null is as if it was not written", () => {
     },
   );
 
-  it("ssh of a handler", () => {
+  it("treats a null ssh in a handler as omitted", () => {
     const step = validStep("a", "    notify = [handler.reload]");
     const without = inCircuit(`  ${step}\n  ${handler}`);
     expect(body(without.replace("service {", "ssh = null\n    service {"))).toBe(body(without));
@@ -46,13 +44,13 @@ describe("null is as if it was not written", () => {
     ["rollout", "batch"],
     ["rollout", "max_failures"],
     ["rollout", "pause"],
-  ])("in %s: %s", (block, name) => {
+  ])("treats a null %s.%s as omitted", (block, name) => {
     const { circuits, diagnostics } = compileText(inCircuit(`  ${block} {\n    ${name} = null\n  }`));
     expect(diagnostics).toEqual([]);
     expect(circuits[0]!.rollout).toEqual({ batch: undefined, maxFailures: undefined, pause: undefined });
   });
 
-  it("in retries", () => {
+  it("treats null settings in retries as omitted", () => {
     const text = inCircuit(
       `  ${validStep("a", "    retries {\n      attempts = null\n      interval = null\n    }")}`,
     );

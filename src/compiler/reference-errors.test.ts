@@ -1,12 +1,13 @@
-/**
- * What is wrong with references: names that nothing has, and keys that a step does not have.
- */
+/** Tests the diagnostics for references to unknown names and unknown step keys. */
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "./emit/hcl.ts";
 import { type ErrorCase, testErrors } from "./testing/error-cases.ts";
 import { compileText, inCircuit, validStep } from "./testing/marked-source.ts";
 
-/** A step with keys, one without, and one that refers to them. */
+/**
+ * Returns a circuit with a step that sets `for_each`, a step that does not, and a third step with the given file
+ * content.
+ */
 const circuitWithReference = (content: string, forEach = '{ a = 1, "b c" = 2 }') =>
   inCircuit(
     `  ${validStep("many", `    for_each = ${forEach}`)}
@@ -20,80 +21,80 @@ const circuitWithReference = (content: string, forEach = '{ a = 1, "b c" = 2 }')
   );
 
 const cases: Readonly<Record<string, ErrorCase>> = {
-  "a name that nothing has": {
+  "suggests a similar name for an unknown root name": {
     text: circuitWithReference("«hosts».web1"),
     summary: "Unknown variable",
     detail: 'There is no variable named "hosts". Did you mean "host"?',
   },
-  "a text without quotes": {
+  "suggests quotes for an unquoted string": {
     text: circuitWithReference("«debian»"),
     summary: "Unknown variable",
     detail: 'If you meant a string, put it in quotes: "debian".',
   },
-  "a misspelt type of resource": {
+  "suggests the correct spelling of a resource type": {
     text: `${circuitWithReference('"x"')}locals {\n  x = «conn3x_fil.web__one»["web1"].path\n}\n`,
     summary: 'Undeclared conn3x_fil "web__one"',
     detail: "Did you mean conn3x_file.web__one?",
   },
-  "a host outside of circuits": {
+  "rejects host outside a circuit": {
     text: "locals {\n  x = «host».name\n}\n",
     summary: '"host" cannot be used outside a circuit',
     detail: "only in the steps and handlers of a circuit",
   },
-  "an attribute of a step with keys, without a key": {
+  "requires a key to read an attribute of a step with for_each": {
     text: circuitWithReference("step.many.«path»"),
     summary: 'Step "many" has no key "path"',
     detail: 'Use step.many["a"].path',
   },
-  "a misspelt key": {
+  "suggests the correct spelling of a step key": {
     text: circuitWithReference('step.many[«"b d"»].path'),
     summary: 'Step "many" has no key "b d"',
     detail: 'Did you mean "b c"?',
   },
-  "a number as a key of a list's elements": {
+  "rejects a numeric index into a step whose for_each is a set": {
     text: circuitWithReference("step.many[«0»].path", 'toset(["a"])'),
     summary: 'Step "many" has no key "0"',
     detail: "Valid choices are: a.",
   },
-  "a key of a step without keys": {
+  "rejects a key on a step without for_each": {
     text: circuitWithReference('step.one[«"a"»].path'),
     summary: 'Unexpected instance key for step "one"',
     detail: "a single instance on each host. Use step.one.NAME",
   },
-  "the first of a step without keys": {
+  "rejects a numeric index on a step without for_each": {
     text: circuitWithReference("step.one[«0»]"),
     summary: 'Unexpected instance key for step "one"',
     detail: "a single instance on each host. Use step.one.NAME",
   },
 };
 
-testErrors("errors of references", cases);
+testErrors("reference errors", cases);
 
-describe("what is no mistake", () => {
+describe("valid references", () => {
   it.each([
-    ["keys that are there", 'step.many["b c"].path'],
-    ["a key as a name", "step.many.a.path"],
+    ["an existing key in brackets", 'step.many["b c"].path'],
+    ["an existing key in dot notation", "step.many.a.path"],
     ["an attribute in brackets", 'step.one["path"]'],
-    ["a key that is computed", 'step.many[lower("A")].path'],
+    ["a computed key", 'step.many[lower("A")].path'],
     ["a for variable with any name", '[for hosts in ["x"] : hosts][0]'],
-    ["a key with the name of something", "{ hosts = 1 }.hosts"],
-  ])("is not reported: %s", (_, content) => {
+    ["a bare object key that is not a declared name", "{ hosts = 1 }.hosts"],
+  ])("accepts %s", (_, content) => {
     expect(compileText(circuitWithReference(content)).diagnostics).toEqual([]);
   });
 
-  it("is not reported: any key where keys are not written out", () => {
+  it("accepts any key if the step's for_each is not a literal", () => {
     const text = `${circuitWithReference("step.many.path.path", "var.keys")}variable "keys" {\n}\n`;
     expect(compileText(text).diagnostics).toEqual([]);
   });
 
-  it("is not reported: settings that are named to be ignored", () => {
+  it("accepts setting names in ignore_changes", () => {
     const text = inCircuit(
       `  ${validStep("a", "    lifecycle {\n      ignore_changes = [mode, content]\n    }")}`,
     );
     expect(compileText(text).diagnostics).toEqual([]);
   });
 
-  it("is not reported: what dynamic blocks call their elements", () => {
+  it("accepts the iterator of a generated dynamic block", () => {
     const text = inCircuit(`  ssh = var.login\n  ${validStep("a")}`);
     const output = emitHcl(compileText(`${text}variable "login" {\n}\n`)).get("main.circuit.tf")!;
     expect(output).toContain('dynamic "bastion"');
@@ -101,8 +102,8 @@ describe("what is no mistake", () => {
   });
 });
 
-describe("keys that are words of the language or numbers", () => {
-  it("name hosts as they are, as a real engine reads them", () => {
+describe("host keys that are keywords or numbers", () => {
+  it("are converted to host names in the same way as OpenTofu converts keys", () => {
     const text = 'circuit "web" {\n  hosts = { null = "a", true = "b", 1.50 = "c" }\n}\n';
     const { diagnostics, circuits } = compileText(text);
     expect(diagnostics).toEqual([]);
@@ -111,7 +112,7 @@ describe("keys that are words of the language or numbers", () => {
     for (const name of ["null", "true", "1.5"]) expect(output).toContain(`name    = "${name}"`);
   });
 
-  it("are told apart from a null", () => {
+  it("do not include (null) in parentheses, which is reported as a missing name", () => {
     const [problem] = compileText('circuit "web" {\n  hosts = { (null) = "a" }\n}\n').diagnostics;
     expect(problem?.summary).toBe("Missing host name");
   });

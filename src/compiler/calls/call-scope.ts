@@ -1,6 +1,6 @@
 /**
- * @module The meaning of names in a `module` block of a circuit. Its `when` is evaluated for each host; its variables and
- * `for_each` once for all of them.
+ * @module Resolves names in a `module` block inside a circuit. The `when` argument is evaluated for each host, whereas
+ * the input variables and `for_each` are evaluated once for all hosts.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -14,7 +14,9 @@ import { findMembersBefore, generatedHostVariable, type Scope } from "../lower/s
 import { resourceName } from "../names.ts";
 import { hostNameVariable } from "./interface.ts";
 
-/** For an expression inside a generated `for` over the hosts. */
+/**
+ * Creates the scope for a module call's expressions that are placed inside a generated `for` expression over the hosts.
+ */
 export function createCallScope(
   call: CallDeclaration,
   circuit: CircuitDeclaration,
@@ -38,9 +40,9 @@ export function createCallScope(
 }
 
 /**
- * Resolves an argument that has one value for all hosts, and reports what differs by host.
+ * Resolves a module argument that has the same value for all hosts, and reports any reference to a per-host value.
  *
- * @param argument its name: a variable's, or `for_each`
+ * @param argument the name of the input variable, or `for_each`
  */
 export function resolveForAllHosts(
   expression: Expression,

@@ -1,6 +1,7 @@
 /**
- * @module `notify` of a module: the revisions of all steps in it on one host, as one flat list (C7). It has no names in it,
- * so that renaming a host, a step or a module runs no handler.
+ * @module Implements `notify` for module calls. The handler is triggered by a flat list of the revisions of all steps
+ * in the module on one host (C7). The list contains no names, so renaming a host, step or module does not trigger the
+ * handler.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CallDeclaration, CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
@@ -10,10 +11,17 @@ import { resourceName } from "../names.ts";
 import { resolveForAllHosts } from "./call-scope.ts";
 import { changesOutput } from "./interface.ts";
 
-/** `revisions`: a list of strings. `applied`: whether any of the steps is in effect, or was until its `when` turned false. */
+/**
+ * Expressions for the changes on one host. `revisions` is a list of strings. `applied` is true if any of the steps is
+ * in effect, or was in effect until its `when` became false.
+ */
 type ChangeExpressions = Readonly<Record<"revisions" | "applied", Expression>>;
 
-/** Of the steps and modules of circuits. @param host its name */
+/**
+ * Builds the expressions for the changes that all steps and modules of the given circuits made on one host.
+ *
+ * @param host an expression for the host name
+ */
 export function buildCircuitChanges(
   host: Expression,
   circuits: readonly CircuitDeclaration[],
@@ -31,7 +39,11 @@ export function buildCircuitChanges(
   };
 }
 
-/** Of all instances of a module in a circuit. @param host its name */
+/**
+ * Builds the expressions for the changes that all instances of a module call made on one host.
+ *
+ * @param host an expression for the host name
+ */
 export function buildCallChanges(
   host: Expression,
   call: CallDeclaration,
@@ -43,7 +55,8 @@ export function buildCallChanges(
     build.attributeOf(build.index(build.attributeOf(instance, changesOutput), host), part);
   if (call.forEach === undefined)
     return { revisions: of(module, "revisions"), applied: of(module, "applied") };
-  // Going through the module itself would refer to all of its outputs, on all hosts. Errors are reported with the call.
+  // Iterating over the module itself would depend on all of its outputs for all hosts, so iterate over its `for_each`
+  // value. Errors in that value are reported when the call is lowered.
   const collection = resolveForAllHosts(call.forEach, "for_each", call, circuit, () => undefined);
   const each = (part: keyof ChangeExpressions) =>
     build.forTuple({
@@ -58,7 +71,10 @@ export function buildCallChanges(
   };
 }
 
-/** Single values or lists. A host may lack an instance: with `run_once`, and where `-target` has left it out so far. */
+/**
+ * Builds the expressions for one step's changes on a host, as lists if the step sets `for_each`. The host may have no
+ * instance because of `run_once`, or because `-target` has excluded it so far.
+ */
 function buildStepChanges(
   host: Expression,
   step: StepDeclaration,
@@ -81,7 +97,7 @@ function buildStepChanges(
   return {
     revisions: mapInstances((instance) => build.attributeOf(instance, "revision"), build.string("")),
     applied: mapInstances(
-      // It is null without a `when`.
+      // The `applied` attribute is null if the step has no `when` argument.
       (instance) => build.call("coalesce", build.attributeOf(instance, "applied"), build.keyword(true)),
       build.keyword(false),
     ),

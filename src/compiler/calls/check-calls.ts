@@ -1,5 +1,6 @@
 /**
- * @module Whether a directory fits the place where it is called: circuits without hosts in a circuit, all others outside.
+ * @module Checks that each module is called in the right place. A module whose circuits have no hosts must be called
+ * inside a circuit, and every other module outside one.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -14,7 +15,9 @@ import { collectConfigurations } from "../emit/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import type { Circuit, Configuration, ModuleCall } from "../model.ts";
 
-/** Arguments of a module in a circuit that are not its variables, besides those of any `module` block. */
+/**
+ * The meta-arguments that a `module` block accepts inside a circuit, in addition to those of an ordinary module call.
+ */
 export const circuitCallArguments: readonly string[] = [
   "circuit",
   "when",
@@ -25,7 +28,10 @@ export const circuitCallArguments: readonly string[] = [
   "depends_on",
 ];
 
-/** Reports why a circuit cannot call the directory. What is not local, or was not understood, passes. */
+/**
+ * Checks whether a module can be called from a circuit, and reports an error if it cannot. Remote modules and modules
+ * that could not be fully parsed are accepted.
+ */
 export function checkCallable({ name, source, configuration, range }: ModuleCall, report: Report): boolean {
   if (configuration === undefined || !isFullyParsed(configuration)) return true;
   const fail = (code: string, summary: string, detail: string, at: SourceRange): boolean => {
@@ -79,10 +85,10 @@ const isFullyParsed = ({ incomplete, gaps, lost }: Configuration): boolean =>
   !incomplete && gaps === undefined && (lost?.blocks.size ?? 0) === 0;
 
 /**
- * The name of the circuit that a call runs.
+ * Returns the name of the circuit that a module call runs.
  *
- * @param choice `circuit = "NAME"`
- * @returns undefined for a module that is not local and whose call does not say, and after an error
+ * @param choice the `circuit = "NAME"` argument, if it is set
+ * @returns undefined after an error, or if the module is remote and the call selects no circuit
  */
 export function selectCalledCircuit(
   { name, configuration, range }: ModuleCall,
@@ -112,7 +118,9 @@ export function selectCalledCircuit(
   return undefined;
 }
 
-/** Reports modules outside of circuits that belong in one, or could be taken for a member of one. */
+/**
+ * Reports top-level module calls that belong in a circuit, or whose names could be confused with a module in a circuit.
+ */
 export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report): void {
   const members = new Map(calls.flatMap((call) => (call.member ? [[call.member.name, call] as const] : [])));
   for (const { name, source, configuration, member, range } of calls) {
@@ -148,7 +156,11 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report)
   }
 }
 
-/** Warns of circuits without hosts that nothing calls. @param root what the root module declares */
+/**
+ * Warns about circuits that have no hosts and are never called.
+ *
+ * @param root the circuits and module calls of the root module
+ */
 export function warnAboutUncalledCircuits(
   root: Pick<Configuration, "circuits" | "modules">,
   report: Report,
@@ -159,7 +171,7 @@ export function warnAboutUncalledCircuits(
   const directories = [root, ...new Set(childModules)];
   const used = new Set<Circuit>();
   for (const { configuration, member } of directories.flatMap(({ modules }) => [...modules.values()])) {
-    // A call that chooses none has an error of its own.
+    // A call that selects no circuit has already been reported, so all of the module's circuits count as used.
     for (const circuit of configuration?.circuits ?? [])
       if ((member?.called ?? circuit.name) === circuit.name) used.add(circuit);
   }

@@ -22,7 +22,10 @@ const setInStepsAdvice = "Set this argument in the steps of the module instead."
 const setInCircuitAdvice =
   "Set this in the outermost circuit instead. It then also applies to the modules that the circuit calls.";
 
-/** What circuits, steps and other modules take, with what to do instead. A variable of the module may have such a name. */
+/**
+ * Advice for the arguments that are valid elsewhere but not in a circuit's `module` block, keyed by argument name. A
+ * module may still declare an input variable with one of these names.
+ */
 const unsupportedArgumentAdvice: ReadonlyMap<string, string> = new Map([
   ["count", 'Use for_each to create multiple instances, or "when" to make the module conditional.'],
   ["hosts", 'The module runs on the hosts of the calling circuit. Use "when" to exclude some of them.'],
@@ -40,8 +43,10 @@ const unsupportedArgumentAdvice: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * @param known configurations of local modules, by `source` as written
- * @returns undefined when the block has no usable name
+ * Reads a `module` block inside a circuit.
+ *
+ * @param known the configurations of local modules, keyed by `source` as written
+ * @returns undefined if the block has no valid name
  */
 export function declareCall(
   block: Block,
@@ -75,14 +80,14 @@ export function declareCall(
   };
 }
 
-/** The block as OpenTofu would read it, without what only a circuit gives a meaning to. */
+/** Reads the block as an ordinary OpenTofu module call, ignoring the arguments that are specific to circuits. */
 function readPlainCall(
   block: Block,
   known: ReadonlyMap<string, Configuration>,
   report: Report,
 ): CallDeclaration["call"] {
   const unchecked = declareModule(block, known, () => undefined)!;
-  // Complaints about its inputs would only follow from that.
+  // If the module cannot be called here, errors about its inputs would only be follow-up errors.
   if (!checkCallable(unchecked, report)) return { ...unchecked, configuration: undefined, count: undefined };
   const isInput = (name: string) =>
     name !== "count" && (unchecked.configuration?.variables.has(name) ?? true);

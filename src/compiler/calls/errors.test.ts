@@ -1,4 +1,4 @@
-/** Wrong uses of modules in circuits: each has one diagnostic, at the marked location, that says what to do. */
+/** Tests invalid module calls in circuits. Each case produces one diagnostic with advice, at the marked location. */
 import { expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { compileFiles } from "../testing/compile-files.ts";
@@ -15,7 +15,7 @@ const notify = "notify = [handler.h]";
 
 type Case = readonly [summary: string, advice: string, root: string, module?: string];
 
-// biome-ignore format: one case in a line
+// biome-ignore format: the table is easier to read with one case per line
 const cases: readonly Case[] = [
   ['Module "m" must be called in a circuit', "Move this block into a circuit", marked],
   ['Called circuit "role" must not set hosts', 'Remove the "hosts" argument here', calling("hosts = {}"), role("hosts = «{}»")],

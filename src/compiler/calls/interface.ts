@@ -1,8 +1,10 @@
 /**
- * @module What passes between a circuit and a module in it: two generated variables and a generated output.
+ * @module Defines the interface between a circuit and the modules that it calls: two generated variables and one
+ * generated output.
  *
- * A module is compiled without knowing its callers, so that one directory serves any number of configurations, and can be
- * published with its compiled files. These names and shapes are all that the two sides share.
+ * A module is compiled independently of its callers, so that one directory can serve many configurations and can be
+ * published together with its compiled files. The caller and the module share only the names and value formats in this
+ * file.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
@@ -10,26 +12,30 @@ import type { Builder } from "../lower/build.ts";
 import { hostsLocalName, inheritedHostsLocalName } from "../names.ts";
 
 /**
- * The variable with hosts and logins: `{ circuit, names, notifies, hosts }`.
+ * The name of the variable that passes hosts and logins to a module. Its value is
+ * `{ circuit, names, notifies, hosts }`.
  *
- * - `circuit`: which circuit of the module is called; null where the call does not say.
- * - `names`: the hosts that it runs on, in the order of the rollout.
+ * - `circuit`: the name of the circuit to run, or null if the call selects no circuit.
+ * - `names`: the names of the hosts to run on, in rollout order.
  * - `notifies`: whether the caller needs {@link changesOutput}.
- * - `hosts`: all hosts of the outermost circuit by name, each with `name`, `address`, `port`, `vars`, `groups`, and with two
- *   logins: `ssh`, its own, and `circuit_ssh`, for a `run_on` outside of the circuit. A login has the settings that a caller
- *   sets, without secrets: `login` names their entry of `circuit_logins`.
+ * - `hosts`: all hosts of the outermost circuit, keyed by name.
+ *
+ * Each host has `name`, `address`, `port`, `vars`, `groups` and two logins. `ssh` is the host's own login, and
+ * `circuit_ssh` is used for a `run_on` target outside the circuit. A login contains the settings that the callers set,
+ * except for secrets. Its `login` attribute names the `circuit_logins` entry that holds the secrets.
  */
 export const callVariable = "conn3x_call";
 
 /**
- * The variable with the call's `when` by host name; null for a host without one. It is apart from the hosts because it may
- * depend on facts and earlier steps, and logins must be known before these are.
+ * The name of the variable that passes the call's `when` value for each host name, or null if no condition is set. It
+ * is separate from the hosts because it may depend on facts and earlier steps, which need the logins first.
  */
 export const whenVariable = "conn3x_when";
 
 /**
- * Stands in {@link whenVariable} for a condition that has no value. Other engines quote it in their error, where it identifies
- * the module. It is part of the compiled HCL, so rewording it makes all compiled files out of date.
+ * Returns the placeholder that {@link whenVariable} holds when a condition fails to evaluate. OpenTofu and Terraform
+ * quote the placeholder in their error, which identifies the module. It is part of the compiled HCL, so rewording it
+ * makes all compiled files out of date.
  */
 export const failedWhenPlaceholder = ({
   circuit,
@@ -40,21 +46,29 @@ export const failedWhenPlaceholder = ({
 }): string =>
   `Failed to evaluate the when condition of module ${circuit}/${name} or an enclosing module for this host. Run conn3x validate for details`;
 
-/** The output that handlers of the caller watch: `{ revisions = list(string), applied = bool }` by host name. */
+/**
+ * The name of the output that triggers the caller's handlers. It maps host names to `{ revisions = list(string),
+ * applied = bool }`.
+ */
 export const changesOutput = "conn3x_changes";
 
-/** Whether the compiler generates the variable or output of this name. */
+/** Checks whether a variable or output name is one that the compiler generates. */
 export const isGeneratedName = (name: string): boolean =>
   name === callVariable || name === whenVariable || name === changesOutput;
 
-/** The name of a host in generated `for` expressions: no user would choose it. */
+/**
+ * The variable for the host name in generated `for` expressions. The prefix avoids collisions with user-defined names.
+ */
 export const hostNameVariable = "conn3x_name";
 
-/** The hosts that `run_on` can name: a called circuit may run on fewer. */
+/** Builds a reference to all hosts that `run_on` can name. A called circuit may run on only some of them. */
 export const buildAllHosts = ({ name, isCalled }: CircuitDeclaration, build: Builder): Expression =>
   build.path("local", isCalled ? inheritedHostsLocalName : hostsLocalName(name));
 
-/** A member's own `when` within the caller's. Where that is false, the own one need not have a value. */
+/**
+ * Combines a member's `when` with the caller's condition. If the caller's condition is false, errors in the member's
+ * condition are ignored.
+ */
 export function combineWithCallerCondition(
   memberCondition: Expression | undefined,
   hostName: Expression,

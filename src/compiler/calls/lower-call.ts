@@ -1,5 +1,6 @@
 /**
- * @module Lowers a module in a circuit to a plain module call that is handed the circuit's hosts.
+ * @module Lowers a `module` block in a circuit to an ordinary module call that receives the circuit's hosts as a
+ * variable.
  */
 import { findReferences } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
@@ -22,7 +23,11 @@ import {
   whenVariable,
 } from "./interface.ts";
 
-/** @param dependsOn addresses of what everything in it has to wait for */
+/**
+ * Lowers a `module` block in a circuit to an ordinary module call.
+ *
+ * @param dependsOn the addresses that every resource in the module depends on
+ */
 export function lowerCall(
   declared: CallDeclaration,
   dependsOn: readonly string[],
@@ -67,7 +72,7 @@ const buildMapByHost = (collection: Expression, value: Expression, build: Builde
     value,
   });
 
-/** The value of {@link callVariable}. */
+/** Builds the value of {@link callVariable}. */
 function buildCallValue(call: CallDeclaration, scope: Scope, context: LoweringContext): Expression {
   const { circuit } = context;
   const build = buildAt(call.nameRange);
@@ -100,7 +105,7 @@ function buildHostForModule(
   });
 }
 
-/** The value of {@link whenVariable}. */
+/** Builds the value of {@link whenVariable}. */
 function buildWhenValue(
   call: CallDeclaration,
   scope: Scope,
@@ -111,8 +116,8 @@ function buildWhenValue(
   const condition = circuit.isCalled
     ? combineWithCallerCondition(own, scope.hostName(build), build)
     : (own ?? build.nullValue());
-  // With -target, OpenTofu evaluates this also for hosts whose facts and steps it has left out. The text is no boolean:
-  // it fails, and is shown, only where a step uses it.
+  // With -target, OpenTofu also evaluates this condition for hosts whose facts and steps it has excluded. The fallback
+  // string is not a boolean, so it causes an error only if a step actually uses it.
   const failed = build.string(failedWhenPlaceholder({ circuit: circuit.name, name: call.name }));
   const value = mayNeedResources(condition, circuit.isCalled)
     ? build.meant(condition, build.call("try", condition, failed))

@@ -1,6 +1,6 @@
 /**
- * @module What a directory with circuits without hosts gets from the compiler: its side of the interface, and the hosts of
- * each such circuit.
+ * @module Generates the declarations that a circuit module needs: the variables and output through which it
+ * communicates with its caller, and the hosts of each of its circuits.
  */
 
 import { jumpHostSecrets, jumpHostSettingNames, plainSettings } from "../../host/login/index.ts";
@@ -13,13 +13,14 @@ import { inheritedHostsLocalName } from "../names.ts";
 import { buildCircuitChanges } from "./changes.ts";
 import { callVariable, changesOutput, hostNameVariable, whenVariable } from "./interface.ts";
 
+/** The variables, local values and outputs that the compiler adds to a circuit module. */
 export interface ModuleInterface {
   readonly variables: readonly Variable[];
   readonly locals: readonly NamedExpression[];
   readonly outputs: readonly Output[];
 }
 
-/** The generated declarations of a directory; none where all of its circuits have hosts. */
+/** Generates the interface declarations of a circuit module. The result is empty if every circuit has its own hosts. */
 export function generateModuleInterface(circuits: readonly CircuitDeclaration[]): ModuleInterface {
   const called = circuits.filter(({ isCalled }) => isCalled);
   const [first] = called;
@@ -62,7 +63,7 @@ export function generateModuleInterface(circuits: readonly CircuitDeclaration[])
   };
 }
 
-/** The given hosts with every setting in their logins: null where no caller sets it. */
+/** Builds the map of the caller's hosts, with null for each login setting that the caller omits. */
 function buildInheritedHosts(build: Builder): Expression {
   const unset = build.object({
     ...Object.fromEntries([...plainSettings, "login"].map((name) => [name, build.nullValue()])),
@@ -78,7 +79,10 @@ function buildInheritedHosts(build: Builder): Expression {
   });
 }
 
-/** Circuits that are not chosen have no instances, and so add nothing. */
+/**
+ * Builds the value of the changes output. Circuits that the call does not select have no instances and add nothing to
+ * it.
+ */
 const buildChangesByHost = (circuits: readonly CircuitDeclaration[], build: Builder): Expression =>
   build.forObject({
     keyName: hostNameVariable,
@@ -90,9 +94,10 @@ const buildChangesByHost = (circuits: readonly CircuitDeclaration[], build: Buil
   });
 
 /**
- * The hosts of a circuit without `hosts`: those of the call, or none when that chooses another circuit.
+ * Builds the hosts of a circuit that has no `hosts` argument. They evaluate to the hosts of the call, or to an empty
+ * map if the call selects a different circuit.
  *
- * @param circuits all of its directory
+ * @param circuits all circuits in the same directory
  */
 export function buildCalledCircuitHosts(
   circuit: CircuitDeclaration,
@@ -103,7 +108,8 @@ export function buildCalledCircuitHosts(
     key: build.string(name),
     value: build.keyword(name === circuit.name),
   }));
-  // An index fails for a choice that is none of them. The compiler cannot check that of a module which the engine fetches.
+  // The index operation fails if the call selects an unknown circuit. The compiler cannot detect that mistake when the
+  // engine downloads the module.
   const isChosen = build.index(
     { ...build.object({}), items: choices },
     build.path("var", callVariable, "circuit"),

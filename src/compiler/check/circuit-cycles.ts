@@ -1,6 +1,4 @@
-/**
- * @module Cycles among circuits.
- */
+/** @module Detects dependency cycles between circuits. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -8,7 +6,7 @@ import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { getReferencePath } from "../declare/reference-list.ts";
 
-/** Reports each reference that closes a cycle. @returns the circuits without these references */
+/** Reports each `depends_on` reference that closes a cycle, and returns the circuits without those references. */
 export function removeCircuitCycles(
   circuits: ReadonlyMap<string, CircuitDeclaration>,
   report: Report,
@@ -44,7 +42,7 @@ export function removeCircuitCycles(
   );
 }
 
-/** Every `depends_on` in the circuit, those of its steps and modules included. */
+/** Returns all `depends_on` elements of a circuit, including those of its steps and modules. */
 const collectDependsOn = (circuit: CircuitDeclaration): readonly Expression[] => [
   ...circuit.dependsOn,
   ...[...circuit.steps, ...circuit.calls].flatMap(({ dependsOn }) => dependsOn),

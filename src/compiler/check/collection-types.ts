@@ -1,5 +1,6 @@
 /**
- * @module Reports lists and other values where a map or set is needed: the elements of a list have no names.
+ * @module Reports lists and scalar values in arguments that require a map or set. List elements have no keys to
+ * identify instances.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -31,7 +32,9 @@ const listFunctions: readonly string[] = [
 /** Functions whose result is always a set. */
 const setFunctions: readonly string[] = ["setintersection", "setsubtract", "setunion", "toset"];
 
-/** Reports hosts that are certainly not a map, and `for_each` of steps that is certainly neither a map nor a set. */
+/**
+ * Reports a `hosts` value that is known not to be a map, and any `for_each` value that is known not to be a map or set.
+ */
 export function checkCollectionTypes(
   { hosts, steps, calls }: CircuitDeclaration,
   values: NamedValues,
@@ -83,14 +86,17 @@ function checkForEach(forEach: Expression, values: NamedValues, report: Report):
   }
 }
 
-/** Names a value that is surely neither a list nor an object: `null`, `a string`. */
+/**
+ * Describes a value that is known to be a scalar, for example as `null` or `a string`. Returns undefined for other
+ * values.
+ */
 function describeScalar(expression: Expression): string | undefined {
   if (isKnownString(expression)) return "a string";
   const kind = describeLiteral(expression);
   return kind === "a list" || kind === "an object" ? undefined : kind;
 }
 
-/** The elements of `toset([…])` that are written out. */
+/** Returns the elements of a `toset([…])` expression, or an empty list for any other expression. */
 function getSetItems(expression: Expression): readonly Expression[] {
   if (expression.kind === "parentheses") return getSetItems(expression.inner);
   if (expression.kind !== "call" || expression.name !== "toset") return [];
@@ -100,7 +106,7 @@ function getSetItems(expression: Expression): readonly Expression[] {
 
 type CollectionType = "list" | "set";
 
-/** The form that the value certainly has; undefined when that is not certain. */
+/** Infers whether an expression is a list or a set. Returns undefined if it is neither, or if the type is unknown. */
 function inferCollectionType(
   expression: Expression,
   { variables, locals }: NamedValues,
@@ -139,7 +145,10 @@ function inferFromExpression(expression: Expression, names: InferenceContext): C
   }
 }
 
-/** `var.NAME` by its type, or by its default where it has none; `local.NAME` by its value. */
+/**
+ * Infers the collection type of `var.NAME` from its type constraint or default, and of `local.NAME` from its
+ * expression.
+ */
 function inferFromNamedValue(
   root: Expression,
   name: string,

@@ -1,6 +1,4 @@
-/**
- * @module Cycles among resources and local values.
- */
+/** @module Detects dependency cycles between resources and local values. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
@@ -8,23 +6,24 @@ import { collectResourceExpressions } from "../lower/expressions.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 import type { NamedExpression, Resource } from "../model.ts";
 
-/** What one node depends on, and where that is written. */
+/** A dependency of a graph node, with the source range that causes it. */
 interface Edge {
   readonly to: string;
   readonly range: SourceRange;
-  /** Where the dependency comes from: an element of a `depends_on`, an expression, or the order of steps. */
+  /** The cause of the dependency: a `depends_on` element, a reference in an expression, or the order of the steps. */
   readonly source: "depends_on" | "expression" | "order";
 }
 
 type Graph = ReadonlyMap<string, readonly Edge[]>;
 
 export interface Cycles {
-  /** One error for each cycle: it points to a reference in it and names all members. */
+  /** One error for each cycle. The error points to a reference in the cycle and lists all of its nodes. */
   readonly diagnostics: readonly Diagnostic[];
-  /** Members of a cycle: `conn3x_file.web__a`, `local.x`. */
+  /** The addresses of all nodes that are part of a cycle, such as `conn3x_file.web__a` or `local.x`. */
   readonly members: ReadonlySet<string>;
 }
 
+/** Finds the dependency cycles between the given resources and local values. */
 export function findCycles(resources: readonly Resource[], locals: Iterable<NamedExpression>): Cycles {
   const graph = buildGraph(resources, locals);
   const diagnostics: Diagnostic[] = [];
@@ -32,7 +31,7 @@ export function findCycles(resources: readonly Resource[], locals: Iterable<Name
   const done = new Set<string>();
   for (const root of graph.keys()) {
     if (done.has(root)) continue;
-    // No recursion: a chain of local values may be longer than the stack.
+    // The search is iterative because a long chain of local values could overflow the call stack.
     const trail: StackFrame[] = [];
     const depths = new Map<string, number>();
     const enter = (node: string): void => {
@@ -68,7 +67,10 @@ interface StackFrame {
   next: number;
 }
 
-/** What an error points to, best first: a `depends_on` has no other purpose than to order. */
+/**
+ * The edge sources that a cycle error can point to, in order of preference. A `depends_on` element comes first because
+ * its only purpose is ordering.
+ */
 const edgeSourcePriority: readonly Edge["source"][] = ["depends_on", "expression", "order"];
 
 function cycleError(nodes: readonly string[], edges: readonly Edge[]): Diagnostic {

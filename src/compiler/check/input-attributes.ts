@@ -1,6 +1,7 @@
 /**
- * @module Attributes in a module's input that the type of its variable does not have. Conversion drops them silently, so a misspelt
- * optional one gets its default: a firewall rule with `form` for `from` would be open to everybody.
+ * @module Reports attributes in a module input that the variable's type does not declare. Type conversion drops them
+ * silently, so a misspelt optional attribute would get its default. For example, a firewall rule with `form` instead of
+ * `from` would allow every source address.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -13,7 +14,10 @@ import type { Type } from "../../values/type.ts";
 import { literalKey } from "../hosts/literal.ts";
 import type { Variable } from "../model.ts";
 
-/** Checks only objects that are written out in the call: one from elsewhere may have further attributes for other uses. */
+/**
+ * Reports undeclared attributes in a module input. Only object literals in the call are checked, because an object that
+ * is defined elsewhere may have extra attributes for other purposes.
+ */
 export function checkInputAttributes(input: Expression, variable: Variable, report: Report): void {
   function check(expression: Expression, type: Type): void {
     if ("element" in type) for (const element of getElements(expression)) check(element, type.element);

@@ -1,5 +1,6 @@
 /**
- * @module References to attributes of our resources: whether a kind has them, and whether an instance is named.
+ * @module Checks that references to Conn3x resources use existing attributes, and have an instance key exactly if one
+ * is needed.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -9,13 +10,13 @@ import type { KindDeclaration, KindRegistry } from "../declare/declaration.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 import type { Resource } from "../model.ts";
 
-/** What a reference is about. */
+/** The resource that a reference points to, together with its kind. */
 interface ReferenceTarget {
   readonly resource: Resource;
   readonly kind: KindDeclaration;
 }
 
-/** One error for each reference to an instance or attribute that does not exist. */
+/** Returns an error for each reference that has an unknown attribute, or a missing or unexpected instance key. */
 export function findInvalidInstanceReferences(
   expressions: readonly Expression[],
   resources: readonly Resource[],
@@ -62,7 +63,7 @@ function checkAttribute(
     : undefined;
 }
 
-/** `values(x)[0]` is an instance of x, as `x[key]` is. */
+/** Returns `x` for `values(x)`, because `values(x)[0]` selects an instance just as `x[key]` does. */
 const unwrapValuesCall = (collection: Expression): Expression =>
   collection.kind === "call" && collection.name === "values"
     ? (collection.args[0] ?? collection)
@@ -86,7 +87,7 @@ function checkAttributeExists(
   );
 }
 
-/** The facts of a host: the attributes that not every resource has. */
+/** Returns the names of the host facts, which are the computed attributes except those common to all resources. */
 const listFactNames = ({ schema }: KindDeclaration): readonly string[] =>
   Object.entries(schema.attributes)
     .filter(([name, { computed }]) => computed && !["id", "revision", "skipped"].includes(name))

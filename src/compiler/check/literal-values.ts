@@ -1,7 +1,4 @@
-/**
- * @module Literals that a setting cannot take. Values that are computed or converted are left
- * to the evaluation.
- */
+/** @module Reports invalid literal values of settings. Computed values are checked later, during evaluation. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -10,7 +7,10 @@ import { isNullLiteral, literalString } from "../hosts/literal.ts";
 
 type LiteralKind = "null" | "true or false" | "a number" | "a string" | "a list" | "an object";
 
-/** What a literal is, for messages: `null`, `a string`; undefined for other expressions. */
+/**
+ * Describes the type of a literal for messages, for example as `null` or `a string`. Returns undefined for other
+ * expressions.
+ */
 export function describeLiteral(expression: Expression): LiteralKind | undefined {
   switch (expression.kind) {
     case "parentheses":
@@ -32,7 +32,9 @@ export function describeLiteral(expression: Expression): LiteralKind | undefined
   }
 }
 
-/** Reports a literal that a setting does not take, judged by its text if it has one. */
+/**
+ * Reports a literal unless it is a scalar whose string form passes the given test. Other expressions are not checked.
+ */
 function checkLiteral(
   expression: Expression | undefined,
   isValid: (text: string) => boolean,
@@ -45,7 +47,7 @@ function checkLiteral(
     report(errorDiagnostic(code, summary, detail, { range: expression }));
 }
 
-/** The text of a string, a number, true or false. */
+/** Returns the string form of a literal string, number or boolean, or undefined for any other expression. */
 function literalToString(expression: Expression): string | undefined {
   if (expression.kind === "parentheses") return literalToString(expression.inner);
   if (expression.kind === "number") return expression.text;
@@ -54,7 +56,7 @@ function literalToString(expression: Expression): string | undefined {
   return literalString(expression);
 }
 
-/** `true` or `false` without quotes: they are not converted. */
+/** Reports a literal that is not a boolean. The strings `"true"` and `"false"` are rejected as well. */
 export function checkBoolean(name: string, expression: Expression | undefined, report: Report): void {
   const kind = expression && describeLiteral(expression);
   if (expression === undefined || kind === undefined || kind === "true or false") return;
@@ -73,7 +75,7 @@ export function checkBoolean(name: string, expression: Expression | undefined, r
 const isCount = (minimum: number) => (text: string) =>
   text !== "" && Number.isInteger(Number(text)) && Number(text) >= minimum;
 
-/** A whole number, at least 1. */
+/** Reports a literal number of retry attempts that is not a whole number of at least 1. */
 export const checkAttempts = (expression: Expression | undefined, report: Report): void =>
   checkLiteral(
     expression,
@@ -86,7 +88,7 @@ export const checkAttempts = (expression: Expression | undefined, report: Report
     report,
   );
 
-/** `"30s"`, `"5m"`, `"1h"`, or a number of seconds. */
+/** Reports a literal that is neither a duration (`"30s"`, `"5m"`, `"1h"`) nor a number of seconds. */
 export const checkDuration = (expression: Expression | undefined, report: Report): void =>
   checkLiteral(
     expression,
@@ -99,7 +101,7 @@ export const checkDuration = (expression: Expression | undefined, report: Report
     report,
   );
 
-/** A number of hosts, or a share of them. */
+/** Reports a literal that is neither a percentage nor a whole number of hosts that reaches the given minimum. */
 export const checkHostCount = (expression: Expression | undefined, minimum: number, report: Report): void =>
   checkLiteral(
     expression,

@@ -1,6 +1,4 @@
-/**
- * @module References to outputs of local modules: whether there is such an output, and whether an instance is named.
- */
+/** @module Checks that references to local modules use existing outputs and have an instance key if one is needed. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestion } from "../../diagnostics/nearest.ts";
@@ -9,7 +7,7 @@ import { isGeneratedName } from "../calls/interface.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 import type { ModuleCall } from "../model.ts";
 
-/** One error for each reference to an output that a module does not have. */
+/** Returns an error for each module reference that has an unknown output or lacks a required instance key. */
 export function findMissingOutputs(
   expressions: readonly Expression[],
   modules: ReadonlyMap<string, ModuleCall>,
@@ -53,7 +51,7 @@ function checkOutputReference(
 
 const getDeclaredName = ({ name, member }: ModuleCall): string => member?.name ?? name;
 
-/** The module that `module.NAME` refers to. */
+/** Returns the module call that `module.NAME` refers to, or undefined for any other expression. */
 const findModuleCall = (
   node: Expression,
   modules: ReadonlyMap<string, ModuleCall>,

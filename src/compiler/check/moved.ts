@@ -1,6 +1,8 @@
 /**
- * @module `moved` blocks that contradict each other: one source with two targets, two sources with one target, cycles.
- * OpenTofu refuses them, too. Source: https://opentofu.org/docs/language/modules/develop/refactoring/
+ * @module Reports conflicting `moved` blocks: one source with two destinations, two sources with one destination, and
+ * cycles. OpenTofu rejects these as well.
+ *
+ * Source: https://opentofu.org/docs/language/modules/develop/refactoring/
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -9,7 +11,11 @@ import { formatAddress, moduleText } from "../../values/address.ts";
 import { formatFileAndLine } from "../declare/labels.ts";
 import type { Address, Moved } from "../model.ts";
 
-/** @param moved all moves of one configuration, with those of its circuits */
+/**
+ * Reports invalid, duplicate, ambiguous and cyclic moves.
+ *
+ * @param moved all moves of one configuration, including the moves in its circuits
+ */
 export function checkMoved(moved: readonly Moved[], report: Report): void {
   const byFrom = new Map<string, FormattedMove>();
   const byTo = new Map<string, FormattedMove>();
@@ -26,7 +32,7 @@ export function checkMoved(moved: readonly Moved[], report: Report): void {
   checkMoveCycles(byFrom, report);
 }
 
-/** A block, with its addresses as text. */
+/** A `moved` block whose addresses are formatted as strings. */
 interface FormattedMove {
   readonly from: string;
   readonly to: string;
@@ -74,7 +80,7 @@ function checkEndpoints({ from, to }: Moved, formatted: FormattedMove, report: R
 
 const isConn3xResource = ({ resource }: Address): boolean => resource?.type.startsWith("conn3x_") === true;
 
-/** Whether it may be followed beside an earlier block with the same `from`, and one with the same `to`. */
+/** Checks that no earlier move has the same source or destination, and reports the conflict otherwise. */
 function checkUnambiguous(
   { from, to, range }: FormattedMove,
   sameFrom: FormattedMove | undefined,
@@ -94,7 +100,11 @@ function checkUnambiguous(
   return sameFrom === undefined && sameTo === undefined;
 }
 
-/** @param moves no two of them have the same target */
+/**
+ * Reports cycles of moves.
+ *
+ * @param moves the moves keyed by source address. Their destinations must be unique.
+ */
 function checkMoveCycles(moves: ReadonlyMap<string, FormattedMove>, report: Report): void {
   const done = new Set<string>();
   for (const { from: start, range } of moves.values()) {

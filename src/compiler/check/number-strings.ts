@@ -10,10 +10,11 @@ import { hasRedundantZeros } from "../../values/strings.ts";
 import type { Type } from "../../values/type.ts";
 
 /**
- * Reports each such literal in a setting that takes a string, or a collection of strings.
+ * Warns about each number literal that would lose digits in a setting whose type is a string or a collection of
+ * strings.
  *
  * @param type the type of the setting
- * @param isSecret whether the warning must leave out the value
+ * @param isSecret whether the warning must omit the value
  */
 export function checkNumberStrings(
   expression: Expression,

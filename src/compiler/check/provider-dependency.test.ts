@@ -10,13 +10,13 @@ it.each<[text: string, locals: Readonly<Record<string, string>>, ours: boolean]>
   ["aws_instance.a.ip", {}, false],
   ["local.x", { x: "conn3x_file.a.path" }, true],
   ["local.x", { x: "local.y", y: "conn3x_file.a.path" }, true],
-  // A variable that is called as a local value is: nothing to do with that.
+  // An input variable is unrelated to a local value with the same name.
   ["var.x", { x: "conn3x_file.a.path" }, false],
   ["local.x", { x: "var.y", y: "conn3x_file.a.path" }, false],
-  // Nor has what a for hides, nor one that needs itself.
+  // A `for` variable named "local" does not refer to local values, and a self-reference must not cause an endless loop.
   ["[for local in [1] : local.x]", { x: "conn3x_file.a.path" }, false],
   ["local.x", { x: "local.x" }, false],
-])("%s with %j: %s", (text, locals, expected) => {
+])("for %s with the local values %j, returns %s", (text, locals, expected) => {
   const values = new Map(Object.entries(locals).map(([name, value]) => [name, parse(value)]));
   expect(dependsOnProvider(parse(text), values)).toBe(expected);
 });

@@ -1,13 +1,14 @@
 /**
- * @module Whether an expression depends on a resource, data source or function of Conn3x, directly or through local values. The
- * provider's configuration must not: OpenTofu configures a provider before it uses any of the three.
+ * @module Detects expressions that depend on the Conn3x provider. The provider configuration must not contain them,
+ * because OpenTofu configures a provider before it uses the provider's resources, data sources or functions.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 
-/** The expressions of local values, by name. */
+/** The expressions of local values, keyed by name. */
 export type LocalValues = ReadonlyMap<string, Expression>;
 
+/** Checks whether an expression uses a Conn3x resource, data source or function, directly or through local values. */
 export function dependsOnProvider(expression: Expression, locals: LocalValues): boolean {
   const seen = new Set<string>();
   const queue = [expression];

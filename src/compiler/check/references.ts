@@ -15,15 +15,16 @@ import { visitExpression } from "../lower/rewrite.ts";
 import type { Configuration, SkippedDeclarations } from "../model.ts";
 import { isHostsLocalName } from "../names.ts";
 
+/** The parts of a configuration that can contain references or be referred to. */
 export type DeclaredObjects = Pick<
   Configuration,
   "resources" | "variables" | "locals" | "outputs" | "modules" | "checks" | "analyzers" | "foreign"
 >;
 
 /**
- * Whether an undeclared name may belong to a declaration that was not understood.
+ * Checks whether an undeclared name may belong to a declaration that was skipped because of an error.
  *
- * @param root the name before it: `var`, `module`, a type
+ * @param root the part of the reference before the name: `var`, `local`, `module` or a resource type
  */
 export function mayBeSkippedDeclaration(
   root: string,
@@ -38,9 +39,9 @@ export function mayBeSkippedDeclaration(
 }
 
 /**
- * One error for each reference to something undeclared.
+ * Returns an error for each reference to an undeclared object.
  *
- * @param lost declarations that were not understood
+ * @param lost the declarations that were skipped because of errors. References to them are not reported.
  */
 export function findUndeclared(
   declared: DeclaredObjects,
@@ -71,17 +72,17 @@ export function findUndeclared(
 /** Root names that are valid everywhere. */
 const globalRoots: readonly string[] = ["var", "local", "module", "data", "path", "terraform", "tofu"];
 
-/** Root names that are valid in some positions only; their use elsewhere is reported when they are evaluated. */
+/** Root names that are valid only in some contexts. Invalid uses are reported during evaluation. */
 const contextualRoots: readonly string[] = ["each", "count", "self", "ephemeral", invalidExpressionRoot];
 
-/** Root names of circuits. The compiler has replaced them wherever they are valid. */
+/** Root names that exist only in circuits. Lowering has already replaced all of their valid uses. */
 const circuitRoots: readonly string[] = ["host", "step", "handler", "circuit"];
 
-/** Resource types start with the name of their provider and an underscore. */
+/** Checks whether a name can start a reference. A name with an underscore is assumed to be a resource type. */
 const isRoot = (name: string): boolean =>
   globalRoots.includes(name) || contextualRoots.includes(name) || name.includes("_");
 
-/** @param node a name alone, or the root of a reference */
+/** Creates the error for an unknown bare name, or for the unknown root of a reference. */
 function unknownRootError({ name, ...range }: Variable): Diagnostic {
   if (circuitRoots.includes(name)) {
     const detail = `The "${name}" object is available only in the steps and handlers of a circuit.`;
@@ -100,7 +101,10 @@ function unknownRootError({ name, ...range }: Variable): Diagnostic {
   );
 }
 
-/** The root name: `var` for `var.x`, `data` for `data.aws_ami.x`; undefined for accesses further from the root. */
+/**
+ * Returns the root name of a reference, such as `var` for `var.x` or `data` for `data.aws_ami.x`. Returns undefined if
+ * the access is not the one that names the object.
+ */
 function getRootName({ object }: AttributeAccess): string | undefined {
   if (object.kind === "variable") return object.name === "data" ? undefined : object.name;
   const isData =
@@ -109,9 +113,9 @@ function getRootName({ object }: AttributeAccess): string | undefined {
 }
 
 /**
- * One error for each element of a `depends_on` that names an undeclared module or resource.
+ * Returns an error for each `depends_on` element that names an undeclared module or resource.
  *
- * @param lost declarations that were not understood
+ * @param lost the declarations that were skipped because of errors. References to them are not reported.
  */
 export function findUndeclaredDependencies(
   declared: DeclaredObjects,
@@ -136,10 +140,13 @@ export function findUndeclaredDependencies(
   return found;
 }
 
-/** Roots of values. In a `depends_on` OpenTofu takes them as references to what the value depends on. */
+/** The root names of named values. OpenTofu accepts them in `depends_on` and uses the dependencies of the value. */
 const valueRoots: readonly string[] = ["var", "local"];
 
-/** Names by type (`conn3x_file`, `data.aws_ami`), with resources that the embedded engine does not support. */
+/**
+ * Returns the declared resource names keyed by type (`conn3x_file`, `data.aws_ami`), including resources that the
+ * embedded engine does not support.
+ */
 function groupResourceNames({ resources, foreign }: DeclaredObjects): ReadonlyMap<string, NameSet> {
   const names = new Map<string, Set<string>>();
   const add = (type: string, name: string) => names.set(type, (names.get(type) ?? new Set()).add(name));
@@ -167,7 +174,7 @@ function checkReference(
     const type = `data.${(node.object as AttributeAccess).name}`;
     return checkAccessDeclared(node, type, resources.get(type) ?? noNames);
   }
-  // Only resource types have an underscore after a provider's name.
+  // Among the remaining root names, only resource types contain an underscore.
   if (!root.includes("_")) return undefined;
   const names = resources.get(root);
   return names === undefined
@@ -175,7 +182,10 @@ function checkReference(
     : checkAccessDeclared(node, root, names);
 }
 
-/** A module in a circuit has its short name in the members of that circuit only. */
+/**
+ * Returns an error if no module has the name. The short name of a module in a circuit is valid only within that
+ * circuit.
+ */
 function checkModuleDeclared(
   name: string,
   modules: DeclaredObjects["modules"],
@@ -205,7 +215,7 @@ function undeclaredTypeError(node: AttributeAccess, type: string, types: readonl
   );
 }
 
-/** Declared names. */
+/** A set of declared names, or a map that is keyed by them. */
 type NameSet = Pick<ReadonlySet<string>, "has" | "keys">;
 
 const noNames: NameSet = new Set();
@@ -233,7 +243,7 @@ function checkNameDeclared(
   );
 }
 
-/** Every expression of the configuration that is evaluated. */
+/** Returns every expression in the configuration that the engine evaluates. */
 export const collectAllExpressions = ({
   resources,
   variables,

@@ -1,5 +1,6 @@
 /**
- * @module Reports hosts that are sensitive as a whole: a `for_each` shows its keys, so they cannot be used in one.
+ * @module Reports a `hosts` value that is sensitive as a whole. Such a value cannot be used in `for_each`, which
+ * reveals its keys.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -8,7 +9,7 @@ import type { Expression } from "../../lang/hcl/tree.ts";
 import { memoiseLocalAnalysis } from "../hosts/local-analysis.ts";
 import type { NamedValues } from "../hosts/shapes.ts";
 
-/** @returns whether they are not sensitive, as far as the text shows; otherwise that was reported */
+/** Reports a `hosts` expression that is known to be sensitive. Returns false if it reported an error. */
 export function checkNotSensitive(hosts: Expression, values: NamedValues, report: Report): boolean {
   const names: SensitivityContext = {
     variables: values.variables,
@@ -23,7 +24,7 @@ interface SensitivityContext extends Pick<NamedValues, "variables"> {
   isSensitiveLocal(name: string): boolean;
 }
 
-/** Whether the value itself is certainly sensitive, and not only a part of it. */
+/** Checks whether the whole value, rather than only a part of it, is known to be sensitive without evaluating it. */
 function isSensitive(expression: Expression, names: SensitivityContext): boolean {
   const isPartSensitive = (part: Expression): boolean => isSensitive(part, names);
   switch (expression.kind) {
@@ -50,7 +51,7 @@ function isSensitive(expression: Expression, names: SensitivityContext): boolean
   }
 }
 
-/** `var.NAME`, `local.NAME` */
+/** Checks whether `var.NAME` or `local.NAME` refers to a sensitive value. */
 function isSensitiveName(root: Expression, name: string, names: SensitivityContext): boolean {
   if (root.kind !== "variable") return false;
   if (root.name === "var") return names.variables.get(name)?.sensitive ?? false;

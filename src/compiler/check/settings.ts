@@ -1,6 +1,6 @@
 /**
- * @module Compares the block of a kind with the kind's schema: names, required settings, nested blocks. Which
- * values are valid is checked when they are known.
+ * @module Validates a kind block against its schema: setting names, required settings and nested blocks. The values are
+ * validated later, once they are known.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -15,15 +15,19 @@ import { buildAt } from "../lower/build.ts";
 import { checkNumberStrings } from "./number-strings.ts";
 
 export interface SettingsContext {
-  /** For messages: `file`. */
+  /** The name of the block as it appears in messages, such as `file`. */
   readonly what: string;
-  /** What the error about a missing setting points to. */
+  /** The block that an error about a missing setting points to. */
   readonly block: Block;
-  /** Names of the schema that cannot be set here, each with what to do instead. */
+  /** Advice for the schema's settings that must not be set in this block, keyed by setting name. */
   readonly elsewhere?: Readonly<Record<string, string>>;
 }
 
-/** @returns the body without what is wrong in it, so that the remaining values can still be checked */
+/**
+ * Validates the arguments and nested blocks of a body against a schema.
+ *
+ * @returns the body without the invalid items, so that the remaining values can still be checked
+ */
 export function checkSettings(
   body: Body,
   schema: BlockSchema,
@@ -43,7 +47,7 @@ export function checkSettings(
       present.add(name);
       items.push(checked);
     }
-    // A misspelt name is one mistake: the setting that was meant is not reported as missing.
+    // A misspelt name should cause only one error, so the intended setting is not also reported as missing.
     else intendedNames.add(nearest(name, listConfigurableNames(schema)) ?? name);
   }
   const build = buildAt(context.block.header);
@@ -76,7 +80,7 @@ export function checkSettings(
 
 const ensureQuoted = (what: string): string => (what.includes('"') ? what : `"${what}"`);
 
-/** @returns undefined when it cannot stand there */
+/** Validates one argument against the schema. Returns undefined if the argument is not allowed in this block. */
 function checkAttribute(
   item: Attribute,
   schema: BlockSchema,
@@ -170,14 +174,17 @@ function checkBlock(
   return body === item.body ? item : { ...item, body };
 }
 
-/** A `dynamic` block with another body in its `content`. */
+/** Returns a copy of a `dynamic` block in which the `content` block has the given body. */
 function withContentBody(item: Block, content: Block, body: Body): Block {
   if (body === content.body) return item;
   const items = item.body.items.map((inner) => (inner === content ? { ...content, body } : inner));
   return { ...item, body: { ...item.body, items } };
 }
 
-/** Reports all but one of a group of exclusive settings; a literal null does not count. @returns the reported ones */
+/**
+ * Reports conflicts between mutually exclusive settings, and returns the reported items. A literal null counts as
+ * unset.
+ */
 function checkExclusiveGroups(
   body: Body,
   schema: BlockSchema,
@@ -194,7 +201,7 @@ function checkExclusiveGroups(
     const certain = item.kind === "block" || isNeverNull(item.expression);
     const other = first.get(group);
     if (other === undefined || other.name === name) first.set(group, { name, certain });
-    // Which of them is null shows when they are known.
+    // If both values may be null, the conflict can be detected only after they are evaluated.
     else if (certain || other.certain) {
       excluded.add(item);
       report(
@@ -212,7 +219,7 @@ function checkExclusiveGroups(
   return excluded;
 }
 
-/** What may stand here. */
+/** Returns the names of the settings and blocks that are allowed in this context. */
 const listAllowedNames = (schema: BlockSchema, { elsewhere }: SettingsContext): readonly string[] =>
   listConfigurableNames(schema).filter((name) => getOwnProperty(elsewhere, name) === undefined);
 

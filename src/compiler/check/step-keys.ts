@@ -1,5 +1,6 @@
 /**
- * @module Checks keys in references to steps, `step.sites["blog"]`, if the text shows which keys there are.
+ * @module Checks the keys in step references such as `step.sites["blog"]`, if the step's keys are known at compile
+ * time.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -9,7 +10,11 @@ import type { AttributeAccess, IndexAccess } from "../../lang/hcl/tree.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { literalKey, literalKeys } from "../hosts/literal.ts";
 
-/** @param node `step.NAME.x` or `step.NAME[x]` */
+/**
+ * Returns an error if a step reference has an unknown or unexpected instance key.
+ *
+ * @param node a reference of the form `step.NAME.x` or `step.NAME[x]`
+ */
 export function checkStepKey(
   step: StepDeclaration,
   node: AttributeAccess | IndexAccess,
@@ -20,7 +25,7 @@ export function checkStepKey(
   const range = isName ? node.nameRange : node.key;
   const isAttribute = Object.keys(step.kind!.schema.attributes).includes(key);
   if (step.forEach === undefined) {
-    // An attribute may be in brackets; without brackets it is checked with the resource's attributes.
+    // Brackets may also select an attribute. The dot form is checked later against the resource's attributes.
     if (isName || isAttribute) return undefined;
     const detail = `The step does not set for_each, so it has a single instance on each host. Use step.${step.name}.NAME.`;
     return errorDiagnostic(

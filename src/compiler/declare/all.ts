@@ -1,6 +1,4 @@
-/**
- * @module Collects what the files of a directory declare, by type of block. References are not resolved yet.
- */
+/** @module Collects the declarations in a directory's files, grouped by block type. References are resolved later. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -40,6 +38,7 @@ import { declareResource } from "./resource.ts";
 import { declareLocals, declareOutput } from "./values.ts";
 import { declareVariable } from "./variable.ts";
 
+/** The declarations of one directory, before circuits are lowered. */
 export interface Declarations {
   readonly circuits: CircuitDeclaration[];
   readonly resources: Resource[];
@@ -55,7 +54,7 @@ export interface Declarations {
   readonly backends: Backend[];
   readonly providers: Block[];
   readonly foreign: { readonly block: Block; readonly why: string }[];
-  /** What could not be understood; each case was reported. */
+  /** The declarations that were skipped because of errors, all of which have been reported. */
   readonly lost: {
     readonly [Key in keyof SkippedDeclarations]: SkippedDeclarations[Key] extends ReadonlySet<infer Name>
       ? Set<Name>
@@ -65,11 +64,12 @@ export interface Declarations {
 
 export interface DeclarationContext {
   readonly kinds: KindRegistry;
-  /** Configurations of local modules, by `source` as written. */
+  /** The configurations of local modules, keyed by `source` as written. */
   readonly modules: ReadonlyMap<string, Configuration>;
   readonly report: Report;
 }
 
+/** Reads all top-level blocks of the given files, and reports the invalid ones. */
 export function declareAll(sources: readonly ParsedFile[], context: DeclarationContext): Declarations {
   const { report } = context;
   const found: Declarations = {
@@ -98,7 +98,10 @@ export function declareAll(sources: readonly ParsedFile[], context: DeclarationC
   return found;
 }
 
-/** Blocks that are read even where the embedded engine does not act on them: other blocks may refer to them. */
+/**
+ * The block types that are read even if the embedded engine does not support the block, because other blocks may refer
+ * to it.
+ */
 const alwaysReadBlockTypes: readonly string[] = [
   "variable",
   "output",
@@ -122,7 +125,7 @@ function declare(block: Block, found: Declarations, context: DeclarationContext)
   readerByBlockType[block.type]?.(block, found, context);
 }
 
-/** Adds what one block declares to `found`. */
+/** A function that adds the declarations of one block to `found`. */
 type BlockReader = (block: Block, found: Declarations, context: DeclarationContext) => void;
 
 const readerByBlockType: Readonly<Record<string, BlockReader>> = {
@@ -163,7 +166,7 @@ const readerByBlockType: Readonly<Record<string, BlockReader>> = {
   },
 };
 
-/** @returns whether there is something to put into the list */
+/** Appends a value to a list unless it is undefined. Returns whether the value was appended. */
 function pushIfDefined<T>(list: T[], value: T | undefined): boolean {
   if (value === undefined) return false;
   list.push(value);
@@ -191,7 +194,7 @@ const findBackends = ({ body }: Block): readonly Backend[] =>
       : [],
   );
 
-/** Labels of block types whose content may be left unread: their labels are checked here. */
+/** The required labels of the block types whose bodies may be skipped. Their labels are checked before that happens. */
 const requiredLabels: Readonly<Record<string, readonly string[]>> = {
   provider: ["name"],
   data: ["type", "name"],
@@ -217,7 +220,7 @@ function checkLabelCount(block: Block, report: Report): boolean {
   return false;
 }
 
-/** Notes the members of a circuit that become no resource, or one that lacks something. */
+/** Records the steps and handlers whose resources are missing or incomplete because of errors. */
 function recordSkippedMembers(circuit: CircuitDeclaration, { lost }: Declarations): void {
   const { name, steps, handlers } = circuit;
   for (const member of [...steps, ...handlers]) {
@@ -228,7 +231,7 @@ function recordSkippedMembers(circuit: CircuitDeclaration, { lost }: Declaration
   if (isOpen) lost.blocks.add("resource");
 }
 
-/** Arguments of a provider block that the engines handle themselves. */
+/** The arguments of a provider block that the engine handles itself. */
 const providerMetaArguments: readonly string[] = ["alias", "version", "for_each"];
 
 function checkProvider(block: Block, report: Report): void {
@@ -243,7 +246,9 @@ function findUnsupported(block: Block): Declarations["foreign"] {
   return why === undefined ? [] : [{ block, why }];
 }
 
-/** OpenTofu reads all other files itself and would refuse our blocks there. */
+/**
+ * Reports a Conn3x block outside a circuit file. OpenTofu reads all other files directly and would reject the block.
+ */
 function checkInCircuitFile(block: Block, description: string, report: Report): void {
   if (getSourceType(block.file.name) === "circuit") return;
   report(

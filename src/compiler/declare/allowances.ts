@@ -1,5 +1,6 @@
 /**
- * @module Reads `allow_findings`: the rules of analyzers that a step, handler, module or circuit may break, and why.
+ * @module Reads `allow_findings`, which lists the analyzer rules that a step, handler, module or circuit may violate,
+ * with reasons.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -13,7 +14,9 @@ import type { Allowance } from "../model.ts";
 const advice =
   'Each key must have the form ANALYZER/RULE, and each value must be a literal string that gives the reason. For example: allow_findings = { "security/world-writable" = "Scanners drop files here." }.';
 
-/** @returns undefined without the argument; wrong entries are reported and left out */
+/**
+ * Reads an `allow_findings` argument, or returns undefined if it is not set. Invalid entries are reported and omitted.
+ */
 export function declareAllowances(
   attribute: Attribute | undefined,
   report: Report,

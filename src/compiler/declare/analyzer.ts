@@ -1,6 +1,4 @@
-/**
- * @module `analyzer` blocks.
- */
+/** @module Reads `analyzer` blocks. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -10,7 +8,7 @@ import type { AnalyzerBlock } from "../model.ts";
 import { readBody } from "./body-reader.ts";
 import { readIdentifierLabel } from "./labels.ts";
 
-/** Which settings there are is the analyzer's business: any argument is accepted here. */
+/** Reads an `analyzer` block. Any argument is accepted, because each analyzer validates its own settings. */
 export function declareAnalyzer(block: Block, report: Report): AnalyzerBlock | undefined {
   const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
@@ -40,7 +38,10 @@ function readSource(expression: Expression | undefined, report: Report): string 
   return undefined;
 }
 
-/** A module must not bring code along, nor turn its caller's rules off. */
+/**
+ * Warns about `analyzer` blocks in a child module. They are ignored, so a module cannot load code or disable its
+ * caller's rules.
+ */
 export function warnAboutAnalyzersInModule(analyzers: readonly AnalyzerBlock[], report: Report): void {
   const detail =
     "Only the root module can configure analyzers, and they also check its child modules. Move this block to the root module.";

@@ -3,13 +3,13 @@ import { testErrors } from "../testing/error-cases.ts";
 const circuit = (own: string, ofStep = ""): string =>
   `circuit "c" {\nhosts = { h = "h" }\n${own}\nstep "a" {\n${ofStep}\ncommand {\nrun = "x"\n}\n}\n}\n`;
 
-testErrors("keywords of Ansible", {
-  "of a play": {
+testErrors("Ansible keywords", {
+  "suggests the equivalent of a play keyword": {
     text: circuit("«serial» = 1"),
     summary: 'Unknown argument "serial"',
     detail: "rollout { batch",
   },
-  "of a task": {
+  "suggests the equivalent of a task keyword": {
     text: circuit("", "«become» = true"),
     summary: 'Unknown argument "become"',
     detail: "ssh { become",

@@ -1,5 +1,7 @@
 /**
- * @module What to write instead of Ansible's keywords of plays and tasks, where no spelling is near enough to suggest it.
+ * @module Provides advice for Ansible play and task keywords whose Conn3x equivalents are too different for a spelling
+ * suggestion.
+ *
  * Source: Ansible's reference, "Playbook Keywords".
  */
 
@@ -11,7 +13,7 @@ const sharedKeywordAdvice = [
   ["remote_user", 'The remote user is a login setting. Use ssh { user = "NAME" }.'],
 ] as const;
 
-/** Advice in a circuit, by keyword. */
+/** The advice for each Ansible play keyword that a user might write in a circuit. */
 export const playKeywordAdvice: ReadonlyMap<string, string> = new Map([
   ...sharedKeywordAdvice,
   ["serial", "To apply changes to the hosts in batches, use rollout { batch = 1 }."],
@@ -24,7 +26,7 @@ export const playKeywordAdvice: ReadonlyMap<string, string> = new Map([
   ["vars", "Use variable and locals blocks outside the circuit, or set vars on a host."],
 ]);
 
-/** Advice in a step, by keyword. */
+/** The advice for each Ansible task keyword that a user might write in a step. */
 export const taskKeywordAdvice: ReadonlyMap<string, string> = new Map([
   ...sharedKeywordAdvice,
   ["loop", loopAdvice],

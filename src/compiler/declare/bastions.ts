@@ -1,6 +1,6 @@
 /**
- * @module Jump hosts as written: `bastion` blocks in an `ssh` block, or a list of objects with the same
- * settings wherever a login is an object.
+ * @module Reads jump hosts. They are written as `bastion` blocks in an `ssh` block, or as a list of objects with the
+ * same settings if the login is an object.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -12,10 +12,10 @@ import { buildAt } from "../lower/build.ts";
 import { readBody } from "./body-reader.ts";
 import { readDynamicBlock } from "./dynamic-block.ts";
 
-/** `bastion { … }` and `dynamic "bastion" { … }` blocks as the list of objects that they mean. */
+/** Converts `bastion` and `dynamic "bastion"` blocks to an equivalent list of objects. */
 export function jumpHostsFromBlocks(blocks: readonly Block[], report: Report): Expression {
   const build = buildAt(blocks[0]!.header);
-  // Neighbours that are written out are one list.
+  // Adjacent static blocks are combined into one list.
   const parts: Expression[] = [];
   let staticHosts: Expression[] = [];
   const flush = (): void => {
@@ -44,7 +44,10 @@ export function jumpHostsFromBlocks(blocks: readonly Block[], report: Report): E
   return second === undefined ? only! : build.call("concat", ...parts);
 }
 
-/** `[for hop in [for key, value in … : { key = key, value = value }] : { address = hop.value }]` */
+/**
+ * Converts a `dynamic "bastion"` block to an expression such as `[for hop in [for key, value in … : { key = key, value
+ * = value }] : { address = hop.value }]`.
+ */
 function jumpHostsFromDynamicBlock(block: Block, report: Report): Expression {
   const dynamic = readDynamicBlock(block, report);
   if (dynamic === undefined) return buildAt(block.header).broken();
@@ -73,7 +76,7 @@ function jumpHostFromBlock({ body, header }: Block, report: Report): ObjectExpre
   return build.object(Object.fromEntries([["address", build.broken()] as const, ...settings]));
 }
 
-/** The jump hosts that are written as objects with plain names. */
+/** Returns the jump hosts if the expression is a list of object literals with literal keys, and undefined otherwise. */
 export function literalJumpHosts(value: Expression): readonly ObjectExpression[] | undefined {
   if (value.kind === "parentheses") return literalJumpHosts(value.inner);
   if (value.kind !== "tuple") return undefined;
@@ -84,7 +87,10 @@ export function literalJumpHosts(value: Expression): readonly ObjectExpression[]
   return jumpHosts.length === value.items.length ? jumpHosts : undefined;
 }
 
-/** Names of the settings that jump hosts may have; every name where the text does not show them. */
+/**
+ * Returns the names of the settings that the jump hosts may have. If the expression is computed, all names are
+ * returned.
+ */
 export function findJumpHostSettings(value: Expression | undefined): ReadonlySet<string> {
   if (value === undefined || isNullLiteral(value)) return new Set();
   const jumpHosts = findJumpHostSources(value);
@@ -92,7 +98,10 @@ export function findJumpHostSettings(value: Expression | undefined): ReadonlySet
   return new Set(jumpHosts.flatMap(({ jumpHost }) => jumpHost.items.map(({ key }) => literalKey(key)!)));
 }
 
-/** The secrets of jump hosts that are written out, and what makes several of them that have any. */
+/**
+ * Returns the secret expressions in a list of jump hosts. A `for` expression that generates secrets is returned as a
+ * whole.
+ */
 export const findJumpHostSecrets = (value: Expression | undefined): readonly Expression[] =>
   (value === undefined ? [] : (findJumpHostSources(value) ?? [])).flatMap(
     ({ jumpHost, forExpression: made }) => {
@@ -103,14 +112,17 @@ export const findJumpHostSecrets = (value: Expression | undefined): readonly Exp
     },
   );
 
-/** A jump host's settings in the text. */
+/** The object expression that defines the settings of a jump host. */
 interface JumpHostSource {
   readonly jumpHost: ObjectExpression;
-  /** The `for` that makes jump hosts of it, where it is not one jump host. */
+  /** The enclosing `for` expression, if the object is a template for multiple jump hosts. */
   readonly forExpression?: Expression;
 }
 
-/** Undefined where the text does not show what jump hosts have. */
+/**
+ * Finds the object expressions in a list of jump hosts. Returns undefined if their settings are not known at compile
+ * time.
+ */
 function findJumpHostSources(value: Expression): readonly JumpHostSource[] | undefined {
   if (value.kind === "parentheses") return findJumpHostSources(value.inner);
   if (value.kind === "for") {

@@ -1,6 +1,4 @@
-/**
- * @module Splits a block's body into the attributes and blocks that are allowed there, and reports all others.
- */
+/** @module Extracts the allowed arguments and nested blocks from a block body, and reports all other items. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, notYet } from "../../diagnostics/diagnostic.ts";
@@ -11,18 +9,19 @@ import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
 import { isNullLiteral } from "../hosts/literal.ts";
 import { checkNoLabels } from "./labels.ts";
 
+/** The arguments and nested blocks that a block body may contain. */
 export interface BodyRules {
-  /** For messages: `a step`. */
+  /** The description of the block in messages, such as `a step`. */
   readonly where: string;
   readonly attributes: readonly string[];
   readonly blocks: readonly string[];
-  /** Attributes for which a literal `null` means the same as no attribute, as in OpenTofu. */
+  /** The arguments for which a literal `null` is the same as omitting the argument, as in OpenTofu. */
   readonly nullable?: readonly string[];
-  /** Names of the language that this version does not support: an error where they are written. */
+  /** The names that the language reserves but this version does not support. Using one is an error. */
   readonly later?: readonly string[];
-  /** Whether blocks of other types are left to the caller. */
+  /** Whether blocks of unlisted types are returned to the caller instead of being reported. */
   readonly otherBlocks?: boolean;
-  /** A sentence about a name that is not allowed here; undefined when there is nothing special to say. */
+  /** Returns specific advice for a name that is not allowed, or undefined to use the default suggestion. */
   readonly advice?: (name: string) => string | undefined;
 }
 
@@ -31,7 +30,10 @@ export interface BodyContent {
   readonly blocks: readonly Block[];
 }
 
-/** @returns the allowed items, the first of each attribute; everything else was reported once */
+/**
+ * Returns the allowed arguments and blocks of a body, and reports all others. Only the first of duplicate arguments is
+ * kept.
+ */
 export function readBody(body: Body, rules: BodyRules, report: Report): BodyContent {
   const attributes = new Map<string, Attribute>();
   const blocks: Block[] = [];
@@ -40,7 +42,7 @@ export function readBody(body: Body, rules: BodyRules, report: Report): BodyCont
       if (rules.blocks.includes(item.type) || rules.otherBlocks) blocks.push(item);
       else report(unexpectedBlockError(item, rules));
     } else if (!rules.attributes.includes(item.name)) report(unexpectedAttributeError(item, rules));
-    // The parser reports a second one of the same name.
+    // The parser has already reported duplicate arguments.
     else if (!attributes.has(item.name) && !isOmittedByNull(item, rules)) attributes.set(item.name, item);
   }
   for (const { name, nameRange } of attributes.values())
@@ -100,7 +102,7 @@ function formatUnknownNameDetail(name: string, rules: BodyRules, problem: string
   return `${problem} ${suggestion(name, allowed)}`;
 }
 
-/** Reports every block after the first, and labels on any of them; returns the first. */
+/** Returns the first block of a type that may appear only once. Further blocks and any labels are reported. */
 export function readSingleBlock(blocks: readonly Block[], where: string, report: Report): Block | undefined {
   for (const block of blocks) checkNoLabels(block, report);
   for (const extra of blocks.slice(1)) {

@@ -1,6 +1,4 @@
-/**
- * @module `check` blocks.
- */
+/** @module Reads `check` blocks. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -10,7 +8,10 @@ import { readBody } from "./body-reader.ts";
 import { declareCondition } from "./conditions.ts";
 import { readIdentifierLabel } from "./labels.ts";
 
-/** Reads the assertions. A `data` block in it is for other engines. */
+/**
+ * Reads the assertions of a `check` block. Nested `data` blocks are skipped, because only external engines support
+ * them.
+ */
 export function declareCheck(block: Block, report: Report): Check | undefined {
   const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;

@@ -1,5 +1,6 @@
 /**
- * @module `moved` blocks in a circuit: renamed steps, handlers, modules and hosts, or the circuit itself.
+ * @module Reads and checks `moved` blocks in a circuit, which rename a step, handler, module, host or the circuit
+ * itself.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -14,14 +15,17 @@ import { checkNoLabels, formatFileAndLine } from "./labels.ts";
 
 const movableTypes = ["step", "handler", "module", "host", "circuit"] as const;
 
-/** What one side of a block names. */
+/** The parsed `from` or `to` address of a `moved` block in a circuit. */
 interface MoveEndpoint {
   readonly type: (typeof movableTypes)[number];
   readonly name: string;
   readonly range: Expression;
 }
 
-/** @returns undefined when the two sides are not of the same sort, which was reported */
+/**
+ * Reads a `moved` block in a circuit. Returns undefined after reporting an address that is missing, invalid or
+ * mismatched.
+ */
 export function declareCircuitMove(block: Block, report: Report): CircuitMove | undefined {
   checkNoLabels(block, report);
   const { attributes } = readBody(
@@ -82,7 +86,7 @@ function readEndpoint(attribute: Attribute | undefined, report: Report): MoveEnd
   return undefined;
 }
 
-/** `step.config`, `host.web1`, `host["web1.example.com"]` */
+/** Splits an address such as `step.config` or `host["web1.example.com"]` into its root and name. */
 function splitAddress(expression: Expression): readonly [string, string] | undefined {
   if (expression.kind === "attributeAccess" && expression.object.kind === "variable")
     return [expression.object.name, expression.name];
@@ -91,7 +95,10 @@ function splitAddress(expression: Expression): readonly [string, string] | undef
   return key === undefined ? undefined : [expression.collection.name, key];
 }
 
-/** Reports moves to an unknown name, from a name that still exists, and from one name twice. @returns the others */
+/**
+ * Returns the valid moves of a circuit. Reports moves whose destination is unknown, or whose source still exists or is
+ * moved twice.
+ */
 export function checkMoves(
   circuit: CircuitDeclaration,
   circuits: ReadonlyMap<string, CircuitDeclaration>,
@@ -113,7 +120,7 @@ export function checkMoves(
   });
 }
 
-/** `host.web1`, `step.config` */
+/** Formats the source and destination of a move as addresses such as `host.web1` or `step.config`. */
 const formatEndpoints = (move: CircuitMove): readonly [from: string, to: string] =>
   move.of === "member"
     ? [`${move.from.role}.${move.from.name}`, `${move.to.role}.${move.to.name}`]

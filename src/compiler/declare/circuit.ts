@@ -28,8 +28,10 @@ const rules: BodyRules = {
 };
 
 /**
- * @param modules configurations of local modules, by `source` as written
- * @returns undefined when the block has no usable name
+ * Reads a `circuit` block, including its steps, modules and handlers.
+ *
+ * @param modules the configurations of local modules, keyed by `source` as written
+ * @returns undefined if the block has no valid name
  */
 export function declareCircuit(
   block: Block,
@@ -67,7 +69,7 @@ export function declareCircuit(
   };
 }
 
-/** Reports settings of how to go through hosts, in a circuit that has none. */
+/** Reports settings such as `rollout` and `order` in a circuit that has no hosts of its own. */
 function rejectFleetSettings(circuit: string, { attributes, blocks }: BodyContent, report: Report): void {
   const written = [
     ...fleetAttributes.flatMap((name) => attributes.get(name) ?? []),

@@ -1,6 +1,4 @@
-/**
- * @module Blocks that have a condition: `validation`, `assert`, `precondition`, `postcondition`.
- */
+/** @module Reads the blocks that contain a condition: `validation`, `assert`, `precondition` and `postcondition`. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -11,7 +9,7 @@ import type { Condition } from "../model.ts";
 import { type BodyContent, readBody } from "./body-reader.ts";
 import { checkNoLabels } from "./labels.ts";
 
-/** A block with a condition and the message for when it fails. */
+/** Reads the `condition` and `error_message` arguments of a block. Returns undefined if either is missing. */
 export function declareCondition(block: Block, where: string, report: Report): Condition | undefined {
   checkNoLabels(block, report);
   const content = readBody(
@@ -21,7 +19,7 @@ export function declareCondition(block: Block, where: string, report: Report): C
   );
   const condition = requireArgument(content, "condition", block, report);
   const message = requireArgument(content, "error_message", block, report);
-  // A validation must be about its own variable, which is reported elsewhere.
+  // A validation block has a stricter check elsewhere: its condition must refer to its own variable.
   const isConstant = condition !== undefined && findReferences(condition).length === 0;
   if (isConstant && block.type !== "validation") report(constantConditionError(condition));
   return condition === undefined || message === undefined
@@ -29,7 +27,7 @@ export function declareCondition(block: Block, where: string, report: Report): C
     : { condition, message, range: block.header };
 }
 
-/** What is the same whatever is configured and found checks nothing: OpenTofu takes it for a mistake. */
+/** Creates the error for a condition without references. Its result can never change, so OpenTofu rejects it too. */
 const constantConditionError = (range: SourceRange) =>
   errorDiagnostic(
     "condition-without-reference",
@@ -38,7 +36,7 @@ const constantConditionError = (range: SourceRange) =>
     { range },
   );
 
-/** Reports an argument that is not there. */
+/** Returns the expression of a required argument. Reports an error and returns undefined if the argument is missing. */
 export function requireArgument(
   content: BodyContent,
   name: string,

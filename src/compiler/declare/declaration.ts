@@ -1,48 +1,51 @@
 /**
- * @module A circuit as written: its parts found and named, nothing rewritten yet.
+ * @module Types that describe a circuit as it is written, after its blocks are read and before its expressions are
+ * rewritten.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, Retries } from "../model.ts";
 
-/** What the compiler needs to know about a kind. */
+/** The parts of a kind definition that the compiler needs. */
 export type KindDeclaration = Pick<Kind, "role" | "name" | "type" | "schema">;
 
-/** Kinds by resource type. */
+/** The available kinds, keyed by resource type. */
 export type KindRegistry = ReadonlyMap<string, KindDeclaration>;
 
 export interface CircuitDeclaration {
   readonly name: string;
   readonly nameRange: SourceRange;
   readonly block: Block;
-  /** Undefined for a called circuit, and when it was not understood, which was reported. */
+  /**
+   * The `hosts` expression. Undefined if the circuit is called as a module, or if the argument has a reported error.
+   */
   readonly hosts: Expression | undefined;
-  /** Whether it runs on the hosts of the circuit that calls its directory. */
+  /** Whether the circuit runs on the hosts of the circuit that calls it as a module. */
   readonly isCalled: boolean;
   readonly ssh: SshDeclaration | undefined;
-  /** Elements of `depends_on`. */
+  /** The elements of the circuit's `depends_on` argument. */
   readonly dependsOn: readonly Expression[];
   readonly fleet: FleetSettings;
   readonly allowances: AnalyzerAnnotations["allowances"];
   readonly moves: readonly CircuitMove[];
-  /** In order of execution. */
+  /** The steps, in execution order. */
   readonly steps: readonly StepDeclaration[];
-  /** Its `module` blocks, in order. They run among the steps, where they are written. */
+  /** The `module` blocks, in source order. Each one runs at its position between the steps. */
   readonly calls: readonly CallDeclaration[];
   readonly handlers: readonly HandlerDeclaration[];
 }
 
-/** How the circuit goes through its hosts. */
+/** The settings that control how a circuit is applied across its hosts. */
 export type FleetSettings = Pick<
   Circuit,
   "rollout" | "order" | "onFailure" | "onHostGone" | "skipsUnreachable"
 >;
 
-/** `moved` in a circuit. */
+/** A `moved` block in a circuit. */
 export type CircuitMove = MemberMove | HostMove | CircuitRename;
 
-/** A renamed step, handler or module. */
+/** A move that renames a step, handler or module. */
 export interface MemberMove {
   readonly of: "member";
   readonly from: MemberName;
@@ -50,7 +53,7 @@ export interface MemberMove {
   readonly block: Block;
 }
 
-/** A renamed host. */
+/** A move that renames a host. */
 export interface HostMove {
   readonly of: "host";
   readonly from: string;
@@ -58,7 +61,7 @@ export interface HostMove {
   readonly block: Block;
 }
 
-/** The circuit itself was renamed. */
+/** A move that renames the circuit itself. */
 export interface CircuitRename {
   readonly of: "circuit";
   readonly from: string;
@@ -74,7 +77,7 @@ export interface MemberName {
   readonly range: SourceRange;
 }
 
-/** `ssh { … }`, or `ssh = expression` with an object of the same settings. */
+/** Login settings, written as an `ssh { … }` block or as an `ssh = expression` argument that evaluates to an object. */
 export type SshDeclaration =
   | {
       readonly form: "block";
@@ -85,7 +88,7 @@ export type SshDeclaration =
       readonly form: "object";
       readonly range: SourceRange;
       readonly object: Expression;
-      /** The settings that the object may have, where that is known. */
+      /** The names of the settings that the object may have, if they are known at compile time. */
       readonly attributes?: ReadonlySet<string> | undefined;
     };
 
@@ -93,9 +96,9 @@ interface MemberDeclaration {
   readonly name: string;
   readonly nameRange: SourceRange;
   readonly block: Block;
-  /** Undefined when there is none, or more than one, or an unknown one, which was reported. */
+  /** The kind, or undefined if the kind block is missing, ambiguous or unknown. These errors have been reported. */
   readonly kind: KindDeclaration | undefined;
-  /** The block of the kind, with its settings. */
+  /** The kind block, which contains the settings. */
   readonly settings: Block | undefined;
   readonly allowances: AnalyzerAnnotations["allowances"];
   readonly ssh: SshDeclaration | undefined;
@@ -104,16 +107,16 @@ interface MemberDeclaration {
 export interface StepDeclaration extends MemberDeclaration {
   readonly forEach: Expression | undefined;
   readonly when: Attribute | undefined;
-  /** Whether it runs on the circuit's first host only. */
+  /** Whether the step runs only on the first host of the circuit. */
   readonly runOnce: boolean;
-  /** Name or login of the host that it runs on, if that is not the instance's own. */
+  /** The name or login of the host that the step is delegated to, if `run_on` is set. */
   readonly runOn: Expression | undefined;
   readonly drift: Block | undefined;
   readonly retries: Retries | undefined;
   readonly ignoreErrors: Expression | undefined;
   readonly notify: readonly Notification[];
   readonly onRemove: Attribute | undefined;
-  /** Elements of `depends_on`. */
+  /** The elements of the step's `depends_on` argument. */
   readonly dependsOn: readonly Expression[];
   readonly tags: readonly string[];
   readonly lifecycle: Block | undefined;
@@ -136,21 +139,22 @@ export interface CallDeclaration
     | "tags"
     | "allowances"
   > {
-  /** Its source and variables, as for a block outside of circuits. */
+  /** The source and input variables, read as for a `module` block outside a circuit. */
   readonly call: ModuleCall;
-  /** The circuit of the module that runs, where that is known. */
+  /** The name of the module's circuit that the call runs, if it is known. */
   readonly circuit: string | undefined;
-  /** `source`, `version` and `providers` as written. */
+  /** The `source`, `version` and `providers` arguments as written. */
   readonly engineArguments: readonly Attribute[];
 }
 
-/** What runs where it is written. */
+/** A step or module call. Unlike handlers, both run in source order. */
 export type StepOrCall = StepDeclaration | CallDeclaration;
 
-/** The steps and modules of a circuit in order of execution. */
+/** Returns the steps and module calls of a circuit in execution order. */
 export const listStepsAndCalls = ({ steps, calls }: CircuitDeclaration): readonly StepOrCall[] =>
   calls.length === 0 ? steps : [...steps, ...calls].sort((a, b) => a.block.start - b.block.start);
 
+/** Returns the information that analyzers need about a circuit, step or handler. */
 export const getAnnotations = ({
   allowances,
   ssh,
@@ -163,6 +167,6 @@ export const getAnnotations = ({
 export interface Notification {
   readonly handler: string;
   readonly range: SourceRange;
-  /** Where the same list names it again. */
+  /** The ranges of any duplicate entries for the same handler in the `notify` list. */
   readonly duplicates: readonly SourceRange[];
 }

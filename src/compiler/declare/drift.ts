@@ -1,6 +1,4 @@
-/**
- * @module The `drift` block of a step, which becomes a block of its resource.
- */
+/** @module Validates the `drift` block of a step, which becomes a nested block of the compiled resource. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -14,9 +12,9 @@ import { literalString } from "../hosts/literal.ts";
 import type { KindDeclaration } from "./declaration.ts";
 
 /**
- * Reports the block for a kind that reads nothing, and every name in `ignore` that cannot be left to somebody else.
+ * Validates a `drift` block, including each setting name in its `ignore` list.
  *
- * @returns the block without what was reported; undefined when nothing is left
+ * @returns the block without invalid items, or undefined if the kind cannot detect drift
  */
 export function checkDrift(drift: Block, kind: KindDeclaration, report: Report): Block | undefined {
   const schema = kind.schema.blocks.drift;

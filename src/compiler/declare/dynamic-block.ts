@@ -1,5 +1,5 @@
 /**
- * @module A `dynamic` block: one block for each element of a collection.
+ * @module Reads `dynamic` blocks, which generate one block for each element of a collection.
  *
  * Source: OpenTofu's documentation, "dynamic Blocks".
  */
@@ -12,21 +12,21 @@ import { readBody } from "./body-reader.ts";
 import { checkNoLabels } from "./labels.ts";
 
 export interface DynamicBlock {
-  /** The type of the blocks that it makes. */
+  /** The type of the generated blocks. */
   readonly type: string;
   readonly forEach: Expression;
-  /** The name that an element has in the content: an object with `key` and `value`. */
+  /** The name of the variable that holds the current element in the content, as an object with `key` and `value`. */
   readonly iterator: string;
   readonly content: Block;
 }
 
-/** The type of the blocks that a block stands for: its own, or that which a `dynamic` one names. */
+/** Returns the type of a block, or the type of the generated blocks if it is a `dynamic` block. */
 export const getEffectiveBlockType = ({ type, labels }: Block): string =>
   type === "dynamic" ? (labels[0]?.value ?? "") : type;
 
 const rules = { where: "a dynamic block", attributes: ["for_each", "iterator"], blocks: ["content"] };
 
-/** @returns undefined for what cannot be read, which was reported */
+/** Reads a `dynamic` block. Returns undefined after reporting an error. */
 export function readDynamicBlock(block: Block, report: Report): DynamicBlock | undefined {
   let isValid = true;
   const fail: Report = (problem) => {

@@ -1,5 +1,6 @@
 /**
- * @module How a circuit goes through its hosts: `rollout`, `order`, `on_failure`, `on_host_gone`, `on_unreachable`.
+ * @module Reads the settings that control how a circuit is applied across its hosts: `rollout`, `order`, `on_failure`,
+ * `on_host_gone` and `on_unreachable`.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -39,7 +40,7 @@ function declareRollout(block: Block, report: Report): Rollout {
     report,
   );
   const [batch, maxFailures, pause, first] = rolloutSettings.map((name) => attributes.get(name)?.expression);
-  // An empty list is checked as a missing size.
+  // An empty list is checked as a single batch size, so that it is reported as invalid.
   const sizes = batch?.kind === "tuple" && batch.items.length > 0 ? batch.items : [batch];
   for (const size of sizes) checkHostCount(size, 1, report);
   checkHostCount(maxFailures, 0, report);
@@ -47,7 +48,10 @@ function declareRollout(block: Block, report: Report): Rollout {
   return { batch, maxFailures, pause, first };
 }
 
-/** A setting with a few possible words, which must be a literal: the order of everything depends on it. */
+/**
+ * Reads a setting that must be one of a few literal strings. It cannot be an expression because it controls the
+ * execution order.
+ */
 function readKeyword<W extends string>(
   attribute: Attribute | undefined,
   words: readonly W[],

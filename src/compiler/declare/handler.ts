@@ -12,7 +12,7 @@ import { declareKind } from "./kind.ts";
 import { readNameLabel } from "./labels.ts";
 import { declareSsh } from "./ssh.ts";
 
-/** @returns undefined when the block has no usable name */
+/** Reads a `handler` block. Returns undefined if the block has no valid name. */
 export function declareHandler(
   block: Block,
   kinds: KindRegistry,

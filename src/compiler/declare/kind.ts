@@ -1,6 +1,4 @@
-/**
- * @module Finds the one kind block of a step or handler.
- */
+/** @module Finds the kind block of a step or handler. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -18,8 +16,10 @@ export interface DeclaredKind {
 }
 
 /**
- * @param member the whole step or handler
- * @param blocks its blocks that have no other meaning
+ * Finds the kind block of a step or handler, and reports an error unless it has exactly one of a known kind.
+ *
+ * @param member the `step` or `handler` block
+ * @param blocks the nested blocks, excluding those with a fixed meaning such as `ssh`
  */
 export function declareKind(
   member: Block,
@@ -53,7 +53,7 @@ export function declareKind(
     return { kind: undefined, settings: undefined };
   }
   if (first === undefined) {
-    // An unknown block that was meant as the kind, or a kind written as an argument, has been reported.
+    // An unknown kind block, or a kind that is written as an argument, has already been reported.
     const isArgument = member.body.items.some((item) => item.kind === "attribute" && known.has(item.name));
     if (blocks.length === 0 && !isArgument) reportMissingKind(member, role, [...known.keys()].sort(), report);
     return { kind: undefined, settings: undefined };

@@ -1,6 +1,4 @@
-/**
- * @module Labels of blocks: the names of circuits, steps, handlers, variables, outputs.
- */
+/** @module Validates block labels, such as the names of circuits, steps, handlers, variables and outputs. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -10,7 +8,7 @@ import type { Block, Label } from "../../lang/hcl/tree.ts";
 import { isIdentifier } from "../../values/strings.ts";
 import { validateName } from "../names.ts";
 
-/** The label of a circuit, step or handler, if it is a valid name; anything else is reported. */
+/** Returns the name label of a circuit, step, handler or module. Returns undefined after reporting invalid labels. */
 export function readNameLabel(
   block: Block,
   role: "circuit" | "step" | "handler" | "module",
@@ -37,7 +35,9 @@ export function readNameLabel(
   return undefined;
 }
 
-/** The name of a block with one label, when it is an identifier; anything else is reported. */
+/**
+ * Returns the single label of a block, which must be an identifier. Returns undefined after reporting invalid labels.
+ */
 export function readIdentifierLabel(block: Block, report: Report): string | undefined {
   const [label, extra] = block.labels;
   if (label !== undefined && extra === undefined && isIdentifier(label.value)) return label.value;
@@ -52,7 +52,7 @@ export function readIdentifierLabel(block: Block, report: Report): string | unde
   return undefined;
 }
 
-/** Reports a label on a block that takes none. */
+/** Reports a label on a block that must not have labels. */
 export function checkNoLabels(block: Block, report: Report): void {
   const [label] = block.labels;
   if (label === undefined) return;
@@ -68,7 +68,7 @@ export function checkNoLabels(block: Block, report: Report): void {
   );
 }
 
-/** Reports and drops every member with the name of an earlier one. */
+/** Reports and removes every declaration that has the same name as an earlier one. */
 export function removeDuplicateNames<D extends { readonly name: string; readonly nameRange: SourceRange }>(
   members: readonly D[],
   role: "circuit" | "step" | "handler" | "module",
@@ -92,6 +92,6 @@ export function removeDuplicateNames<D extends { readonly name: string; readonly
   return [...seen.values()];
 }
 
-/** `main.circuit.hcl:12` */
+/** Formats the start of a range as a file name and line number, such as `main.circuit.hcl:12`. */
 export const formatFileAndLine = (range: SourceRange): string =>
   `${range.file.name}:${range.file.lineOf(range.start)}`;

@@ -1,13 +1,13 @@
-/**
- * @module Arguments that are needed before anything is evaluated, and so have to be literals.
- */
+/** @module Reads arguments that must be literals because they are needed before any expression is evaluated. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 
-/** The string of an argument; empty without one, and for anything else, which is reported. */
+/**
+ * Reads a literal string argument. Returns an empty string if it is not set, or after reporting any other expression.
+ */
 export function readLiteralString(attribute: Attribute | undefined, report: Report): string {
   if (attribute === undefined) return "";
   const text = literalString(attribute.expression);
@@ -16,10 +16,10 @@ export function readLiteralString(attribute: Attribute | undefined, report: Repo
 }
 
 /**
- * The value of an argument that is `true` or `false`.
+ * Reads a literal boolean argument, and reports any other expression.
  *
- * @param defaultValue the value without the argument
- * @param valueIfInvalid the value for anything else, which is reported; default: `otherwise`
+ * @param defaultValue the result if the argument is not set
+ * @param valueIfInvalid the result if the argument is invalid. It defaults to the result for an unset argument.
  */
 export function readLiteralBoolean(
   attribute: Attribute | undefined,

@@ -1,6 +1,4 @@
-/**
- * @module `module` blocks.
- */
+/** @module Reads `module` blocks. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -25,7 +23,12 @@ const metaArguments: readonly string[] = [
   "depends_on",
 ];
 
-/** @param known configurations of local modules, by `source` as written */
+/**
+ * Reads a `module` block and checks its inputs if the module is local. Returns undefined if the block has no valid
+ * name.
+ *
+ * @param known the configurations of local modules, keyed by `source` as written
+ */
 export function declareModule(
   block: Block,
   known: ReadonlyMap<string, Configuration>,
@@ -68,7 +71,7 @@ export function declareModule(
   };
 }
 
-/** Reports a source that no engine accepts. */
+/** Reports a literal module source that is empty or not a string. */
 function checkSource(source: Expression | undefined, report: Report): void {
   const kind = source && describeLiteral(source);
   if (source === undefined || kind === undefined) return;
@@ -108,10 +111,10 @@ function checkInputs(
   { variables, incomplete, gaps }: Configuration,
   report: Report,
 ): void {
-  // A variable that seems to be missing may be one that was not understood.
+  // A variable that appears to be missing may be in a part of the module that could not be parsed.
   if (incomplete || gaps !== undefined) return;
   const declared = [...variables.keys()].filter((one) => !isGeneratedName(one)).sort();
-  // Calls of other modules follow OpenTofu, which accepts further attributes.
+  // Extra object attributes are rejected only for ready-made circuits. Other modules accept them, as in OpenTofu.
   const isReadyMade = readyMadeName(readModuleSource(block) ?? "") !== undefined;
   for (const input of inputs) {
     if (declared.includes(input.name)) {

@@ -1,6 +1,4 @@
-/**
- * @module `moved`, `removed` and `import` blocks.
- */
+/** @module Reads top-level `moved`, `removed` and `import` blocks. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";

@@ -1,15 +1,15 @@
-/**
- * @module Lists of references, such as `depends_on`.
- */
+/** @module Reads lists of references, such as `depends_on`. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
 
-/** The names of a reference without its indices: `["aws_instance", "web"]`. */
+/** The names in a reference without its indices, such as `["aws_instance", "web"]`. */
 export type ReferencePath = readonly string[];
 
-/** The references in `depends_on = […]`; other elements are reported. */
+/**
+ * Returns the references in an argument such as `depends_on = […]`, and reports any element that is not a reference.
+ */
 export function readReferenceList(attribute: Attribute, report: Report): readonly Expression[] {
   const { name, expression } = attribute;
   if (expression.kind !== "tuple") {
@@ -39,7 +39,7 @@ export function readReferenceList(attribute: Attribute, report: Report): readonl
   });
 }
 
-/** The path of a reference such as `aws_instance.web` or `aws_instance.web[0]`; undefined for other expressions. */
+/** Returns the path of a reference such as `aws_instance.web[0]`, or undefined for any other expression. */
 export function getReferencePath(expression: Expression): ReferencePath | undefined {
   switch (expression.kind) {
     case "variable":

@@ -1,6 +1,4 @@
-/**
- * @module Hand-written `resource "conn3x_…"` and `data "conn3x_…"` blocks.
- */
+/** @module Reads hand-written `resource "conn3x_…"` and `data "conn3x_…"` blocks. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -20,7 +18,7 @@ import { getReferencePath, readReferenceList } from "./reference-list.ts";
 
 const metaArguments: readonly string[] = ["for_each", "count", "depends_on"];
 
-/** @returns undefined for wrong labels or an unknown type, which was reported */
+/** Reads a `resource` or `data` block. Returns undefined after reporting invalid labels or an unknown type. */
 export function declareResource(block: Block, kinds: KindRegistry, report: Report): Resource | undefined {
   const labels = readResourceLabels(block, report);
   if (labels === undefined) return undefined;
@@ -61,7 +59,7 @@ export function declareResource(block: Block, kinds: KindRegistry, report: Repor
   };
 }
 
-/** Type and name; undefined when they are not right, which is reported. */
+/** Returns the type and name labels of a resource block, or undefined after reporting invalid labels. */
 function readResourceLabels({ labels, header }: Block, report: Report): readonly [Label, Label] | undefined {
   const [type, name, extra] = labels;
   if (type !== undefined && name !== undefined && extra === undefined && isIdentifier(name.value))
@@ -77,7 +75,7 @@ function readResourceLabels({ labels, header }: Block, report: Report): readonly
   return undefined;
 }
 
-/** The meta-arguments by name, the `lifecycle` block, and everything else. */
+/** Splits a resource body into its meta-arguments, its `lifecycle` block and the remaining items. */
 function splitResourceBody({ body }: Block, report: Report) {
   const meta = new Map<string, Attribute>();
   const lifecycles: Block[] = [];
@@ -92,7 +90,10 @@ function splitResourceBody({ body }: Block, report: Report) {
   return { meta, lifecycle, items };
 }
 
-/** Reports names of circuits: OpenTofu gets the block as it is, and has no circuits. */
+/**
+ * Reports circuits, steps and handlers in a resource's `depends_on`. OpenTofu receives the block unchanged and cannot
+ * resolve them.
+ */
 function reportCircuitNames({ expression }: Attribute, report: Report): void {
   if (expression.kind !== "tuple") return;
   for (const item of expression.items) {
@@ -109,7 +110,7 @@ function reportCircuitNames({ expression }: Attribute, report: Report): void {
   }
 }
 
-/** Addresses for the elements of a `depends_on`. */
+/** Returns the addresses of the objects that a `depends_on` argument lists. */
 export const readDependencyAddresses = (dependsOn: Attribute, report: Report): readonly string[] =>
   readReferenceList(dependsOn, report).flatMap((item) =>
     getReferencePath(item)!.length > 1 ? [getReferencedAddress(item)] : [],

@@ -1,5 +1,6 @@
 /**
- * @module `run_on`: the other host that a step runs on, by its name in the circuit or as a login of its own.
+ * @module Resolves `run_on`, which delegates a step to a named host of the circuit or to a host with separate login
+ * settings.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -18,6 +19,7 @@ import { resolveExpression } from "../lower/resolve.ts";
 import type { Scope } from "../lower/scope.ts";
 import { findJumpHostSettings } from "./bastions.ts";
 
+/** Returns the host that a step with `run_on` logs in to, and reports an invalid `run_on` value. */
 export function resolveRunOn(
   runOn: Expression,
   hosts: NormalisedHosts,
@@ -56,7 +58,8 @@ export function resolveRunOn(
   const resolved = resolveExpression(runOn, scope, report);
   const all = (build: Builder) => buildAllHosts(scope.circuit, build);
   if (isKnownString(runOn)) return circuitHostTarget(hosts, (build) => build.index(all(build), resolved));
-  // A host's name, an object with an address, or null for the own host: only the value shows which.
+  // The value may be a host name, an object with an address, or null for the current host. This is known only after
+  // evaluation.
   const here = buildAt(runOn);
   const named = here.index(all(here), here.call("coalesce", resolved, scope.hostName(here)));
   const target = here.call("try", named, resolved);

@@ -1,5 +1,5 @@
 /**
- * @module Reads how a circuit, step or handler logs in: `ssh { … }` or `ssh = …`.
+ * @module Reads the login settings of a circuit, step or handler from an `ssh { … }` block or an `ssh = …` argument.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -22,9 +22,11 @@ import type { SshDeclaration } from "./declaration.ts";
 import { getEffectiveBlockType } from "./dynamic-block.ts";
 
 /**
- * @param attribute `ssh = …`, where there is one
- * @param blocks all `ssh` blocks beside it
- * @param where `a circuit`, for messages
+ * Reads the login settings of a circuit, step or handler. Returns undefined if it has no `ssh` block or argument.
+ *
+ * @param attribute the `ssh = …` argument, if it is set
+ * @param blocks all `ssh` blocks in the same body
+ * @param where the description of the enclosing block in messages, such as `a circuit`
  */
 export function declareSsh(
   attribute: Attribute | undefined,
@@ -54,7 +56,7 @@ export function declareSsh(
 }
 
 function fromBlock(block: Block, report: Report): SshDeclaration {
-  // In the order of the text.
+  // Static and dynamic blocks are collected together to preserve the order of the hops.
   const bastions = block.body.items.filter(
     (item): item is Block => item.kind === "block" && getEffectiveBlockType(item) === "bastion",
   );

@@ -35,7 +35,7 @@ const attributeNames = [
 const retrySettings = ["attempts", "interval"];
 const blockTypes = ["ssh", "drift", "retries", "lifecycle"];
 
-/** @returns undefined when the block has no usable name */
+/** Reads a `step` block. Returns undefined if the block has no valid name. */
 export function declareStep(block: Block, kinds: KindRegistry, report: Report): StepDeclaration | undefined {
   const name = readNameLabel(block, "step", report);
   if (name === undefined) return undefined;
@@ -87,7 +87,7 @@ function createStepRules(kinds: KindRegistry): BodyRules {
   return {
     where: "a step",
     attributes: attributeNames,
-    // Null makes no keys.
+    // A null `for_each` is an error, not the same as omitting the argument.
     nullable: attributeNames.filter((name) => name !== "for_each"),
     blocks: blockTypes,
     otherBlocks: true,
@@ -100,7 +100,7 @@ function createStepRules(kinds: KindRegistry): BodyRules {
   };
 }
 
-/** Which instances there are depends on it, so it must be written out. */
+/** Reads `run_once`, which must be a literal because it determines which instances exist. */
 export function readRunOnce(attribute: Attribute | undefined, report: Report): boolean {
   if (attribute === undefined) return false;
   const { expression } = attribute;
@@ -130,6 +130,7 @@ function declareRetries(block: Block, report: Report): Retries {
   return { attempts, interval };
 }
 
+/** Reads a `notify` argument, and returns one notification for each distinct handler. */
 export function readNotifications(notify: Attribute, report: Report): readonly Notification[] {
   const { expression } = notify;
   if (expression.kind !== "tuple") {
@@ -169,7 +170,7 @@ export function readNotifications(notify: Attribute, report: Report): readonly N
   return [...found.values()];
 }
 
-/** `handler.NAME` or `"NAME"` */
+/** Returns the handler name from `handler.NAME` or `"NAME"`, or undefined for any other expression. */
 function readHandlerName(item: Expression): string | undefined {
   const text = literalString(item);
   if (text !== undefined) return text;

@@ -5,15 +5,15 @@ const tagged = (tags: string): string =>
 const notLiteral = { summary: '"tags" must be a literal value', detail: 'tags = ["app", "config"]' };
 
 testErrors("tags", {
-  "a text": { text: tagged('«"app"»'), ...notLiteral },
-  "a number": { text: tagged("[«1»]"), ...notLiteral },
-  "a template": { text: tagged('[«"on-${host.name}"»]'), ...notLiteral },
-  "two in one": {
+  "rejects a string instead of a list": { text: tagged('«"app"»'), ...notLiteral },
+  "rejects a number as a tag": { text: tagged("[«1»]"), ...notLiteral },
+  "rejects a template as a tag": { text: tagged('[«"on-${host.name}"»]'), ...notLiteral },
+  "rejects two comma-separated tags in one string": {
     text: tagged('[«"a,b"»]'),
     summary: 'Invalid tag "a,b"',
     detail: "a separate string for each tag",
   },
-  "Ansible's never": {
+  "rejects Ansible's special tag never": {
     text: tagged('[«"never"»]'),
     summary: 'Invalid tag "never"',
     detail: "when = var",

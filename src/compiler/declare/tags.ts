@@ -1,6 +1,4 @@
-/**
- * @module Reads `tags`: the names by which `-tags` and `-skip-tags` choose steps.
- */
+/** @module Reads `tags`, which the `-tags` and `-skip-tags` options use to select steps. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -9,7 +7,7 @@ import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 
-/** The tags of a step or module, each once; none without the argument. Wrong ones are reported and left out. */
+/** Returns the distinct tags of a step or module. Invalid tags are reported and omitted. */
 export function declareTags(attribute: Attribute | undefined, report: Report): readonly string[] {
   if (attribute === undefined || isInvalidExpression(attribute.expression)) return [];
   const fail = (code: string, summary: string, detail: string, range: Expression): readonly string[] => {
@@ -35,7 +33,8 @@ export function declareTags(attribute: Attribute | undefined, report: Report): r
 }
 
 function validateTag(tag: string): string | undefined {
-  // Ansible skips what has this tag: a step that was taken over from there must not begin to run.
+  // Ansible skips tasks with this tag. Rejecting it prevents a step that was ported from Ansible from running
+  // unexpectedly.
   if (tag === "never")
     return "Unlike Ansible, Conn3x runs every step unless you pass -tags, so this tag would not skip the step. To run a step only on request, use when = var.NAME.";
   return /^[\p{L}\p{N}_.:-]+$/u.test(tag)

@@ -13,7 +13,7 @@ test.each([
   ['source = "t"', 'content = templatefile("t", {})'],
   ['source = "t"\nvars = { n = host.name }', 'content = templatefile("t", { n = each.key })'],
   ['source = "t"\nvars = null\nsecret = true', 'secret_content = templatefile("t", {})'],
-])("%j is a file that sees only its variables", (settings, content) => {
+])("compiles %j to a file whose template receives only its vars", (settings, content) => {
   const emitted = emitHcl(compile(settings)).get("main.circuit.tf")?.replace(/\s+/g, " ");
   expect(emitted).toContain('resource "conn3x_file" "web__a"');
   expect(emitted).toContain(` ${content} `);
@@ -24,6 +24,6 @@ test.each([
   ['sorce = "t"', 'Unknown setting "sorce"'],
   ['source = "t"\ncontent = "x"', 'Unknown setting "content"'],
   ['source = "t"\nsecret = host.name == "h"', '"secret" must be a literal value'],
-])("%j is one error", (settings, summary) =>
+])("reports exactly one error for %j", (settings, summary) =>
   expect(compile(settings).diagnostics).toMatchObject([{ summary }]),
 );

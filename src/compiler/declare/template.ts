@@ -1,6 +1,4 @@
-/**
- * @module Rewrites the block of a `template` step as that of a `file`.
- */
+/** @module Converts the kind block of a `template` step to an equivalent `file` block. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -15,7 +13,7 @@ export function convertTemplateToFile(block: Block, report: Report): Block {
   const own = ["source", "vars", "secret"].map((name) =>
     body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name),
   );
-  // The check has put a stand-in where `source` was missing.
+  // If `source` was missing, checkSettings has added a placeholder for it.
   const [source, vars, secret] = own;
   const build = buildAt(source!);
   const variables = vars === undefined || isNullLiteral(vars.expression) ? build.object({}) : vars.expression;

@@ -1,6 +1,4 @@
-/**
- * @module `locals` and `output` blocks.
- */
+/** @module Reads `locals` and `output` blocks. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";

@@ -1,6 +1,4 @@
-/**
- * @module `variable` blocks.
- */
+/** @module Reads `variable` blocks. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -32,7 +30,7 @@ export function declareVariable(block: Block, report: Report): Variable | undefi
     type: attributes.get("type")?.expression,
     default: defaultValue,
     description: readLiteralString(attributes.get("description"), report),
-    // After a syntax error `sensitive = true` may be what was not understood.
+    // After a syntax error, treat the variable as sensitive in case the unparsed line was `sensitive = true`.
     sensitive:
       block.body.gaps !== undefined || readLiteralBoolean(attributes.get("sensitive"), false, report, true),
     ephemeral: readLiteralBoolean(attributes.get("ephemeral"), false, report),
@@ -69,7 +67,7 @@ function refersTo(variable: string, condition: Expression): boolean {
 const isRoot = (expression: Expression, name: string): boolean =>
   expression.kind === "variable" && expression.name === name;
 
-/** Names that mean something else in a `module` block. */
+/** The variable names that are reserved because they have a special meaning in a `module` block. */
 const reservedNames: readonly string[] = [
   "source",
   "version",
@@ -89,7 +87,7 @@ const reservedNameError = (name: string, range: SourceRange) =>
     { range },
   );
 
-/** Reports references and calls: a default is needed before either can be evaluated. */
+/** Reports references and function calls in a default value, which is needed before either can be evaluated. */
 function checkDefault(written: Expression, report: Report): void {
   const fail = (code: string, summary: string, range: SourceRange): void =>
     report(

@@ -1,6 +1,4 @@
-/**
- * @module The blocks that each circuit compiles to, in the order in which they are written.
- */
+/** @module Lists the blocks that each circuit compiles to, in output order. */
 import { basename } from "node:path";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
@@ -13,25 +11,31 @@ import { localsBlock, moduleBlock, movedBlock, resourceBlock, valueBlock } from 
 /** A block that the compiler generates. */
 export interface CompiledBlock {
   readonly block: Block;
-  /** `main.circuit.hcl:12` */
+  /** The source location that the block was generated from, such as `main.circuit.hcl:12`. */
   readonly origin: string;
 }
 
-/** The files that are compiled: OpenTofu reads the others as they are. */
+/**
+ * Returns the circuit files of a configuration. Only these need compiling, because OpenTofu reads the other files
+ * directly.
+ */
 export const listCircuitFiles = (configuration: Configuration): readonly ParsedFile[] =>
   configuration.sources.filter((source) => getSourceType(source.file.name) === "circuit");
 
-/** Name of the file that a circuit file compiles to, in the same directory. */
+/** Returns the name of the generated file for a circuit file, without the directory. */
 export const getOutputName = (source: ParsedFile, format: "hcl" | "json"): string =>
   basename(source.file.name).replace(
     /\.circuit\.hcl(\.json)?$/,
     format === "hcl" ? ".circuit.tf" : ".circuit.tf.json",
   );
 
-/** Whether other engines get {@link listCompiledBlocks} instead of the block. */
+/** Checks whether a block is replaced by generated blocks in the output for OpenTofu and Terraform. */
 export const needsCompiling = ({ type }: Block): boolean => type === "circuit" || type === "analyzer";
 
-/** The blocks of the circuit at a `circuit` block: hosts, facts, members, moves. None for an analyzer. */
+/**
+ * Returns the blocks generated for a `circuit` block: hosts, facts, members and moves. An `analyzer` block generates
+ * nothing.
+ */
 export function listCompiledBlocks(block: Block, configuration: Configuration): readonly CompiledBlock[] {
   const circuit = configuration.circuits.find((one) => one.range === block.header);
   if (circuit === undefined) return [];
@@ -45,7 +49,7 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
   ].map((compiled) => ({ block: compiled, origin: formatOrigin(compiled) }));
 }
 
-/** What all called circuits of a directory share. */
+/** Returns the interface blocks that all called circuits in a directory share. */
 const buildInterfaceBlocks = ({ variables, outputs, locals }: Configuration): readonly Block[] => [
   ...[...variables.values(), ...outputs.values()].filter(({ name }) => isGeneratedName(name)).map(valueBlock),
   localsBlock(locals.get(inheritedHostsLocalName)!),
@@ -62,6 +66,6 @@ function buildMemberBlocks(
   });
 }
 
-/** Without the directory: the same wherever the compiler is called from. */
+/** Formats a source location without its directory, so that the output does not depend on the working directory. */
 const formatOrigin = (range: SourceRange): string =>
   `${basename(range.file.name)}:${range.file.lineOf(range.start)}`;

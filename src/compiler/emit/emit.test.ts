@@ -21,8 +21,8 @@ const configuration = compile({
   "main.tf": 'variable "x" {\n}\n',
 });
 
-describe("outputs of several files", () => {
-  it("is a file for each circuit file, and the override", () => {
+describe("emitting a configuration with several files", () => {
+  it("generates one file for each circuit file, plus the override file", () => {
     expect(configuration.diagnostics).toEqual([]);
     expect([...emitHcl(configuration).keys()]).toEqual([
       "app.circuit.tf",
@@ -36,25 +36,25 @@ describe("outputs of several files", () => {
     ]);
   });
 
-  it("waits for circuits of other files", () => {
+  it("emits dependencies on circuits in other files", () => {
     const text = emitHcl(configuration).get("app.circuit.tf")!;
     expect(text).toContain('resource "conn3x_file" "app__s" {\n');
     expect(text).toContain("  depends_on = [conn3x_file.base__s]\n");
     expect(text).not.toContain('resource "conn3x_file" "base__s"');
   });
 
-  it("names the source without its directory", () => {
+  it("names the source file without its directory", () => {
     for (const text of emitHcl(configuration).values()) expect(text).not.toContain("conf/");
     for (const text of emitJson(configuration).values()) expect(text).not.toContain("conf/");
   });
 
-  it("ends each file with a line end", () => {
+  it("ends each file with a single newline", () => {
     for (const outputs of [emitHcl(configuration), emitJson(configuration)]) {
       for (const text of outputs.values()) expect(text).toMatch(/[^\n]\n$/);
     }
   });
 
-  it("gives JSON in which blocks of one type stand together", () => {
+  it("groups blocks of the same type in JSON output", () => {
     const text = emitJson(compile({ "a.circuit.hcl": `locals {\n  x = 1\n}\n${circuit("a")}` })).get(
       "a.circuit.tf.json",
     )!;

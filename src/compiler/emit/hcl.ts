@@ -1,6 +1,4 @@
-/**
- * @module Configuration → equivalent OpenTofu files in HCL.
- */
+/** @module Emits a compiled configuration as equivalent OpenTofu files in HCL syntax. */
 import { basename } from "node:path";
 import { formatText } from "../../lang/hcl/format/format.ts";
 import { printBody } from "../../lang/hcl/print/print.ts";
@@ -15,10 +13,11 @@ import { getOverrideSource } from "./override.ts";
 import { wrapInBody } from "./resource-block.ts";
 
 /**
- * Texts by file name: `NAME.circuit.tf` for each `NAME.circuit.hcl`, and what is merged into the user's own blocks.
- * Equal configurations give equal texts.
+ * Generates `NAME.circuit.tf` for each `NAME.circuit.hcl`, and the override file if it is needed. The output is
+ * deterministic.
  *
- * @param configuration one without errors
+ * @param configuration a configuration without errors
+ * @returns the file contents, keyed by file name
  */
 export function emitHcl(configuration: Configuration): ReadonlyMap<string, string> {
   const outputs = new Map<string, string>();
@@ -30,7 +29,10 @@ export function emitHcl(configuration: Configuration): ReadonlyMap<string, strin
   return outputs;
 }
 
-/** The address with its host, so that a state written with OpenTofu and one written with Terraform name the same provider. */
+/**
+ * The provider's source address. It includes the registry host so that OpenTofu and Terraform record the same provider
+ * in the state.
+ */
 export const providerSource = "registry.opentofu.org/conn3x/conn3x";
 
 const requiredProvidersBlock = `terraform {
@@ -56,7 +58,7 @@ function emitFile(source: ParsedFile, configuration: Configuration): string {
   return withHeader(name, formatText(text));
 }
 
-/** The file's text with each circuit replaced by its resources; everything else is copied. */
+/** Returns the source text of an HCL file with each circuit replaced by its generated blocks. */
 function replaceCircuits(source: ParsedFile, configuration: Configuration): string {
   const { text } = source.file;
   let written = "";
@@ -69,7 +71,7 @@ function replaceCircuits(source: ParsedFile, configuration: Configuration): stri
   return written + text.slice(from);
 }
 
-/** The text for a file in JSON: none of it can be copied. */
+/** Prints a JSON source file as HCL, with each circuit replaced by its generated blocks. */
 const printJsonSource = (source: ParsedFile, configuration: Configuration): string =>
   `${source.body.items
     .filter((item) => item.kind === "block")

@@ -1,5 +1,5 @@
 /**
- * @module Blocks in OpenTofu's JSON syntax: labels are nested objects, repeated blocks are arrays.
+ * @module Converts blocks to OpenTofu's JSON syntax, in which labels are nested objects and repeated blocks are arrays.
  *
  * Source: HCL JSON Syntax Specification, "Structural Elements"; OpenTofu's "JSON Configuration Syntax".
  */
@@ -8,11 +8,11 @@ import type { Json } from "../../values/json/json-tree.ts";
 import { getAttributeForm } from "../json/forms.ts";
 import { expressionToJson, referenceToJson, staticValueToJson } from "./json-expression.ts";
 
-/** Collects blocks under their types and labels. */
+/** A tree that groups blocks by type and labels, as the JSON syntax requires. */
 export class BlockTree {
   readonly #members = new Map<string, Json<number>[] | BlockTree>();
 
-  /** @param path type and labels */
+  /** Adds the content of a block. The path consists of the block's type followed by its labels. */
   add(path: readonly string[], content: Json<number>): void {
     const [name = "", ...rest] = path;
     const present = this.#members.get(name);
@@ -36,7 +36,11 @@ export class BlockTree {
   }
 }
 
-/** A block's content. @param origin `main.circuit.hcl:12`, for a block that the compiler made */
+/**
+ * Converts the body of a block to JSON.
+ *
+ * @param origin the source location of a generated block, such as `main.circuit.hcl:12`. It is added as a comment.
+ */
 export function blockToJson(block: Block, origin?: string): Json<number> {
   const comment = origin === undefined ? {} : { "//": origin };
   return { ...comment, ...bodyToJson(block.body, block.type) };

@@ -36,24 +36,24 @@ describe("expressions in JSON", () => {
     ['{ a = 1, "b c" = "${x}", (k) = null }', { a: 1, "b c": "${x}", "${(k)}": null }],
     ['{ "$${x}" = 1 }', { "$${x}": 1 }],
     ["x ? 1 : 2", "${x ? 1 : 2}"],
-  ])("%s is evaluated as %j", (text, json) => {
+  ])("converts %s to %j", (text, json) => {
     expect(expressionToJson(parse(text))).toEqual(json);
   });
 
-  it("keeps a $ before an interpolation from escaping it", () => {
+  it("prevents a literal $ from escaping the interpolation that follows it", () => {
     expect(expressionToJson(parse('"\\u0024${x}"'))).toBe('${"$"}${x}');
     expect(expressionToJson(parse('"\\u0025%{if a}b%{endif}"'))).toBe('${"%"}%{ if a }b%{ endif }');
     expect(expressionToJson(parse('"%${x}"'))).toBe("%${x}");
   });
 
-  it("does not make templates of what is not evaluated", () => {
+  it("does not escape template sequences in static values", () => {
     expect(staticValueToJson(parse('{ a = "$${x}", "$${k}" = ["%%{y}"] }'))).toEqual({
       a: "${x}",
       "${k}": ["%{y}"],
     });
   });
 
-  it("writes references and types as their text", () => {
+  it("writes references and types as source text", () => {
     expect(referenceToJson(parse('[a.b, c["d"]]'))).toEqual(["a.b", 'c["d"]']);
     expect(referenceToJson(parse("map(string)"))).toBe("map(string)");
     expect(referenceToJson(parse("{ aws = aws.west }"))).toEqual({ aws: "aws.west" });

@@ -1,5 +1,6 @@
 /**
- * @module Expressions in OpenTofu's JSON syntax: plain JSON where that means the same, otherwise a template in a string.
+ * @module Converts expressions to OpenTofu's JSON syntax. An expression becomes plain JSON if that is equivalent, and a
+ * string template otherwise.
  *
  * Source: HCL JSON Syntax Specification, "Expressions".
  */
@@ -8,7 +9,7 @@ import type { Expression, ObjectExpression, Template, TemplatePart } from "../..
 import type { Json } from "../../values/json/json-tree.ts";
 import { literalKey, literalString } from "../hosts/literal.ts";
 
-/** An expression that is evaluated: every string of the result is a template. */
+/** Converts an expression that the engine evaluates to JSON. Every string in the result is a template. */
 export function expressionToJson(expression: Expression): Json<number> {
   switch (expression.kind) {
     case "keyword":
@@ -28,7 +29,9 @@ export function expressionToJson(expression: Expression): Json<number> {
   }
 }
 
-/** An expression that is read before anything is evaluated: strings are not templates. */
+/**
+ * Converts an expression that the engine reads without evaluating it to JSON. Strings in the result are not templates.
+ */
 export function staticValueToJson(expression: Expression): Json<number> {
   const text = literalString(expression);
   if (text !== undefined) return text;
@@ -37,7 +40,10 @@ export function staticValueToJson(expression: Expression): Json<number> {
   return expressionToJson(expression);
 }
 
-/** An expression whose text is wanted: a reference, a type. A list of them is a list of texts. */
+/**
+ * Converts a reference or type constraint to a JSON string with its source text. Lists and objects are converted
+ * recursively.
+ */
 export function referenceToJson(expression: Expression): Json<number> {
   if (expression.kind === "tuple") return expression.items.map(referenceToJson);
   if (expression.kind === "object") return objectToJson(expression, (key) => key, referenceToJson);
@@ -59,17 +65,25 @@ function objectToJson(
 
 const formatInterpolation = (expression: Expression): string => `\${${printExpression(expression)}}`;
 
-/** A number that JSON and JavaScript write alike; undefined for `0755`, `1E-3` and numbers that would lose digits. */
+/**
+ * Parses a number literal that JSON can represent with the same spelling. Returns undefined for `0755`, `1E-3` and
+ * numbers that would lose digits.
+ */
 function numberToJson(text: string): number | undefined {
   const number = Number(text);
   return String(number) === text && Number.isFinite(number) ? number : undefined;
 }
 
-/** After a carriage return that ends no line, HCL would take the rest of a template without quotes for literal text. */
+/**
+ * Escapes literal text for use in a JSON template. A carriage return without a following newline becomes an
+ * interpolation, because HCL would otherwise treat the rest of the template as literal text.
+ */
 const escapeSequences = (text: string): string =>
   text.replace(/[$%](?=\{)/g, "$&$&").replace(/(?<![$%])([$%]*)\r(?!\n)/g, '${"$1\\r"}');
 
-/** The template without quotes, as written in JSON. What `~` strips has been stripped already. */
+/**
+ * Formats a template without quotes, as the JSON syntax requires. The parser has already applied the `~` strip markers.
+ */
 function formatTemplate({ parts }: Template): string {
   return joinParts(parts);
 }

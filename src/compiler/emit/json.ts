@@ -1,6 +1,4 @@
-/**
- * @module Configuration → equivalent OpenTofu files in JSON.
- */
+/** @module Emits a compiled configuration as equivalent OpenTofu files in JSON syntax. */
 import { basename } from "node:path";
 import type { Configuration, ParsedFile } from "../model.ts";
 import { overrideFileName, withJsonHeader } from "../outputs/header.ts";
@@ -11,9 +9,10 @@ import { expressionToJson } from "./json-expression.ts";
 import { getOverrideSource } from "./override.ts";
 
 /**
- * Texts by file name: `NAME.circuit.tf.json` for each `NAME.circuit.hcl`, and what is merged into the user's own blocks.
+ * Generates `NAME.circuit.tf.json` for each `NAME.circuit.hcl`, and the override file if it is needed.
  *
- * @param configuration one without errors
+ * @param configuration a configuration without errors
+ * @returns the file contents, keyed by file name
  */
 export function emitJson(configuration: Configuration): ReadonlyMap<string, string> {
   const outputs = new Map<string, string>();

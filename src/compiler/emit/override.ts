@@ -1,13 +1,13 @@
 /**
- * @module Whether a directory needs the file that is merged into the user's own blocks: engines look for the provider of
- * `conn3x_…` at its address only where `required_providers` has it.
+ * @module Decides whether a directory needs the generated override file. OpenTofu and Terraform can locate the Conn3x
+ * provider only if `required_providers` lists its source address.
  */
 import type { Block } from "../../lang/hcl/tree.ts";
 import type { Configuration } from "../model.ts";
 import { overrideSources } from "../outputs/header.ts";
 import { listCircuitFiles } from "./compiled-blocks.ts";
 
-/** The body of the file; undefined where none is needed. */
+/** Returns the description of the override file's source for its header, or undefined if no override file is needed. */
 export function getOverrideSource(configuration: Configuration): string | undefined {
   if (listCircuitFiles(configuration).length > 0) return overrideSources.circuits;
   const blocks = configuration.sources.flatMap(({ body }) =>
@@ -23,7 +23,7 @@ function usesConn3xProvider({ type, labels: [label] }: Block): boolean {
   return /^(resource|data|ephemeral)$/.test(type) && label?.value.startsWith("conn3x_") === true;
 }
 
-/** `terraform { required_providers { conn3x = … } }` */
+/** Checks whether a block has the form `terraform { required_providers { conn3x = … } }`. */
 const requiresConn3xProvider = ({ type, body }: Block): boolean =>
   (type === "terraform" || type === "tofu") &&
   body.items.some(

@@ -1,12 +1,10 @@
-/**
- * @module What a circuit compiles to, as the blocks that are written for it.
- */
+/** @module Converts compiled resources, module calls, values and moves to HCL blocks for output. */
 import type { Attribute, Block, Body, Expression, Label } from "../../lang/hcl/tree.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import type { Address, ModuleCall, Moved, NamedExpression, Output, Resource, Variable } from "../model.ts";
 import { toCompiledSource } from "../source/module-source.ts";
 
-/** `resource "TYPE" "NAME" { … }`: `for_each` and `count` first, `depends_on` last. */
+/** Builds a `resource` block, with `for_each` and `count` first and `depends_on` last. */
 export function resourceBlock(resource: Resource): Block {
   const { type, name, forEach, count, body, lifecycle, dependsOn, range } = resource;
   const build = buildAt(range);
@@ -18,7 +16,7 @@ export function resourceBlock(resource: Resource): Block {
   return withLabels(build.block("resource", [...items, ...buildDependsOn(dependsOn, build)]), [type, name]);
 }
 
-/** `module "CIRCUIT__NAME" { … }` for a module in a circuit. */
+/** Builds the `module "CIRCUIT__NAME"` block for a module in a circuit. */
 export function moduleBlock({ name, source, member, forEach, inputs, dependsOn, range }: ModuleCall): Block {
   const build = buildAt(range);
   const items = [
@@ -42,7 +40,7 @@ function buildDependsOn(addresses: readonly string[], build: Builder): readonly 
   return references.length === 0 ? [] : [build.attribute("depends_on", build.tuple(references))];
 }
 
-/** A generated `variable` or `output`. */
+/** Builds the block for a generated variable or output. */
 export function valueBlock(value: Variable | Output): Block {
   const build = buildAt(value.range);
   const description = build.attribute("description", build.string(value.description));
@@ -56,13 +54,13 @@ export function valueBlock(value: Variable | Output): Block {
   return withLabels(block, [value.name]);
 }
 
-/** `locals { NAME = … }` */
+/** Builds a `locals` block that defines a single local value. */
 export const localsBlock = (local: NamedExpression): Block => {
   const build = buildAt(local.range);
   return build.block("locals", [build.attribute(local.name, local.expression)]);
 };
 
-/** `moved { … }` */
+/** Builds a `moved` block. */
 export function movedBlock({ from, to, range }: Moved): Block {
   const build = buildAt(range);
   const reference = ({ modules, resource }: Address): Expression => {
@@ -83,7 +81,7 @@ function withLabels(block: Block, labels: readonly string[]): Block {
   return { ...block, labels: labels.map((value): Label => ({ value, quoted: true, file, start, end })) };
 }
 
-/** A body with the block alone. */
+/** Wraps a single block in a body so that it can be printed. */
 export const wrapInBody = (block: Block): Body => ({
   items: [block],
   file: block.file,

@@ -1,19 +1,26 @@
 /**
- * @module The outputs of a configuration and of all local modules below it, each beside its own circuit files.
+ * @module Generates the files for a configuration and all of its local modules. Each directory receives its own
+ * generated files.
  */
 import { relative } from "node:path";
 import type { Configuration } from "../model.ts";
 
 export interface DirectoryOutputs {
-  /** From the root's directory: empty for the root itself, `modules/web`, `../shared`. */
+  /**
+   * The path relative to the root module, such as `modules/web` or `../shared`. It is empty for the root module itself.
+   */
   readonly directory: string;
-  /** Texts by file name. Empty where there is no circuit file: outputs of an earlier one are to be removed. */
+  /**
+   * The file contents, keyed by file name. If the map is empty, previously generated files still have to be removed.
+   */
   readonly outputs: ReadonlyMap<string, string>;
 }
 
 /**
- * @param configuration one without errors
- * @param emit makes the outputs of one directory
+ * Generates the files for the root module and for each local module.
+ *
+ * @param configuration a configuration without errors
+ * @param emit generates the files for one directory
  */
 export const emitTree = (
   configuration: Configuration,
@@ -24,7 +31,7 @@ export const emitTree = (
     outputs: emit(one),
   }));
 
-/** The configuration and those of its local modules, each once, callers first. */
+/** Returns a configuration and the configurations of all its local modules, each once and starting with the root. */
 export function collectConfigurations(configuration: Configuration): readonly Configuration[] {
   const found = new Set<Configuration>();
   const visit = (one: Configuration): void => {

@@ -1,5 +1,5 @@
 /**
- * @module What the text of a circuit shows of its hosts: names, addresses and settings.
+ * @module Reads the names, addresses and settings of a circuit's hosts from their expressions, without evaluating them.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -17,7 +17,7 @@ import { buildAt } from "../lower/build.ts";
 import { isNullLiteral, literalKey } from "./literal.ts";
 import { toValidatorInput } from "./validator-input.ts";
 
-/** What the text shows of one host. */
+/** The expressions that define one host. */
 export interface HostDefinition {
   readonly address: Expression;
   readonly settings: ReadonlyMap<string, Expression>;
@@ -25,12 +25,13 @@ export interface HostDefinition {
   readonly groups: Expression | undefined;
 }
 
-/** Adds the host's name to what is reported. @param key its name, if that is written out */
+/** Wraps `report` to add the host name to each diagnostic, if the host's key is a literal. */
 export function reportForHost(key: Expression, report: Report): Report {
   const host = literalKey(key);
   return host === undefined ? report : (diagnostic) => report({ ...diagnostic, host });
 }
 
+/** Validates and reads a host that is written as an address or as an object literal. */
 export function readHost(value: Expression, report: Report): HostDefinition {
   if (value.kind === "parentheses") return readHost(value.inner, report);
   if (value.kind === "object") return readHostObject(value, report);
@@ -38,7 +39,7 @@ export function readHost(value: Expression, report: Report): HostDefinition {
   return { address: value, settings: new Map(), vars: undefined, groups: undefined };
 }
 
-/** @param value an object whose names are all written out */
+/** Validates and reads a host that is written as an object. All keys of the object must be literals. */
 export function readHostObject(value: ObjectExpression, report: Report): HostDefinition {
   checkHost(toValidatorInput(value), report);
   const written = new Map(value.items.map((item) => [literalKey(item.key)!, item.value]));
@@ -51,12 +52,12 @@ export function readHostObject(value: ObjectExpression, report: Report): HostDef
   };
 }
 
-/** Names that are written out. */
+/** Reports literal host names that are null, invalid or duplicated. */
 export function checkHostNames(hosts: ObjectExpression, report: Report): void {
   const seen = new Set<string>();
   for (const { key } of hosts.items) {
     const name = literalKey(key);
-    // Without parentheses it is a name like any other.
+    // Only `(null)` is a null key. Without parentheses, `null` is an ordinary name.
     if (key.kind === "parentheses" && isNullLiteral(key.inner)) report(namelessHost({ range: key.inner }));
     if (name === undefined) continue;
     if (!isHostName(name)) report(badHostName(name, { range: key }));

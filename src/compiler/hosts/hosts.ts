@@ -1,8 +1,8 @@
 /**
- * @module A circuit's `hosts` in one form: `{ web1 = { name, address, port, …, vars } }`, whatever the user wrote.
+ * @module Normalises a circuit's `hosts` to the form `{ web1 = { name, address, port, …, vars } }`.
  *
- * What the text shows is normalised in the text, so that partly unknown values keep their known parts;
- * everything else goes through `try`.
+ * If the structure of the expression is known, it is rewritten directly, so that partly unknown values keep their known
+ * parts. Otherwise the generated expression uses `try` to handle each possible form.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -28,22 +28,26 @@ import { isKnownString, isNeverNull, isNullLiteral, literalKey } from "./literal
 import { inferElementShape, inferForValueShape, inferShape, type NamedValues } from "./shapes.ts";
 import type { ValueShape } from "./type-shapes.ts";
 
+/** The normalised hosts expression of a circuit, and the information about the hosts that is known at compile time. */
 export interface NormalisedHosts {
   readonly expression: Expression;
-  /** Whether they come from a calling circuit, with their logins in `ssh` and `circuit_ssh`. */
+  /** Whether the hosts are inherited from a calling circuit, with their logins in `ssh` and `circuit_ssh`. */
   readonly areGiven?: boolean;
-  /** Login settings that any of the hosts may have, without the address. */
+  /** The names of the login settings that at least one host may set, excluding the address. */
   readonly settings: ReadonlySet<string>;
-  /** The settings that every host surely has. */
+  /** The names of the login settings that are known to be non-null on every host. */
   readonly certain: ReadonlySet<string>;
-  /** The login secrets in their settings that are written out. */
+  /** The expressions of the login secrets that appear directly in the host definitions. */
   readonly secrets: readonly Expression[];
-  /** Settings that their bastions may have. */
+  /** The names of the settings that the hosts' bastions may have. */
   readonly jumpHostSettings: ReadonlySet<string>;
-  /** The names of the hosts, if all of them are written out. */
+  /** The host names, if they are all literals. */
   readonly names: readonly string[] | undefined;
 }
 
+/**
+ * Rewrites a `hosts` expression so that every host is an object with the same attributes, and reports invalid hosts.
+ */
 export function normaliseHosts(hosts: Expression, values: NamedValues, report: Report): NormalisedHosts {
   if (hosts.kind === "parentheses") return normaliseHosts(hosts.inner, values, report);
   if (hosts.kind === "object") checkHostNames(hosts, report);
@@ -54,7 +58,7 @@ export function normaliseHosts(hosts: Expression, values: NamedValues, report: R
   );
 }
 
-/** Hosts whose names and values are written out. Undefined when a value may be a string or an object. */
+/** Normalises hosts that are written as an object literal. Returns undefined if the form of any host is unknown. */
 function normaliseObjectLiteral(
   hosts: Expression,
   values: NamedValues,
@@ -63,7 +67,7 @@ function normaliseObjectLiteral(
   if (hosts.kind !== "object") return undefined;
   const isPlain = (value: Expression) => hasPlainShape(value, inferShape(value, values));
   if (hosts.items.some((item) => !isPlain(item.value))) {
-    // The others are checked all the same.
+    // The hosts whose form is known are still validated.
     for (const { key, value } of hosts.items) if (isPlain(value)) readHost(value, reportForHost(key, report));
     return undefined;
   }
@@ -91,7 +95,7 @@ function normaliseObjectLiteral(
   };
 }
 
-/** `{ for k, v in x : k => { address = … } }` */
+/** Normalises hosts of the form `{ for k, v in x : k => { address = … } }`. Returns undefined for other expressions. */
 function normaliseForExpression(
   hosts: Expression,
   values: NamedValues,
@@ -116,7 +120,11 @@ function normaliseForExpression(
   };
 }
 
-/** Hosts whose form is only known when they are evaluated. @param shape what the text shows of all of them */
+/**
+ * Normalises hosts whose form is known only after evaluation.
+ *
+ * @param shape the inferred shape that all of the hosts have in common, if any
+ */
 function normaliseDynamicHosts(hosts: Expression, shape: ValueShape | undefined): NormalisedHosts {
   const build = buildAt(hosts);
   const host = build.path("host");
@@ -166,7 +174,7 @@ const findSecrets = (settings: ReadonlyMap<string, Expression>): readonly Expres
   ...findJumpHostSecrets(settings.get("bastion")),
 ];
 
-/** For one host of several whose values are not all written out. */
+/** Returns the secret expressions of a host that is an object literal, or an empty list for any other host. */
 const findHostSecrets = (value: Expression): readonly Expression[] =>
   value.kind === "object" && hasPlainShape(value)
     ? findSecrets(readHostObject(value, () => undefined).settings)
@@ -177,7 +185,10 @@ function literalNames(hosts: ObjectExpression): readonly string[] | undefined {
   return names.every((name) => name !== undefined) ? names : undefined;
 }
 
-/** Whether the value is certainly a string, or an object with exactly the attributes in the text. */
+/**
+ * Checks whether the form of a host is known at compile time: either it is not an object, or all of its keys are
+ * literals.
+ */
 const hasPlainShape = (value: Expression, shape?: ValueShape): boolean =>
   value.kind === "parentheses"
     ? hasPlainShape(value.inner, shape)
@@ -212,7 +223,10 @@ function buildHostObject(
   });
 }
 
-/** Null means no groups. What is no list or set is an error where it is used as one, and does not pass for no groups. */
+/**
+ * Normalises a host's `groups` to a list. Null means no groups, but any other value that is not a collection causes an
+ * error.
+ */
 function normaliseGroups(groups: Expression): Expression {
   const build = buildAt(groups);
   if (groups.kind === "tuple") return groups;
@@ -234,21 +248,24 @@ const findNonNullSettings = (
     ),
   );
 
-/** The name as an expression: what a bare key means as a string. */
+/** Converts the key of a host to an expression for its name. A bare key becomes a string literal. */
 function nameFromKey(key: Expression): Expression {
   if (key.kind === "parentheses") return nameFromKey(key.inner);
   const text = literalKey(key);
   return text === undefined ? key : buildAt(key).string(text);
 }
 
-/** The name, or an evaluation error when it is not valid: it must not contain the separator of a step's own key. */
+/**
+ * Wraps a host name in an expression that fails if the name is invalid. In particular, a name must not contain the `/`
+ * that separates it from a step's `for_each` key.
+ */
 function buildValidatedName(name: Expression): Expression {
   const build = buildAt(name);
   const inner = name.kind === "parentheses" ? name.inner : name;
   return build.call("regex", build.string(hostNamePattern), inner);
 }
 
-/** Names that only have a meaning in steps. */
+/** Reports names in a `hosts` expression that are available only in steps and handlers, such as `host` and `each`. */
 export function checkHostsScope(hosts: Expression, report: Report): void {
   const roots = new Set(["each", "host", "step", "handler", "circuit"]);
   visitExpression(hosts, (node, hidden) => {

@@ -1,6 +1,6 @@
 /**
- * @module How a compiled login reaches its host: jump hosts, a command, or `bastion` blocks, all from the innermost
- * block that sets any of them. Settings further out are another jump path, not a part of this one.
+ * @module Compiles the jump path of a login, which is set by `proxy_jump`, `proxy_command` or `bastion`. The innermost
+ * level that sets any of the three defines the whole path, and paths from outer levels are not merged into it.
  */
 
 import {
@@ -15,30 +15,30 @@ import { literalJumpHosts } from "../declare/bastions.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import { isNullLiteral, literalKey } from "./literal.ts";
 
-/** A setting as one block has it. */
+/** The value that one level (the member, host, circuit or caller) provides for a login setting. */
 export interface SettingCandidate {
   readonly expression: Expression;
-  /** Whether it cannot be null, so that later levels are not considered. */
+  /** Whether the value is known to be non-null, so that outer levels can be ignored. */
   readonly certain: boolean;
-  /** Whether it is written for this setting alone, so that errors in its value point to it. */
+  /** Whether the user wrote the expression for this setting alone, so that errors in the value can point to it. */
   readonly isWritten?: boolean;
-  /** For `bastion`: the settings that its jump hosts may have. */
+  /** The names of the settings that the jump hosts may have. This applies only to `bastion`. */
   readonly jumpHostSettings?: ReadonlySet<string>;
 }
 
-/** The jump path that one block sets. Levels are ordered from the innermost outwards. */
+/** The jump path settings of one level. Lists of levels are ordered from the innermost to the outermost. */
 export type JumpPathLevel = Readonly<Partial<Record<JumpPathSetting, SettingCandidate>>>;
 
 /** The jump hosts of a login. */
 export interface JumpHosts {
-  /** The jump hosts as written; undefined if several levels can set them. */
+  /** The object literals of the jump hosts, or undefined if the list is computed or may come from several levels. */
   readonly jumpHosts: readonly Expression[] | undefined;
-  /** A tuple of objects, never null. */
+  /** An expression for the list of jump host objects. It never evaluates to null. */
   readonly list: Expression;
   readonly names: ReadonlySet<string>;
 }
 
-/** The levels that set something, up to the first that cannot be null. */
+/** Returns the levels that set a jump path, up to and including the first whose value is known to be non-null. */
 export function selectRelevantLevels(levels: readonly JumpPathLevel[]): readonly JumpPathLevel[] {
   const nonEmpty = levels.filter((level) => listSetSettings(level).length > 0);
   const end = nonEmpty.findIndex((level) => listSetSettings(level).some((name) => level[name]!.certain));
@@ -48,11 +48,17 @@ export function selectRelevantLevels(levels: readonly JumpPathLevel[]): readonly
 const listSetSettings = (level: JumpPathLevel): readonly JumpPathSetting[] =>
   jumpPathSettings.filter((name) => level[name] !== undefined);
 
-/** Whether levels set different jump paths, so that only their values show which one counts. */
+/**
+ * Checks whether the levels use different jump path settings, so that the effective setting is known only after
+ * evaluation.
+ */
 export const hasMixedJumpPaths = (levels: readonly JumpPathLevel[]): boolean =>
   levels.length > 1 && new Set(levels.flatMap(listSetSettings)).size > 1;
 
-/** `proxy_jump` or `proxy_command`, unless a level nearer sets another jump path; undefined when none sets it. */
+/**
+ * Builds the value of `proxy_jump` or `proxy_command`, which is null if an inner level sets a different jump path.
+ * Returns undefined if no level has the setting.
+ */
 export function buildMixedSetting(
   name: JumpPathSetting,
   levels: readonly JumpPathLevel[],
@@ -62,6 +68,7 @@ export function buildMixedSetting(
   return buildInnermostValue(name, levels, build.nullValue(), build);
 }
 
+/** Returns the effective jump hosts of a login, or undefined if no level sets `bastion`. */
 export function resolveJumpHosts(levels: readonly JumpPathLevel[], build: Builder): JumpHosts | undefined {
   const candidates = levels.flatMap((level) => level.bastion ?? []);
   const [only, second] = candidates;
@@ -88,15 +95,16 @@ function buildInnermostValue(
 ): Expression {
   const isCertain = levels.at(-1)?.[name]?.certain ?? false;
   const probed = buildProbes(name, levels, otherwise, build);
-  // An error in a host is reported for the host; here it counts as another host.
+  // Errors in a host's own value are reported for that host, so attribute this expression to the setting in the `ssh`
+  // block.
   const written = levels.map((level) => level[name]).find((candidate) => candidate?.isWritten);
   const here = written === undefined ? build : buildAt(written.expression);
   return here.call("try", ...probed, ...(isCertain ? [] : [otherwise]));
 }
 
 /**
- * One expression for each level, which fails if the level sets nothing. A comparison with null would make
- * a whole jump path sensitive when there is a secret in it.
+ * Builds the arguments for `try`, each of which fails if its level does not set a jump path. Comparing with null
+ * instead would make the whole jump path sensitive if it contains a secret.
  */
 function buildProbes(
   name: JumpPathSetting,
@@ -106,7 +114,7 @@ function buildProbes(
 ): readonly Expression[] {
   return levels.flatMap((level, depth) => {
     const own = level[name];
-    // The last level is the only one left, so it needs no test.
+    // No level follows the last one, so its other settings have nothing to override.
     const isLast = depth === levels.length - 1;
     const others = isLast ? [] : listSetSettings(level).filter((other) => other !== name);
     const buildOverrideProbe = (other: JumpPathSetting): Expression =>
@@ -126,7 +134,7 @@ const buildProbe = (
       ? build.forTuple({ valueName: "hop", collection: expression, value: build.path("hop") })
       : build.call("coalesce", expression);
 
-/** The `bastion` blocks, with the settings that may stand in a resource. */
+/** Builds the `bastion` blocks of a resource. Secrets are omitted because resource settings are stored in the state. */
 export function buildBastionBlocks({ jumpHosts, list, names }: JumpHosts, build: Builder): readonly Block[] {
   const settings = listNonSecretSettings(names);
   if (jumpHosts === undefined) return [buildDynamicBastion(list, settings, build)];
@@ -140,7 +148,7 @@ export function buildBastionBlocks({ jumpHosts, list, names }: JumpHosts, build:
   });
 }
 
-/** The same as a list of objects, to be handed to a module. */
+/** Builds the jump hosts as a list of objects without secrets, for passing to a module. */
 export const buildBastionList = ({ list, names }: JumpHosts, build: Builder): Expression =>
   build.forTuple({
     valueName: "hop",
@@ -166,7 +174,7 @@ function buildJumpHostSetting(jumpHost: Expression, name: string, build: Builder
 const getObjectEntries = (jumpHost: Expression): readonly (readonly [string, Expression])[] =>
   jumpHost.kind === "object" ? jumpHost.items.map(({ key, value }) => [literalKey(key)!, value]) : [];
 
-/** The number of jump hosts is only known with the value. */
+/** Builds a `dynamic "bastion"` block for a list of jump hosts whose length is known only after evaluation. */
 function buildDynamicBastion(list: Expression, settings: readonly string[], build: Builder): Block {
   const jumpHost = build.path("bastion", "value");
   const items = settings.map((name) => build.attribute(name, buildJumpHostSetting(jumpHost, name, build)));
@@ -175,7 +183,10 @@ function buildDynamicBastion(list: Expression, settings: readonly string[], buil
   return { ...block, labels: [{ value: "bastion", quoted: true, file, start, end }] };
 }
 
-/** The jump hosts' secrets as maps of strings for an entry of `circuit_logins`; empty where there can be none. */
+/**
+ * Builds maps of the jump hosts' secrets for a `circuit_logins` entry. Returns an empty list if they cannot have
+ * secrets.
+ */
 export function buildJumpHostSecretMaps(
   { jumpHosts, list, names }: JumpHosts,
   build: Builder,
@@ -190,7 +201,9 @@ export function buildJumpHostSecretMaps(
   return items.length === 0 ? [] : [{ ...build.object({}), items }];
 }
 
-/** `{ for index, hop in list : "bastion/${index}/password" => try(hop.password, null) }` */
+/**
+ * Builds an expression such as `{ for index, hop in list : "bastion/${index}/password" => try(hop.password, null) }`.
+ */
 function buildSecretsByIndex(name: string, list: Expression, build: Builder): Expression {
   const [before, after] = jumpHostSecretName(0, name).split("0");
   return build.forObject({

@@ -1,10 +1,8 @@
-/**
- * @module What the text of an expression shows without evaluating it.
- */
+/** @module Inspects literal expressions without evaluating them. */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { BigFloat } from "../../values/big-float.ts";
 
-/** The value of a string without interpolations; undefined for other expressions. */
+/** Returns the value of a string literal without interpolations, or undefined for any other expression. */
 export function literalString(expression: Expression): string | undefined {
   if (expression.kind === "parentheses") return literalString(expression.inner);
   if (expression.kind !== "template") return undefined;
@@ -16,7 +14,10 @@ export function literalString(expression: Expression): string | undefined {
   return text;
 }
 
-/** The key of an item of an object expression, if it is certain: a bare name is itself, also `null`; `1.50` is "1.5". */
+/**
+ * Returns the string value of an object key, or undefined if the key is computed. A bare name, including `null`, stands
+ * for itself. Numbers are normalised, so `1.50` becomes "1.5".
+ */
 export function literalKey(key: Expression): string | undefined {
   if (key.kind === "variable") return key.name;
   if (key.kind === "keyword") return String(key.value);
@@ -24,7 +25,7 @@ export function literalKey(key: Expression): string | undefined {
   return literalString(key);
 }
 
-/** Whether the value is never null, whatever the variables are. */
+/** Checks whether an expression is known to be non-null, regardless of the values that it refers to. */
 export function isNeverNull(expression: Expression): boolean {
   switch (expression.kind) {
     case "number":
@@ -47,7 +48,9 @@ export function isNeverNull(expression: Expression): boolean {
   }
 }
 
-/** Whether the value is certainly a string. That of `"${x}"` is not: it is x itself. */
+/**
+ * Checks whether an expression is known to be a string. This is false for `"${x}"`, which evaluates to `x` unchanged.
+ */
 export function isKnownString(expression: Expression): boolean {
   if (expression.kind === "parentheses") return isKnownString(expression.inner);
   if (expression.kind !== "template") return false;
@@ -55,13 +58,15 @@ export function isKnownString(expression: Expression): boolean {
   return second !== undefined || only?.kind !== "interpolation";
 }
 
-/** Whether the expression is the literal `null`. */
+/** Checks whether an expression is the literal `null`. */
 export const isNullLiteral = (expression: Expression): boolean =>
   expression.kind === "parentheses"
     ? isNullLiteral(expression.inner)
     : expression.kind === "keyword" && expression.value === null;
 
-/** The keys of `toset(["a", "b"])`, `["a"]` or `{ a = … }`; undefined for other expressions. */
+/**
+ * Returns the distinct keys of `toset(["a", "b"])`, `["a"]` or `{ a = … }`, or undefined if they are not all literals.
+ */
 export function literalKeys(expression: Expression): readonly string[] | undefined {
   switch (expression.kind) {
     case "parentheses":

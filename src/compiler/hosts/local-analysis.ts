@@ -1,16 +1,16 @@
-/**
- * @module Questions about the text of local values, answered once for each value.
- */
+/** @module Memoises a static analysis of local values, so that each value is analysed only once. */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { LocalValues } from "../check/provider-dependency.ts";
 
-/** How long a chain of local values may be: a longer one could overflow the stack. */
+/** The maximum depth of references between local values. Following a longer chain could overflow the stack. */
 const maxReferenceDepth = 200;
 
 /**
- * @param analyse gives the answer for an expression, and asks for the local values in it
- * @param fallback the answer for an unknown local value, one that needs itself, and a chain that is too long
- * @returns a function that gives the answer for the name of a local value
+ * Creates a memoised function that analyses the local value with a given name.
+ *
+ * @param analyse analyses an expression. It may call the returned function for the local values that the expression refers
+ *   to.
+ * @param fallback the result for an undeclared local value, a cyclic reference, or a chain that is too long
  */
 export function memoiseLocalAnalysis<A>(
   locals: LocalValues,

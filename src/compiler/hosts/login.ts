@@ -1,9 +1,9 @@
 /**
- * @module The `ssh` block of a compiled resource.
+ * @module Builds the `ssh` block of a compiled resource.
  *
- * Each setting on its own comes from the innermost block that sets it: the step or handler, the host, the circuit.
- * In a called circuit the login that the caller hands over comes after these.
- * What none of them sets is left out, and the provider's defaults apply.
+ * Each setting is resolved separately, in this order of precedence: the step or handler, the host, the circuit and, in
+ * a called circuit, the login inherited from the caller. A setting that no level sets is omitted, so the provider's
+ * default applies.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -34,26 +34,32 @@ import {
 } from "./jump-path.ts";
 import { isNeverNull, isNullLiteral } from "./literal.ts";
 
+/** The levels that contribute settings to a login, in order of precedence. */
 export interface LoginSources {
   readonly member: SshDeclaration | undefined;
-  /** Undefined for settings that are the same for all hosts. */
+  /** The target host, or undefined when building settings that are shared by all hosts. */
   readonly host: LoginTarget | undefined;
   readonly circuit: SshDeclaration | undefined;
 }
 
-/** The host that is logged in to. */
+/** The target host of a login. */
 export interface LoginTarget {
   readonly address: (build: Builder) => Expression;
-  /** What the host itself sets for a setting. */
+  /** Returns the host's own value for a login setting, or undefined if the host does not set it. */
   readonly setting: (name: string, build: Builder) => SettingCandidate | undefined;
-  /** What the calling circuit hands over for a setting that is no secret, and for `login`. Absent where there is none. */
+  /**
+   * Returns the value inherited from the calling circuit for `login` or a non-secret setting. Present only in called
+   * circuits.
+   */
   readonly given?: (name: string, build: Builder) => SettingCandidate;
 }
 
 /**
- * @param entry name of the entry of `circuit_logins` with the secrets
- * @param origin gives the block its range
- * @param report receives errors in the member's own settings; {@link checkCircuitLogin} checks the circuit's, once
+ * Builds the `ssh` block of a resource, without secrets.
+ *
+ * @param entry an expression for the name of the `circuit_logins` entry that holds the secrets
+ * @param origin the source range to assign to the block
+ * @param report receives errors in the member's settings. {@link checkCircuitLogin} checks the circuit's settings once.
  */
 export function buildLoginBlock(
   sources: LoginSources,
@@ -71,7 +77,7 @@ export function buildLoginBlock(
   ]);
 }
 
-/** A circuit's login without the address as an object, to be handed to a module. */
+/** Builds a circuit's login as an object without the address, for passing to a module. */
 export function buildLoginObject(
   sources: LoginSources,
   entry: Expression | undefined,
@@ -82,7 +88,7 @@ export function buildLoginObject(
   return build.object({ ...settings, ...(jumpHosts && { bastion: buildBastionList(jumpHosts, build) }) });
 }
 
-/** What may be stored of a login. */
+/** Resolves the settings and jump hosts of a login that are not secret and may therefore be stored in the state. */
 function resolveNonSecretLogin(
   sources: LoginSources,
   entry: Expression | undefined,
@@ -112,13 +118,13 @@ const collectCandidates = (
   levels: readonly JumpPathLevel[],
 ): readonly SettingCandidate[] => levels.flatMap((level) => level[name] ?? []);
 
-/** The jump hosts; undefined when no block can name any. */
+/** Returns the jump hosts of a login, or undefined if no level sets `bastion`. */
 export function resolveLoginJumpHosts(
   sources: LoginSources,
   scope: Scope,
   build: Builder,
 ): JumpHosts | undefined {
-  // Errors in it are reported where the resources are made.
+  // Errors in these expressions are reported when the resources are lowered.
   return resolveJumpHosts(
     selectRelevantLevels(collectJumpPathLevels(sources, scope, build, () => undefined)),
     build,
@@ -146,7 +152,7 @@ function collectJumpPathLevels(
   ];
 }
 
-/** One setting from the innermost block that sets it; undefined when none does. */
+/** Builds the value of one login setting from the innermost level that sets it. Returns undefined if no level does. */
 export function resolveLoginSetting(
   name: string,
   { member, host, circuit }: LoginSources,
@@ -166,7 +172,7 @@ export function resolveLoginSetting(
   );
 }
 
-/** Reports references in a circuit's own login settings that are not valid there. */
+/** Reports invalid references in the login settings of a circuit. */
 export function checkCircuitLogin(ssh: SshDeclaration | undefined, scope: Scope, report: Report): void {
   if (ssh === undefined) return;
   const expressions =
@@ -202,7 +208,11 @@ function getDeclaredSetting(
   };
 }
 
-/** The login of one of the circuit's hosts. @param host gives the host as an expression */
+/**
+ * Returns the login target for one of the circuit's hosts.
+ *
+ * @param host builds the expression for the host object
+ */
 export const circuitHostTarget = (
   hosts: NormalisedHosts,
   host: (build: Builder) => Expression,
@@ -225,7 +235,11 @@ export const circuitHostTarget = (
   }),
 });
 
-/** What a host outside of the circuit starts from: it sets nothing yet. @param host the one that the instance is for */
+/**
+ * Returns the base login target for a host outside the circuit, which has no address or settings of its own yet.
+ *
+ * @param host builds the expression for the circuit's host that the instance belongs to
+ */
 export const externalHostTarget = (
   hosts: NormalisedHosts,
   host: (build: Builder) => Expression,
@@ -245,13 +259,17 @@ export const externalHostTarget = (
   }),
 });
 
-/** The first that is not null; null when all are. */
+/**
+ * Builds an expression for the first non-null candidate, which is null if all are. Returns undefined without
+ * candidates.
+ */
 function buildFirstNonNull(candidates: readonly SettingCandidate[], build: Builder): Expression | undefined {
   const end = candidates.findIndex((candidate) => candidate.certain);
   const relevant = end === -1 ? candidates : candidates.slice(0, end + 1);
   const [first, second] = relevant;
   if (second === undefined) return first?.expression;
-  // An error in a host is reported for the host; here it counts as another host.
+  // Errors in a host's own value are reported for that host, so attribute this expression to the setting in the `ssh`
+  // block.
   const written = relevant.find(({ isWritten }) => isWritten)?.expression;
   const here = written === undefined ? build : buildAt(written);
   const chosen = here.call("coalesce", ...relevant.map((candidate) => candidate.expression));

@@ -1,8 +1,9 @@
 /**
- * @module Login secrets of a circuit. They are moved from its resources, whose settings are stored, to the provider's
- * configuration, which is not.
+ * @module Moves a circuit's login secrets out of its resources, whose settings are stored in the state, and into the
+ * provider configuration, which is not stored.
  *
- * A module cannot configure the provider: it uses the entries of the circuit that calls it, and can have no secrets of its own.
+ * A module cannot configure the provider. It therefore uses the entries of the calling circuit and cannot define its
+ * own secrets.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -38,13 +39,14 @@ import { circuitHostTarget, type LoginSources, resolveLoginJumpHosts, resolveLog
 
 type Member = StepDeclaration | HandlerDeclaration;
 
+/** The `circuit_logins` entries that hold the login secrets of one circuit. */
 export interface CircuitSecrets {
-  /** Expressions that each give a map of entries. */
+  /** Expressions that each evaluate to a map of `circuit_logins` entries. */
   readonly entries: readonly Expression[];
   /**
-   * The name of the entry for a login; undefined where it has no secrets.
+   * Builds the name of the entry that holds a login's secrets. Returns undefined if the login has no secrets.
    *
-   * @param member undefined for the circuit's own login, which its facts and its modules use
+   * @param member the step or handler, or undefined for the circuit's own login, which facts and modules use
    */
   entry(
     member: Member | undefined,
@@ -52,7 +54,10 @@ export interface CircuitSecrets {
     scope: Scope,
     build: Builder,
   ): Expression | undefined;
-  /** The same for a login on a host outside of the circuit, which must not get the secrets of one inside. */
+  /**
+   * Builds the entry name for a login to a host outside the circuit, which must not receive the secrets of a circuit
+   * host.
+   */
   sharedEntry(sources: LoginSources, scope: Scope, build: Builder): Expression | undefined;
 }
 
@@ -64,6 +69,9 @@ export interface SecretsContext {
   readonly report: Report;
 }
 
+/**
+ * Determines which `circuit_logins` entries a circuit needs, and reports secrets that cannot be moved to the provider.
+ */
 export function planSecrets(context: SecretsContext): CircuitSecrets {
   const { circuit, isModule } = context;
   checkSecretExpressions(context);
@@ -73,7 +81,8 @@ export function planSecrets(context: SecretsContext): CircuitSecrets {
     return { entries: [], entry: (_member, ...login) => sharedEntry(...login), sharedEntry };
   }
   const inCircuit = mayHaveSecrets(circuit.ssh) && !hasPerHostSecrets(circuit.ssh);
-  // Entries by host would depend on what the hosts are computed from, which needs these entries to log in.
+  // If the hosts are computed from a Conn3x resource, per-host entries would create a cycle: that resource needs them
+  // to log in.
   const byHost = !hostsDependOnProvider(context);
   const inHosts =
     byHost &&
@@ -103,8 +112,9 @@ export function planSecrets(context: SecretsContext): CircuitSecrets {
 }
 
 /**
- * The caller's entry, if any. Whether `ssh = var.login` has a secret shows only with its value: the entry then has a name
- * that the provider refuses, under every engine.
+ * Builds the entry name for a login in a module, which is the caller's entry, if any. Whether `ssh = var.login`
+ * contains a secret is known only after evaluation. If it does, the name evaluates to one that the provider rejects
+ * under every engine.
  */
 function buildModuleEntryName(
   sources: LoginSources,
@@ -134,7 +144,7 @@ const buildEntryName = (
 const formatMemberKey = (member: Member): string =>
   entryMember("notify" in member ? "step" : "handler", member.name);
 
-/** Whether it runs on another host and either of the hosts has secrets. */
+/** Checks whether a step sets `run_on` and either the circuit's hosts or the `run_on` target may have secrets. */
 function needsRunOnEntry(
   member: Member,
   circuitHasSecrets: boolean,
@@ -152,7 +162,7 @@ function needsRunOnEntry(
   );
 }
 
-/** Whether it sets a secret, or may set one: the text does not show what an object has. */
+/** Checks whether login settings may contain a secret. An object with unknown attributes is assumed to contain one. */
 const mayHaveSecrets = (ssh: SshDeclaration | undefined): boolean =>
   ssh?.form === "object"
     ? [...secretSettings, "bastion"].some((name) => ssh.attributes?.has(name) ?? true)
@@ -177,7 +187,7 @@ const findSecretExpressions = (ssh: SshDeclaration | undefined): readonly Expres
         ...findJumpHostSecrets(ssh.settings.get("bastion")),
       ];
 
-/** Whether a circuit's login refers to a host. */
+/** Checks whether the secrets of a login may differ between hosts, because they refer to `host` or `each`. */
 function hasPerHostSecrets(ssh: SshDeclaration | undefined): boolean {
   const expressions = ssh?.form === "object" ? [ssh.object] : findSecretExpressions(ssh);
   let found = false;
@@ -190,7 +200,7 @@ function hasPerHostSecrets(ssh: SshDeclaration | undefined): boolean {
   return found;
 }
 
-/** `{ web = { password = … } }` */
+/** Builds the entry that all hosts of a circuit share, such as `{ web = { password = … } }`. */
 function buildCircuitEntry({ circuit, report }: SecretsContext): Expression {
   const build = buildAt(circuit.ssh!.range);
   const scope = createSecretScope({ circuit, where: "the circuit" }, false);
@@ -200,7 +210,7 @@ function buildCircuitEntry({ circuit, report }: SecretsContext): Expression {
   });
 }
 
-/** `{ "web//MEMBER" = { password = … } }`, where nothing in it depends on the host. */
+/** Builds the entry `{ "web//MEMBER" = { password = … } }` for a member whose secrets do not depend on the host. */
 function buildMemberEntry({ circuit, report }: SecretsContext, member: Member): readonly Expression[] {
   if (member.ssh === undefined || !mayHaveSecrets(member.ssh) || hasPerHostSecrets(member.ssh)) return [];
   const build = buildAt(member.ssh.range);
@@ -214,7 +224,7 @@ function buildMemberEntry({ circuit, report }: SecretsContext, member: Member): 
   return [build.object({ [key]: buildSecretsObject(sources, scope, build, report) })];
 }
 
-/** `{ for host in … : "web/${host.name}" => { password = … } }`; with a member `"web/${host.name}/MEMBER"`. */
+/** Builds one entry for each host, named `web/HOST`, or `web/HOST/MEMBER` if a member is given. */
 function buildHostEntries(
   { circuit, hosts, report }: SecretsContext,
   member: Member | undefined,
@@ -226,7 +236,7 @@ function buildHostEntries(
     member?.ssh?.range ?? member?.nameRange ?? circuit.ssh?.range ?? circuit.nameRange;
   const build = buildAt(origin);
   const runOn = member !== undefined && "runOn" in member ? member.runOn : undefined;
-  // Errors in run_on are reported where the resource is made.
+  // Errors in run_on are reported when the step is lowered.
   const host =
     runOn === undefined
       ? circuitHostTarget(hosts, scope.host)
@@ -252,14 +262,17 @@ function buildSecretsObject(sources: LoginSources, scope: Scope, build: Builder,
   return jumpHostMaps.length === 0 ? own : mergeMaps([own, ...jumpHostMaps], build);
 }
 
-/** One object, if all of them are written out. */
+/** Merges maps into one object literal if they are all object literals, and into a `merge` call otherwise. */
 function mergeMaps(maps: readonly Expression[], build: Builder): Expression {
   const written = maps.filter((map) => map.kind === "object");
   if (written.length < maps.length) return build.call("merge", ...maps);
   return { ...build.object({}), items: written.flatMap(({ items }) => items) };
 }
 
-/** Reports secrets in the text that depend on what they are for, and those that cannot be moved. */
+/**
+ * Reports secrets that cannot be moved to the provider configuration, because they are in a module or would create a
+ * cycle.
+ */
 function checkSecretExpressions(context: SecretsContext): void {
   const { circuit, hosts, locals, isModule, report } = context;
   const perHostSecrets = [

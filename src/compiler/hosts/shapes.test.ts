@@ -33,13 +33,15 @@ const values = {
   ]),
 };
 
-/** `text`, the attributes of objects, both, or `?` where nothing is known. */
+/**
+ * Formats a shape as `text` (if it may be a string) followed by its possible attributes, or as `?` if it is unknown.
+ */
 const formatShape = (shape: ReturnType<typeof inferShape>): string =>
   shape === undefined
     ? "?"
     : [...(shape.mayBeText ? ["text"] : []), ...[...shape.attributes].sort()].join(" ") || "nothing";
 
-describe("the shape of one value", () => {
+describe("inferring the shape of a value", () => {
   it.each([
     ['"10.0.0.1"', "text"],
     ['"${var.any}.5"', "text"],
@@ -62,12 +64,12 @@ describe("the shape of one value", () => {
     ["terraform_data.x.output", "?"],
     ["conn3x_command.web__a.stdout", "?"],
     ["aws_instance.web.tags.address", "?"],
-  ])("%s", (text, expected) => {
+  ])("infers the shape of %s as %s", (text, expected) => {
     expect(formatShape(inferShape(parse(text), values))).toBe(expected);
   });
 });
 
-describe("the shape of a map's elements", () => {
+describe("inferring the shape of a map's elements", () => {
   it.each([
     ["{}", "nothing"],
     ["var.texts", "text"],
@@ -92,7 +94,7 @@ describe("the shape of a map's elements", () => {
     ["zipmap(var.any, aws_instance.web[*].public_ip)", "text"],
     ["zipmap(var.any, var.any)", "?"],
     ["var.any ? var.texts : local.mixed", "text address user"],
-  ])("%s", (text, expected) => {
+  ])("infers the element shape of %s as %s", (text, expected) => {
     expect(formatShape(inferElementShape(parse(text), values))).toBe(expected);
   });
 });

@@ -1,7 +1,6 @@
 /**
- * @module What the text shows of the values of hosts and logins: whether they are addresses or objects, and
- * which attributes such objects may have. This keeps the compiled form short, and free of secrets that cannot
- * be there.
+ * @module Infers the shapes of host and login values at compile time: whether they are strings or objects, and which
+ * attributes the objects may have. This keeps the compiled output short and omits secrets that cannot be set.
  */
 import type { Expression, For } from "../../lang/hcl/tree.ts";
 import type { LocalValues } from "../check/provider-dependency.ts";
@@ -10,6 +9,7 @@ import { isKnownString, literalKey } from "./literal.ts";
 import { memoiseLocalAnalysis } from "./local-analysis.ts";
 import { elementShapeFromType, shapeFromType, unionShapes, type ValueShape } from "./type-shapes.ts";
 
+/** The input variables and local values that static analysis can follow references to. */
 export interface NamedValues {
   readonly variables: ReadonlyMap<
     string,
@@ -20,13 +20,15 @@ export interface NamedValues {
 
 interface InferenceContext extends Pick<NamedValues, "variables"> {
   readonly shapeOfLocal: (name: string) => ValueShape | undefined;
-  /** The shape of the elements of a map. */
+  /** Returns the shape of the elements of a local value that is a map. */
   readonly elementsOfLocal: (name: string) => ValueShape | undefined;
-  /** Shapes of the variables of `for` expressions. */
+  /** The shapes of the variables of enclosing `for` expressions, keyed by name. */
   readonly bound: ReadonlyMap<string, BoundValue>;
 }
 
-/** An element of a collection whose shape is known, or an instance of another provider's resource. */
+/**
+ * The value of a `for` variable: an element with a known shape, an instance of another provider's resource, or unknown.
+ */
 type BoundValue = ValueShape | "instance" | undefined;
 
 function createContext({ variables, locals }: NamedValues): InferenceContext {
@@ -39,15 +41,15 @@ function createContext({ variables, locals }: NamedValues): InferenceContext {
   return context;
 }
 
-/** The shape of a value; undefined when it could be anything. */
+/** Infers the shape of a value. Returns undefined if the shape is unknown. */
 export const inferShape = (expression: Expression, values: NamedValues): ValueShape | undefined =>
   inferValueShape(expression, createContext(values));
 
-/** The common shape of the elements of a map. */
+/** Infers the shape that covers all elements of a map. Returns undefined if the shape is unknown. */
 export const inferElementShape = (expression: Expression, values: NamedValues): ValueShape | undefined =>
   inferMapShape(expression, createContext(values));
 
-/** The shape of the values of a `for`. */
+/** Infers the shape of the values that a `for` expression produces. */
 export const inferForValueShape = (expression: For, values: NamedValues): ValueShape | undefined =>
   inferValueShape(expression.value, bindForVariables(expression, createContext(values)));
 
@@ -141,7 +143,7 @@ function inferCallShape(
     : undefined;
 }
 
-/** `var.NAME` by its type, `local.NAME` by its value. */
+/** Infers the shape of `var.NAME` from its type constraint, and of `local.NAME` from its expression. */
 function inferNamedValueShape(
   { object, name }: Expression & { readonly kind: "attributeAccess" },
   context: InferenceContext,
@@ -168,8 +170,9 @@ function bindForVariables(
 }
 
 /**
- * `aws_instance.web.public_ip`, `aws_instance.web[0].public_ip`, `i.public_ip` for an instance: an attribute of a
- * machine is its address. An object is written out: `{ address = … }`.
+ * Checks whether an expression reads an attribute of another provider's resource, as in `aws_instance.web.public_ip`,
+ * `aws_instance.web[0].public_ip` or `i.public_ip`. Such a value is assumed to be an address, because host objects are
+ * normally written as `{ address = … }`.
  */
 function isOtherProviderAttribute(expression: Expression, { bound }: InferenceContext): boolean {
   if (expression.kind !== "attributeAccess") return false;
@@ -178,7 +181,10 @@ function isOtherProviderAttribute(expression: Expression, { bound }: InferenceCo
   return isOtherProviderResource(object.kind === "index" ? object.collection : object);
 }
 
-/** `aws_instance.web`, `data.aws_instance.web`: neither a Conn3x resource nor one that can hold any value. */
+/**
+ * Checks whether an expression refers to a data source or to another provider's resource, such as `aws_instance.web`.
+ * Resources such as `terraform_data` are excluded because they can hold any value.
+ */
 function isOtherProviderResource(expression: Expression): boolean {
   if (expression.kind !== "attributeAccess") return false;
   const { object } = expression;

@@ -1,17 +1,15 @@
-/**
- * @module What a type constraint shows of the values of hosts and logins.
- */
+/** @module Derives the shapes of host and login values from type constraints. */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { literalKey } from "./literal.ts";
 
-/** The forms that a value may have. */
+/** The possible forms of a value: a string, an object with certain attributes, or either. */
 export interface ValueShape {
   readonly mayBeText: boolean;
-  /** The attributes that it may have as an object; empty when it is not one. */
+  /** The attributes that the value may have if it is an object. Empty if it cannot be an object. */
   readonly attributes: ReadonlySet<string>;
 }
 
-/** The union of shapes; undefined when one of them is not known. */
+/** Returns the union of several shapes, or undefined if any of them is unknown. */
 export function unionShapes(shapes: readonly (ValueShape | undefined)[]): ValueShape | undefined {
   const known = shapes.filter((shape) => shape !== undefined);
   if (known.length < shapes.length) return undefined;
@@ -21,7 +19,7 @@ export function unionShapes(shapes: readonly (ValueShape | undefined)[]): ValueS
   };
 }
 
-/** The shape of values of a type: `string`, `object({ … })`. */
+/** Returns the shape of the type `string` or `object({ … })`, or undefined for any other type. */
 export function shapeFromType(type: Expression): ValueShape | undefined {
   if (type.kind === "variable") {
     return type.name === "string" ? { mayBeText: true, attributes: new Set() } : undefined;
@@ -33,7 +31,7 @@ export function shapeFromType(type: Expression): ValueShape | undefined {
   return names && { mayBeText: false, attributes: new Set(names.map(([name]) => name)) };
 }
 
-/** The shape of the elements of values of a type: `map(…)`, `object({ … })`. */
+/** Returns the shape of the elements of the type `map(…)` or `object({ … })`, or undefined for any other type. */
 export function elementShapeFromType(type: Expression): ValueShape | undefined {
   if (type.kind !== "call") return undefined;
   const [inner] = type.args;

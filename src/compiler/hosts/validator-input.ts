@@ -1,5 +1,6 @@
 /**
- * @module What the text of an expression shows of a setting of a host or a login, without evaluating it.
+ * @module Converts the expression of a host or login setting to the input format of the login validators, without
+ * evaluating it.
  */
 
 import type { Given, GivenEntry } from "../../host/login/index.ts";
@@ -7,6 +8,10 @@ import type { Expression } from "../../lang/hcl/tree.ts";
 import { describeLiteral } from "../check/literal-values.ts";
 import { isNullLiteral, literalKey, literalString } from "./literal.ts";
 
+/**
+ * Converts an expression to a value that the login validators accept. Parts that are not literals are marked as
+ * unknown.
+ */
 export function toValidatorInput(expression: Expression): Given {
   if (expression.kind === "parentheses") return toValidatorInput(expression.inner);
   const called = describeLiteral(expression);
@@ -41,6 +46,9 @@ const toValidatorEntry = (
   value: toValidatorInput(value),
 });
 
-/** Settings by name; where their names stand does not matter. */
+/**
+ * Converts a map of settings to entries for the login validators. The range of each value also serves as the range of
+ * its name.
+ */
 export const toValidatorEntries = (settings: ReadonlyMap<string, Expression>): readonly GivenEntry[] =>
   [...settings].map(([name, value]) => toValidatorEntry(name, value, value));

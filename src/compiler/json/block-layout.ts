@@ -1,10 +1,14 @@
 /**
- * @module Which members of a JSON object are blocks, and with how many labels: JSON itself does not say.
+ * @module Determines which properties of a JSON object are nested blocks and how many labels they have. JSON syntax
+ * does not distinguish blocks from arguments.
  */
 import type { KindRegistry } from "../declare/declaration.ts";
 import type { JsonNode } from "./tree.ts";
 
-/** Number of labels by block type, for the content of one block. Everything else is an argument. */
+/**
+ * A function that returns the number of labels if a property of a block body is a nested block, or undefined if it is
+ * an argument.
+ */
 export type BlockLayout = (name: string, value: JsonNode) => number | undefined;
 
 const layoutFromLabelCounts = (types: Readonly<Record<string, number>>): BlockLayout => {
@@ -56,12 +60,14 @@ const fixedLayouts: Readonly<Record<string, BlockLayout>> = {
 
 const resourceBlocks = { lifecycle: 0, provisioner: 1, connection: 0, dynamic: 1 };
 
-/** Arguments of steps and handlers whose value may be an object. */
+/** The arguments of steps and handlers whose values may be objects. */
 const objectArguments: readonly string[] = ["for_each", "when", "run_on", "allow_findings"];
 
 /**
- * @param type of the block
- * @param path types and labels of the block and those around it, outermost first
+ * Returns the function that distinguishes nested blocks from arguments in the body of a block.
+ *
+ * @param type the block type
+ * @param path the types and labels of the block and its enclosing blocks, outermost first
  */
 export function getBlockLayout(type: string, path: readonly string[], kinds: KindRegistry): BlockLayout {
   switch (type) {
@@ -96,11 +102,13 @@ const circuitBlocks = new Map([
   ["moved", 0],
 ]);
 
-/** `ssh` is a block, or an argument with a computed value. */
+/**
+ * Treats `ssh` as a block without labels if its value is an object. Otherwise it is an argument with a computed value.
+ */
 const sshBlockLayout = (name: string, value: JsonNode): number | undefined =>
   name === "ssh" && mayBeBlock(value) ? 0 : undefined;
 
-/** An object, or several of them. */
+/** Checks whether a value is an object or an array that contains objects. */
 const mayBeBlock = (value: JsonNode): boolean =>
   value.kind === "object" || (value.kind === "array" && value.items.some((item) => item.kind === "object"));
 
@@ -109,7 +117,7 @@ function getResourceLayout(resourceType: string, kinds: KindRegistry): BlockLayo
   return layoutFromLabelCounts({ ...resourceBlocks, ...Object.fromEntries(blocks.map((name) => [name, 0])) });
 }
 
-/** The content of the block of a kind in a step or handler. */
+/** Returns the layout of a kind block in a step or handler. */
 function getKindLayout(type: string, path: readonly string[], kinds: KindRegistry): BlockLayout {
   if (path[0] !== "circuit") return argumentsOnly;
   const kind = [...kinds.values()].find((one) => one.name === type);

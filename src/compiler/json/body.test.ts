@@ -83,7 +83,7 @@ const inJson = JSON.stringify({
   },
 });
 
-/** Without the header and the comments that say where something comes from. */
+/** Removes the header and the source location comments from a generated file. */
 const stripComments = (text: string): string =>
   text
     .split("\n")
@@ -141,14 +141,14 @@ const membersInJson = JSON.stringify({
 });
 
 describe("configuration in JSON", () => {
-  it("has all that steps and circuits have in HCL", () => {
+  it("supports the same step and circuit arguments as HCL", () => {
     const outputs = [
       compile(membersInHcl, "main.circuit.hcl"),
       compile(membersInJson, "main.circuit.hcl.json"),
     ].map((configuration) => {
       expect(configuration.diagnostics).toEqual([]);
       const emitted = emitHcl(configuration);
-      // The lines that name the source differ.
+      // Comments are removed because they name different source files.
       const text = emitted
         .get("main.circuit.tf")!
         .replace(/^#.*\n/gm, "")
@@ -159,7 +159,7 @@ describe("configuration in JSON", () => {
     expect(outputs[1]).toEqual(outputs[0]);
   });
 
-  it("means what the same in HCL means", () => {
+  it("compiles to the same output as the equivalent HCL", () => {
     const [json, hcl] = [compile(inJson, "main.circuit.hcl.json"), compile(fromHcl, "main.circuit.hcl")];
     expect([json.diagnostics, hcl.diagnostics]).toEqual([[], []]);
     const [a, b] = [json, hcl].map((configuration) => emitHcl(configuration).get("main.circuit.tf")!);
@@ -168,16 +168,16 @@ describe("configuration in JSON", () => {
 
   it.each<[string, string, string, string]>([
     ["a missing comma", '{ "a": 1 «"»b": 2 }', "Invalid JSON", "comma"],
-    ["a name without quotes", "{ «a»: 1 }", "Invalid JSON", "double quotes"],
-    ["no colon", '{ "a" «1» }', "Invalid JSON", "colon"],
-    ["no value", '{ "a": «}» ', "Invalid JSON", "value"],
-    ["text that does not end", '{ «"a» }', "Invalid JSON", "no closing quote"],
-    ["a wrong escape", '{ "a«\\x»": 1 }', "Invalid JSON", "backslash"],
-    ["something after the end", "{} «{»}", "Invalid JSON", "Extra characters"],
-    ["no object at the top", "«12»", "JSON object required", "block"],
-    ["no object for a block", '{ "locals": «"x"» }', "JSON object required", "block"],
-    ["an argument twice", '{ "locals": { "a": 1, «"a"»: 2 } }', "Duplicate attribute", "Remove one"],
-  ])("says what is wrong: %s", (_, marked, summary, detail) => {
+    ["an unquoted property name", "{ «a»: 1 }", "Invalid JSON", "double quotes"],
+    ["a missing colon", '{ "a" «1» }', "Invalid JSON", "colon"],
+    ["a missing value", '{ "a": «}» ', "Invalid JSON", "value"],
+    ["an unterminated string", '{ «"a» }', "Invalid JSON", "no closing quote"],
+    ["an invalid escape sequence", '{ "a«\\x»": 1 }', "Invalid JSON", "backslash"],
+    ["extra characters after the root value", "{} «{»}", "Invalid JSON", "Extra characters"],
+    ["a root value that is not an object", "«12»", "JSON object required", "block"],
+    ["a block body that is not an object", '{ "locals": «"x"» }', "JSON object required", "block"],
+    ["a duplicate argument", '{ "locals": { "a": 1, «"a"»: 2 } }', "Duplicate attribute", "Remove one"],
+  ])("reports %s", (_, marked, summary, detail) => {
     const { text, expected } = readMarks(marked);
     const { diagnostics } = compile(text, "main.tf.json");
     expect(diagnostics).toMatchObject([{ severity: "error", summary }]);
@@ -195,7 +195,7 @@ describe("configuration in JSON", () => {
       'Undeclared variable "x"',
     ],
     ["an unknown handler", '{ "file": { "path": "/a" }, "notify": [«"h"»] }', 'Unknown handler "h"'],
-  ])("points into the file: %s", (_, step, summary) => {
+  ])("reports the exact position of %s", (_, step, summary) => {
     const { text, expected } = readMarks(
       `{ "circuit": { "web": { "hosts": { "h": "10.0.0.1" }, "step": { "a": ${step} } } } }`,
     );
@@ -204,7 +204,7 @@ describe("configuration in JSON", () => {
     expect(getOffsets(diagnostics[0]!)).toEqual(expected);
   });
 
-  it("reports mistakes inside templates where they are", () => {
+  it("reports a syntax error in a template at its position in the file", () => {
     const { text, expected } = readMarks('{ "locals": { "a": "\\n${1 +« »}" } }');
     const { diagnostics } = compile(text, "main.tf.json");
     expect(diagnostics).toHaveLength(1);
@@ -213,7 +213,7 @@ describe("configuration in JSON", () => {
     expect(getOffsets(diagnostics[0]!).end).toBeLessThanOrEqual(text.indexOf("}") + 1);
   });
 
-  it("takes arrays of objects for repeated blocks and labels", () => {
+  it("accepts arrays of objects for repeated blocks and labels", () => {
     const { diagnostics, locals, outputs } = compile(
       '{ "locals": [{ "a": 1 }, { "b": [true, null] }], "output": [{ "x": { "value": "${local.a}" } }, { "y": { "value": 2 } }] }',
       "main.tf.json",
@@ -223,7 +223,7 @@ describe("configuration in JSON", () => {
     expect([...outputs.keys()]).toEqual(["x", "y"]);
   });
 
-  it("has no halves of characters", () => {
+  it("replaces an unpaired surrogate with U+FFFD", () => {
     const text = JSON.stringify({ locals: { half: "a\ud800b", whole: "\ud83d\ude00" } });
     const { locals } = compile(text, "main.tf.json");
     expect([...locals.values()].map(({ expression }) => literalString(expression))).toEqual([
@@ -232,7 +232,7 @@ describe("configuration in JSON", () => {
     ]);
   });
 
-  it("refuses what is nested without end", () => {
+  it("rejects excessively deep nesting", () => {
     const { diagnostics } = compile(`{ "locals": { "a": ${"[".repeat(100_000)}`, "main.tf.json");
     expect(diagnostics).toMatchObject([{ summary: "Invalid JSON" }]);
   });

@@ -1,5 +1,5 @@
 /**
- * @module A configuration file in JSON → the tree that the same file in HCL gives.
+ * @module Converts a JSON configuration file to the same syntax tree that the equivalent HCL file would produce.
  *
  * Source: HCL JSON Syntax Specification, "Structural Elements".
  */
@@ -18,13 +18,13 @@ import { getAttributeForm } from "./forms.ts";
 import { parseJson } from "./parse.ts";
 import type { JsonMember, JsonNode, JsonString } from "./tree.ts";
 
-/** After errors the body has only what could be understood. */
+/** Parses a configuration file in JSON syntax. After errors, the body contains only the items that could be parsed. */
 export function parseJsonFile(
   file: SourceFile,
   kinds: KindRegistry,
 ): {
   readonly body: Body;
-  /** Whether the file is not JSON. */
+  /** Whether the file is not valid JSON, so that nothing is known about its blocks. */
   readonly unclear: boolean;
   readonly diagnostics: readonly Diagnostic[];
 } {
@@ -43,10 +43,10 @@ interface Context {
   readonly report: Report;
 }
 
-/** The block whose content is read. */
+/** The block whose body is being converted. */
 interface BlockContext {
   readonly type: string;
-  /** Types and labels, outermost first. */
+  /** The types and labels of the block and its enclosing blocks, outermost first. */
   readonly path: readonly string[];
   readonly shape: BlockLayout;
 }
@@ -66,7 +66,7 @@ function convertItems(node: JsonNode, owner: BlockContext, context: Context): re
   });
 }
 
-/** @param key of the later one */
+/** Creates the error for a duplicate JSON property, pointing to the key of the later definition. */
 export const duplicateAttributeError = (key: JsonString): Diagnostic =>
   errorDiagnostic(
     "duplicate-attribute",
@@ -77,7 +77,7 @@ export const duplicateAttributeError = (key: JsonString): Diagnostic =>
     },
   );
 
-/** The members of an object, or of all objects in an array. */
+/** Returns the members of an object, or of all objects in an array. Any other value is reported. */
 function readMembers(node: JsonNode, { report }: Context): readonly JsonMember[] {
   const objects = node.kind === "array" ? node.items : [node];
   return objects.flatMap((object) => {
@@ -102,7 +102,7 @@ function convertAttribute(
   { type, path }: BlockContext,
   context: Context,
 ): Attribute {
-  // Outside of circuits, `notify` is a variable of the module like any other.
+  // Outside a circuit, `notify` is an ordinary input variable of the module.
   const notifies =
     key.value === "notify" && (type === "step" || (type === "module" && path[0] === "circuit"));
   const form = notifies
@@ -126,7 +126,7 @@ function convertAttribute(
   };
 }
 
-/** `["reload"]` instead of `["handler.reload"]` */
+/** Checks whether a `notify` list uses plain names (`["reload"]`) instead of references (`["handler.reload"]`). */
 const hasPlainHandlerNames = (value: JsonNode): boolean =>
   value.kind === "array" && value.items.every((item) => item.kind !== "string" || !item.value.includes("."));
 

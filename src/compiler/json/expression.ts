@@ -1,5 +1,5 @@
 /**
- * @module JSON values → expressions.
+ * @module Converts JSON values to HCL expressions.
  *
  * Source: HCL JSON Syntax Specification, "Expressions".
  */
@@ -59,19 +59,22 @@ function expressionFromString(node: JsonString, form: AttributeForm, report: Rep
   const { file, start, end } = node;
   const template: Template = { kind: "template", form: "quoted", parts, file, start, end };
   const located = locateInFile(template, node, stringSource);
-  // "${x}" is x itself, of whatever type.
+  // A template that consists only of "${x}" evaluates to x without converting it to a string.
   const [only, second] = located.parts;
   return only?.kind === "interpolation" && second === undefined ? only.expression : located;
 }
 
-/** A key that HCL could write bare gives the same tree as there. */
+/**
+ * Converts an object key to an expression. A key that is a valid identifier produces the same tree as a bare key in
+ * HCL.
+ */
 function expressionFromKey(key: JsonString, form: AttributeForm, report: Report): Expression {
   if (isIdentifier(key.value) && key.value !== "for") return buildAt(key).path(key.value);
   const expression = expressionFromString(key, form === "evaluated" ? "evaluated" : "static", report);
   return expression.kind === "variable" ? buildAt(key).parentheses(expression) : expression;
 }
 
-/** Moves ranges inside a string to the location of the string in the file. */
+/** Reports diagnostics from parsing a JSON string, with their ranges translated to positions in the file. */
 function reportAtFilePositions(
   diagnostics: readonly Diagnostic[],
   node: JsonString,
@@ -81,7 +84,7 @@ function reportAtFilePositions(
   for (const diagnostic of diagnostics) report(locateInFile(diagnostic, node, stringSource));
 }
 
-/** A copy of a tree or diagnostic with every range in `inside` translated to the file that contains the string. */
+/** Copies a tree or diagnostic, translating each range within a JSON string to its position in the enclosing file. */
 function locateInFile<T>(value: T, node: JsonString, stringSource: SourceFile): T {
   const relocate = (part: unknown): unknown => {
     if (Array.isArray(part)) return part.map(relocate);

@@ -1,13 +1,16 @@
 /**
- * @module What JSON's strings mean in OpenTofu's JSON syntax, by the block that they stand in.
+ * @module Defines how OpenTofu's JSON syntax interprets a string, which depends on the block type and argument name.
  *
  * Source: OpenTofu's "JSON Configuration Syntax"; HCL JSON Syntax Specification.
  */
 
-/** `reference`: the text of an expression. `static`: text as it is. `evaluated`: a template. */
+/**
+ * How a JSON string is interpreted: as expression source (`reference`), literal text (`static`) or a template
+ * (`evaluated`).
+ */
 export type AttributeForm = "reference" | "static" | "evaluated";
 
-/** Arguments that are references or types, by the type of the block that they stand in. */
+/** The arguments that contain references or type constraints, keyed by block type. */
 const referenceArguments: Readonly<Record<string, readonly string[]>> = {
   circuit: ["depends_on"],
   step: ["depends_on"],
@@ -24,16 +27,16 @@ const referenceArguments: Readonly<Record<string, readonly string[]>> = {
   variable: ["type"],
 };
 
-/** Arguments that are read before anything is evaluated. */
+/** The arguments that are read before any expression is evaluated, keyed by block type. */
 const staticArguments: Readonly<Record<string, readonly string[]>> = {
   variable: ["default", "description", "deprecated"],
   output: ["description", "deprecated"],
 };
 
-/** Blocks all of whose arguments are read so. */
+/** The block types in which all arguments are read before any expression is evaluated. */
 const staticBlocks: readonly string[] = ["terraform", "tofu", "required_providers", "backend", "cloud"];
 
-/** @param block type of the block */
+/** Returns how JSON strings are interpreted in the named argument of a block type. */
 export function getAttributeForm(block: string, name: string): AttributeForm {
   if (referenceArguments[block]?.includes(name)) return "reference";
   return staticBlocks.includes(block) || staticArguments[block]?.includes(name) ? "static" : "evaluated";

@@ -1,5 +1,6 @@
 /**
- * @module JSON text → tree (RFC 8259). The first mistake ends it: what follows one in JSON is guesswork.
+ * @module Parses JSON (RFC 8259) into a tree with source positions. Parsing stops at the first error, because recovery
+ * in JSON is unreliable.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../../diagnostics/source.ts";
@@ -73,7 +74,12 @@ function readValue(state: ParserState): JsonNode {
   }
 }
 
-/** @param start offset of the opening quote of a string that was read, `end` after the closing one */
+/**
+ * Creates the node for a scanned string, with the file offset of each code unit.
+ *
+ * @param start the offset of the opening quote
+ * @param end the offset after the closing quote
+ */
 function stringNode(file: SourceFile, value: string, start: number, end: number): JsonString {
   const offsets: number[] = [];
   for (let at = start + 1; at < end - 1; at += unitLength(file.text, at)) offsets.push(at);
@@ -81,7 +87,7 @@ function stringNode(file: SourceFile, value: string, start: number, end: number)
   return { kind: "string", value, offsets, file, start, end };
 }
 
-/** Characters in which one UTF-16 code unit of a string is written. */
+/** Returns the number of source characters that encode the UTF-16 code unit at an offset in a JSON string. */
 function unitLength(text: string, at: number): number {
   if (text[at] !== "\\") return 1;
   return text[at + 1] === "u" ? 6 : 2;

@@ -24,7 +24,7 @@ export interface JsonArray extends SourceRange {
 export interface JsonString extends SourceRange {
   readonly kind: "string";
   readonly value: string;
-  /** Offset in the file of each UTF-16 code unit of the value, and of the end of the string. */
+  /** The file offset of each UTF-16 code unit of the value, followed by the offset of the closing quote. */
   readonly offsets: readonly number[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * @module Builds syntax tree nodes. All nodes of one builder have the range that it was made for, so that a diagnostic
- * about a generated node points to what the user wrote.
+ * @module Builds syntax tree nodes. All nodes from one builder share a source range, so that a diagnostic about a
+ * generated node points to the user's source.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type {
@@ -17,33 +17,37 @@ import { invalidExpressionAt } from "../../lang/hcl/tree.ts";
 
 const noStrip = { left: false, right: false };
 
-/** Functions that build nodes of one range. */
+/** A factory for syntax tree nodes that all have the same source range. */
 export interface Builder {
-  /** `each.value.address`: a root name and attributes of it. */
+  /** Builds a reference such as `each.value.address` from a root name and attribute names. */
   path(root: string, ...attributes: readonly string[]): Expression;
   attributeOf(object: Expression, name: string): Expression;
   index(collection: Expression, key: Expression): Expression;
   string(text: string): Template;
-  /** A quoted template: strings are its literal parts, expressions its interpolations. */
+  /** Builds a quoted template, in which strings become literal parts and expressions become interpolations. */
   template(...parts: readonly (string | Expression)[]): Template;
   number(value: number): Expression;
   keyword(value: boolean): Expression;
-  /** `null` */
+  /** Builds the literal `null`. */
   nullValue(): Expression;
-  /** Replaces something wrong that was reported: nothing is known of its value. */
+  /** Builds a placeholder with an unknown value, which replaces an expression whose error has been reported. */
   broken(): Expression;
   not(operand: Expression): Expression;
   equal(left: Expression, right: Expression): Expression;
   conditional(condition: Expression, then: Expression, otherwise: Expression): Expression;
   tuple(items: readonly Expression[]): Expression;
-  /** An object with bare names as keys. */
+  /** Builds an object whose keys are bare names. */
   object(items: Readonly<Record<string, Expression>>): ObjectExpression;
   call(name: string, ...args: readonly Expression[]): Expression;
-  /** `name(list...)` */
+  /** Builds a function call with an expanded argument: `name(list...)`. */
   spread(name: string, list: Expression): Expression;
   parentheses(inner: Expression): Expression;
   forObject(parts: ForParts & { readonly key: Expression }): Expression;
   forTuple(parts: ForParts): Expression;
+  /**
+   * Builds an expression with two equivalent forms. The embedded engine evaluates the first, and the emitters print the
+   * second.
+   */
   meant(meaning: Expression, written: Expression): Expression;
   attribute(name: string, expression: Expression): Attribute;
   block(type: string, items: readonly (Attribute | Block)[]): Block;
@@ -58,7 +62,7 @@ export interface ForParts {
   readonly condition?: Expression;
 }
 
-/** @param origin what the nodes are made for: they all have its range */
+/** Creates a builder whose nodes all have the source range of `origin`. */
 export function buildAt(origin: SourceRange): Builder {
   const at: SourceRange = { file: origin.file, start: origin.start, end: origin.end };
   const attributeOf = (object: Expression, name: string): Expression => attributeAccess(at, object, name);

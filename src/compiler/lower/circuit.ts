@@ -44,30 +44,31 @@ import { createHostScope } from "./scope.ts";
 
 export interface LoweredCircuit {
   readonly circuit: Circuit;
-  /** The local value of its hosts. */
+  /** The generated local value that holds the circuit's hosts. */
   readonly hosts: NamedExpression;
   readonly resources: readonly Resource[];
   readonly calls: readonly ModuleCall[];
-  /** Expressions for the provider's `circuit_logins`: each gives a map of entries. */
+  /** Expressions that each evaluate to a map of entries for the provider's `circuit_logins` setting. */
   readonly logins: readonly Expression[];
 }
 
-/** What compiling a circuit needs from the rest of the configuration. */
+/** The parts of the enclosing configuration that are needed to lower a circuit. */
 export interface ConfigurationContext {
   readonly circuits: Circuits;
   readonly kinds: KindRegistry;
   readonly values: NamedValues;
-  /** Whether another configuration calls this one. */
+  /** Whether the configuration is a child module. */
   readonly isModule: boolean;
 }
 
+/** Lowers a circuit to ordinary OpenTofu resources, module calls and a local value, and reports the errors in it. */
 export function lowerCircuit(
   declared: CircuitDeclaration,
   { circuits, kinds, values, isModule }: ConfigurationContext,
   report: Report,
 ): LoweredCircuit {
   const circuit = withLoginShapes(declared, values);
-  // The hosts of a called circuit are checked where they are written.
+  // The hosts of a called circuit are checked in the calling circuit that defines them.
   const none = buildAt(circuit.nameRange);
   const expression = circuit.hosts ?? (circuit.isCalled ? none.object({}) : none.broken());
   checkCollectionTypes(circuit, values, report);
@@ -140,7 +141,7 @@ const isResource = (member: LoweredMember): member is Resource => "address" in m
 const getMemberAddress = (member: LoweredMember): string =>
   isResource(member) ? member.address : `module.${member.name}`;
 
-/** The first waits for what the circuit waits for. */
+/** Adds the source ranges of the circuit's `depends_on` to its first member, which inherits those dependencies. */
 function withCircuitDependencyRanges(
   [first, ...others]: readonly LoweredMember[],
   circuit: CircuitDeclaration,
@@ -153,7 +154,7 @@ function withCircuitDependencyRanges(
   return [{ ...first, dependsOnRanges: new Map(ranges) }, ...others];
 }
 
-/** For logins that are objects: the settings that these may have. */
+/** Annotates each `ssh = …` argument in a circuit with the names of the settings that its object may have. */
 function withLoginShapes(circuit: CircuitDeclaration, values: NamedValues): CircuitDeclaration {
   const shaped = <D extends { readonly ssh: SshDeclaration | undefined }>(one: D): D => {
     if (one.ssh?.form !== "object") return one;
@@ -166,7 +167,10 @@ function withLoginShapes(circuit: CircuitDeclaration, values: NamedValues): Circ
   };
 }
 
-/** Each member waits for the one before it (C8), the first for what the circuit waits for. */
+/**
+ * Lowers the members of a circuit. Each depends on the previous member (C8), and the first inherits the circuit's
+ * dependencies.
+ */
 function lowerMembers(
   context: LoweringContext,
   first: readonly string[],
@@ -209,7 +213,7 @@ function toCircuitMember(resource: Resource): CircuitMember {
   return { name: origin.member, kind: origin.kind, resource: resource.address, range: resource.range };
 }
 
-/** Whether a syntax error may hide some of the handlers that it notifies. */
+/** Checks whether a syntax error may hide some of the handlers that a step or module notifies. */
 const mayNotify = ({ block }: StepOrCall): boolean =>
   block.body.gaps !== undefined ||
   block.body.items.some(
@@ -218,7 +222,7 @@ const mayNotify = ({ block }: StepOrCall): boolean =>
 
 const notifyCallerAdvice = " To notify a handler of the calling circuit, set notify in the module block.";
 
-/** Reports notified handlers that do not exist, and handlers that nothing notifies. */
+/** Reports unknown handlers in `notify`, and warns about duplicate notifications and unused handlers. */
 function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
   const names = circuit.handlers.map((handler) => handler.name);
   const steps = listStepsAndCalls(circuit);
@@ -249,7 +253,7 @@ function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
       );
     }
   }
-  // A misspelt name is one mistake, not two.
+  // A misspelt handler name should cause only one error, so the intended handler is not also reported as unused.
   if (unknown.length > 0 || mayHaveSkippedMembers(circuit) || steps.some(mayNotify)) return;
   for (const handler of circuit.handlers) {
     if (steps.some((step) => notifies(step, handler))) continue;

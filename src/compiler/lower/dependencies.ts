@@ -1,6 +1,4 @@
-/**
- * @module `depends_on` of circuits and steps → addresses of resources.
- */
+/** @module Resolves the `depends_on` arguments of circuits, steps and module calls to resource and module addresses. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -17,8 +15,8 @@ import { type EarlierMembers, indexEarlierMembers } from "./scope.ts";
 export type Circuits = ReadonlyMap<string, CircuitDeclaration>;
 
 /**
- * Addresses that finish last in the circuit: its last member, which waits for all others; for a circuit
- * without any, what it depends on itself.
+ * Returns the addresses that complete last in a circuit. This is its last member, which depends on all others, or the
+ * circuit's own dependencies if it has no members.
  */
 function findFinalAddresses(circuit: CircuitDeclaration, circuits: Circuits): readonly string[] {
   const last = orderMembers(circuit).at(-1)?.member;
@@ -26,7 +24,7 @@ function findFinalAddresses(circuit: CircuitDeclaration, circuits: Circuits): re
   return resolveCircuitDependencies(circuit, circuits, () => undefined);
 }
 
-/** Addresses for the `depends_on` of a circuit. Circuits must not depend on each other in a cycle. */
+/** Resolves a circuit's `depends_on` to addresses. Cycles between circuits must have been removed first. */
 export const resolveCircuitDependencies = (
   circuit: CircuitDeclaration,
   circuits: Circuits,
@@ -38,7 +36,7 @@ export const resolveCircuitDependencies = (
     ),
   );
 
-/** Addresses for the `depends_on` of a step or module. */
+/** Resolves the `depends_on` of a step or module call to addresses. */
 export const resolveStepDependencies = (
   step: StepOrCall,
   earlier: readonly StepOrCall[],
@@ -52,7 +50,7 @@ export const resolveStepDependencies = (
     ),
   );
 
-/** None for a member without a usable kind, which was reported. */
+/** Returns the address of a member as a list, which is empty if the member has no valid kind. */
 function getMemberAddress(
   circuit: CircuitDeclaration,
   member: StepOrCall | HandlerDeclaration,
@@ -61,7 +59,7 @@ function getMemberAddress(
   return type === undefined ? [] : [`${type}.${resourceName(circuit.name, member.name)}`];
 }
 
-/** The circuit's own module that an element of a `depends_on` names. */
+/** Returns the module call in the same circuit that a `depends_on` element names, if any. */
 function findNamedCall(item: Expression, calls: CircuitDeclaration["calls"]): StepOrCall | undefined {
   const [root, name] = getReferencePath(item)!;
   return root === "module" ? calls.find((call) => call.name === name) : undefined;
@@ -152,10 +150,14 @@ function resolveHandlerDependency(
   );
 }
 
-/** Names of values, which nothing has to wait for. */
+/** The root names of plain values, which are not valid in `depends_on`. */
 const valueRoots: readonly string[] = ["host", "each", "self", "count", "path", "terraform", "tofu"];
 
-/** The elements of a `depends_on` that name resources and modules, by address. @param calls the circuit's own, which are left out */
+/**
+ * Returns the `depends_on` elements that name resources and modules directly, keyed by address.
+ *
+ * @param calls the circuit's own module calls, which are excluded from the result
+ */
 export const findDirectDependencies = (
   items: readonly Expression[],
   calls: CircuitDeclaration["calls"] = [],
@@ -168,7 +170,9 @@ export const findDirectDependencies = (
     }),
   );
 
-/** `aws_instance.web`, `data.aws_ami.x`, `module.network`: without what follows. */
+/**
+ * Returns the address part of a reference without keys or attributes, such as `aws_instance.web` or `data.aws_ami.x`.
+ */
 export function getReferencedAddress(item: Expression): string {
   const path = getReferencePath(item)!;
   return path.slice(0, path[0] === "data" || path[0] === "ephemeral" ? 3 : 2).join(".");

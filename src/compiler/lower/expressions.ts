@@ -1,10 +1,8 @@
-/**
- * @module The expressions in a resource.
- */
+/** @module Collects the expressions in a resource or block body. */
 import type { Attribute, Body, Expression } from "../../lang/hcl/tree.ts";
 import type { Resource } from "../model.ts";
 
-/** Every expression that the engine evaluates for a resource, with the conditions of its `lifecycle`. */
+/** Returns every expression that the engine evaluates for a resource, including its `lifecycle` conditions. */
 export function collectResourceExpressions({
   forEach,
   count,
@@ -18,13 +16,13 @@ export function collectResourceExpressions({
   ];
 }
 
-/** `ignore_changes` names settings, not values. */
+/** Removes `ignore_changes` from a `lifecycle` body, because it lists setting names rather than values. */
 const withoutIgnoreChanges = (lifecycle: Body): Body => ({
   ...lifecycle,
   items: lifecycle.items.filter((item) => item.kind === "block" || item.name !== "ignore_changes"),
 });
 
-/** Names of the iterators of `dynamic` blocks: of the block itself, unless it gives another one. */
+/** Returns the iterator names of all `dynamic` blocks in a body. The name defaults to the block's label. */
 export const collectIteratorNames = (body: Body): readonly string[] =>
   body.items.flatMap((item) => {
     if (item.kind === "attribute") return [];
@@ -34,16 +32,18 @@ export const collectIteratorNames = (body: Body): readonly string[] =>
     return [...(own === undefined ? [] : [own]), ...collectIteratorNames(item.body)];
   });
 
-/** `iterator` of a `dynamic` block's body. */
+/** Returns the expression of the `iterator` argument in the body of a `dynamic` block. */
 const findIteratorArgument = (body: Body): Expression | undefined =>
   body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === "iterator")
     ?.expression;
 
-/** The name that `iterator` gives; undefined for what is no single name. */
+/** Returns the name that an `iterator` argument specifies, or undefined if it is not a single identifier. */
 export const readIteratorName = (expression: Expression): string | undefined =>
   expression.kind === "variable" ? expression.name : undefined;
 
-/** In the order of the text. An `iterator` is a name, not a value. */
+/**
+ * Returns all expressions in a body in source order, except `iterator` arguments, which are names rather than values.
+ */
 export const collectBodyExpressions = (body: Body): readonly Expression[] =>
   body.items.flatMap((item) => {
     if (item.kind === "attribute") return [item.expression];

@@ -1,6 +1,4 @@
-/**
- * @module `host.facts`: one resource for each circuit some member of which asks what is found on its hosts.
- */
+/** @module Implements `host.facts` by adding a facts resource to each circuit that refers to it. */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration, KindRegistry } from "../declare/declaration.ts";
@@ -13,11 +11,11 @@ import type { LoweringContext } from "./member.ts";
 import { visitExpression } from "./rewrite.ts";
 import { createHostScope, type Scope } from "./scope.ts";
 
-/** Replaces a step's name. */
+/** The member name of the facts resource, which is used in place of a step name. */
 const factsMemberName = "facts";
 
 export interface FactsDeclaration {
-  /** The first use; undefined when facts are not used. */
+  /** The range of the first reference to `host.facts`, or undefined if the circuit does not use facts. */
   readonly range: SourceRange | undefined;
   readonly meaning: Scope["facts"];
 }
@@ -40,7 +38,9 @@ export function declareFacts(circuit: CircuitDeclaration, kinds: KindRegistry): 
   };
 }
 
-/** Read before the first step: facts are about the host as it was found. */
+/**
+ * Builds the resource that gathers facts. It runs before the first step, so facts describe the host before any change.
+ */
 export function lowerFacts(
   range: SourceRange,
   dependsOn: readonly string[],

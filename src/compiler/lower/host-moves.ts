@@ -1,5 +1,6 @@
 /**
- * @module A renamed host as a move for each instance on it, in the steps, handlers and modules of its circuit.
+ * @module Expands the renaming of a host into a move for each instance on that host, in all steps, handlers and modules
+ * of the circuit.
  */
 import { hostKeyText } from "../../values/address.ts";
 import { literalKeys } from "../hosts/literal.ts";
@@ -7,7 +8,11 @@ import type { Address, ModuleCall, Moved, Resource } from "../model.ts";
 
 type RenamedHost = Required<Pick<Moved, "hosts" | "range">>;
 
-/** @param modules the module instances that lead to the resource */
+/**
+ * Returns the moves for the instances of one resource on a renamed host.
+ *
+ * @param modules the path of module instances that contains the resource
+ */
 export function expandHostMoveForResource(
   { hosts, range }: RenamedHost,
   { type, name, origin }: Resource,
@@ -23,7 +28,10 @@ export function expandHostMoveForResource(
   }));
 }
 
-/** Where the text does not show which instances there are, one move stands for all that is in the module. */
+/**
+ * Returns the moves for the instances in a module call on a renamed host. If they are not known at compile time, a
+ * single move covers the whole module.
+ */
 export function expandHostMoveForCall(
   renamed: RenamedHost,
   { name, forEach, configuration, member }: ModuleCall,

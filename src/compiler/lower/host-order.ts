@@ -1,6 +1,6 @@
 /**
- * @module The order of a circuit's hosts, as expressions. What runs once does so on the host that a rollout takes first: on any
- * other, the canary would go through the later steps without it.
+ * @module Builds expressions for the order of a circuit's hosts. A `run_once` step runs on the first host of the
+ * rollout. Otherwise the canary host would run the later steps before that step had run.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { callVariable } from "../calls/interface.ts";
@@ -11,10 +11,13 @@ import type { Builder } from "./build.ts";
 const buildHostsReference = ({ name }: CircuitDeclaration, build: Builder): Expression =>
   build.path("local", hostsLocalName(name));
 
-/** The names of the hosts: those of `rollout.first`, then the others by name. A called circuit keeps its caller's order. */
+/**
+ * Builds the ordered list of host names: the matches of `rollout.first`, then the rest alphabetically. A called circuit
+ * keeps its caller's order.
+ */
 export function buildOrderedHostNames(circuit: CircuitDeclaration, build: Builder): Expression {
   const hosts = buildHostsReference(circuit, build);
-  // A circuit that the call does not choose has no hosts.
+  // The slice is empty if the call selects a different circuit, because this circuit then has no hosts.
   if (circuit.isCalled)
     return build.call(
       "slice",
@@ -33,12 +36,15 @@ export function buildOrderedHostNames(circuit: CircuitDeclaration, build: Builde
     condition: buildPatternMatch(build),
   });
   const named = build.forTuple({ valueName: "pattern", collection: first, value: matchingNames });
-  // Null names nothing, and what else is wrong with it is reported with the rollout.
+  // A null value matches no hosts. Other errors in the value are reported when the rollout is evaluated.
   const orNone = build.call("try", named, build.tuple([]));
   return build.call("distinct", build.call("flatten", build.tuple([orNone, byName])));
 }
 
-/** From a pattern to a regular expression, in this order. Patterns of `first` have no other special characters. */
+/**
+ * The replacements, in order, that convert a `rollout.first` pattern to a regular expression. Patterns have no other
+ * special characters.
+ */
 const globToRegex = [
   [".", "\\."],
   ["*", ".*"],
@@ -46,7 +52,10 @@ const globToRegex = [
   ["[!", "[^"],
 ] as const;
 
-/** Whether `pattern` fits `name` or a group of `host`, as `isOfHost` of the engine says. */
+/**
+ * Builds a condition that tests whether `pattern` matches `name` or a group of `host`. It must agree with the engine's
+ * host selection.
+ */
 function buildPatternMatch(build: Builder): Expression {
   const pattern = build.path("pattern");
   const regex = globToRegex.reduce(
@@ -66,13 +75,16 @@ function buildPatternMatch(build: Builder): Expression {
   );
 }
 
-/** `["web1"]`: the name of the first host; empty without hosts. */
+/**
+ * Builds a list that contains only the name of the first host, such as `["web1"]`. It is empty if the circuit has no
+ * hosts.
+ */
 export function buildFirstHostName(circuit: CircuitDeclaration, build: Builder): Expression {
   const count = build.call("min", build.number(1), build.call("length", buildHostsReference(circuit, build)));
   return build.call("slice", buildOrderedHostNames(circuit, build), build.number(0), count);
 }
 
-/** `{ web1 = … }` with only the first host; empty without hosts. */
+/** Builds a map that contains only the first host, such as `{ web1 = … }`. It is empty if the circuit has no hosts. */
 export const buildFirstHost = (circuit: CircuitDeclaration, build: Builder): Expression =>
   build.forObject({
     valueName: "name",

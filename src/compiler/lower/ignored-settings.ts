@@ -1,13 +1,14 @@
 /**
- * @module A setting that a step's `ignore_changes` names is also put into its `drift { ignore }`. An engine hands the provider
- * the host's value as if it were configured: without this, a change by hand would look like an edit, and handlers would run.
+ * @module Adds the settings in a step's `ignore_changes` to its `drift { ignore }` list. For an ignored setting, the
+ * engine passes the host's value to the provider as if it were configured. A manual change on the host would otherwise
+ * be mistaken for a configuration change and trigger handlers.
  */
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { ownableSettings } from "../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { buildAt } from "./build.ts";
 
-/** @returns the step's `drift` block with these settings; `drift` itself where there are none */
+/** Returns the step's `drift` block with the settings from `ignore_changes` added, or unchanged if none apply. */
 export function withIgnoredSettings(
   drift: Block | undefined,
   lifecycle: Block | undefined,
@@ -15,7 +16,7 @@ export function withIgnoredSettings(
 ): Block | undefined {
   const ignoreChanges = findAttribute(lifecycle, "ignore_changes")?.expression;
   if (ignoreChanges === undefined || schema.blocks.drift === undefined) return drift;
-  // To an engine a write-only setting never has a change that could be ignored.
+  // The engine never detects changes to a write-only setting, so `ignore_changes` has no effect on one.
   const names = ownableSettings(schema).filter(
     (name) => isIgnored(name, ignoreChanges) && schema.attributes[name]!.writeOnly === undefined,
   );
@@ -37,7 +38,7 @@ const findAttribute = (block: Block | undefined, name: string): Attribute | unde
 const isBareName = (expression: Expression, word: string): boolean =>
   expression.kind === "variable" && expression.name === word;
 
-/** Whether the whole setting is ignored, and not just an element of it. */
+/** Checks whether `ignore_changes` covers a whole setting rather than only one of its elements. */
 const isIgnored = (name: string, ignoreChanges: Expression): boolean =>
   ignoreChanges.kind === "tuple"
     ? ignoreChanges.items.some((item) => isBareName(item, name))

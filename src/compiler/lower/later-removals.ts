@@ -1,9 +1,9 @@
 /**
- * @module The packages that later steps of a circuit remove, as an expression for an earlier step: what that takes away
- * with its own change is asked for, only later.
+ * @module Builds the list of packages that later steps of a circuit remove. An earlier step may remove these packages
+ * as a side effect, because the configuration requests their removal anyway.
  *
- * As with paths that a purge spares ({@link managedPaths}), only the compiler sees all steps. What a later step says with
- * something that is not there yet for the earlier one is left out: it then has to be named.
+ * The compiler builds the list because only it has access to all steps. A later step is omitted if its settings refer
+ * to values that are not available to the earlier step. The user then has to name those packages explicitly.
  */
 import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
@@ -14,7 +14,7 @@ import type { Scope } from "./scope.ts";
 
 const settingName = "removed_later";
 
-/** Variables of the generated expressions: no user can choose these names. */
+/** The variables of the generated `for` expressions. The prefix avoids collisions with user-defined names. */
 const keyVariable = "conn3x_key";
 const valueVariable = "conn3x_value";
 const nameVariable = "conn3x_name";
@@ -22,8 +22,10 @@ const nameVariable = "conn3x_name";
 const removedStates: readonly unknown[] = ["absent", "purged"];
 
 /**
- * @param scope of the step's own settings
- * @returns undefined where there is nothing of the kind
+ * Builds the `removed_later` argument of a step.
+ *
+ * @param scope the scope of the step's own settings
+ * @returns undefined if the kind has no such setting or no later step removes packages
  */
 export function buildLaterRemovals(
   step: StepDeclaration,
@@ -45,7 +47,10 @@ const findArgument = ({ settings }: StepDeclaration, name: string): Expression |
   settings?.body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name)
     ?.expression;
 
-/** A list of the names that a step removes on the same host; undefined for one that removes none. */
+/**
+ * Builds the list of package names that a step removes on the same host. Returns undefined if the step removes no
+ * packages.
+ */
 function buildRemovedNames(other: StepDeclaration, scope: Scope, build: Builder): Expression | undefined {
   const state = other.kind?.schema.attributes[settingName] && findArgument(other, "state");
   if (state === undefined) return undefined;

@@ -1,10 +1,10 @@
 /**
- * @module The paths that a step which purges a directory, or sets what is in it, has to spare: those at which steps of this
- * and of other circuits put something on the same host, as an expression.
+ * @module Builds the list of paths that a step with `purge` or `recurse` must exclude, because steps in this or another
+ * circuit manage them on the same host.
  *
- * Only the compiler sees all steps: a provider gets one instance at a time, and a resource cannot refer
- * to resources of later steps. So the expressions of their paths are repeated here, in terms of this step. Extra paths
- * (of a step that is skipped, or that runs on one host only) do no harm: less is removed.
+ * Only the compiler has access to all steps: the provider receives one instance at a time, and a resource cannot refer
+ * to later steps. The path expressions of the other steps are therefore copied into this step's scope. Extra paths,
+ * such as those of a skipped or `run_once` step, are harmless because they only cause fewer files to be removed.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -19,7 +19,7 @@ import { type Builder, buildAt } from "./build.ts";
 import { resolveExpression } from "./resolve.ts";
 import { findMembersBefore, generatedHostVariable, type Scope } from "./scope.ts";
 
-/** Variables of the generated expressions: no user can choose these names. */
+/** The variables of the generated `for` expressions. The prefix avoids collisions with user-defined names. */
 const keyVariable = "conn3x_key";
 const valueVariable = "conn3x_value";
 
@@ -36,8 +36,10 @@ interface ManagedPathsContext {
 }
 
 /**
- * @param scope of the step's own settings
- * @returns undefined for a step that does neither, or when there is nothing to spare
+ * Builds the `managed` argument of a step that purges a directory or manages it recursively.
+ *
+ * @param scope the scope of the step's own settings
+ * @returns undefined if the step sets neither `purge` nor `recurse`, or if no paths need to be excluded
  */
 export function buildManagedPaths(
   step: StepDeclaration,
@@ -63,18 +65,18 @@ export function buildManagedPaths(
 }
 
 interface PathExpression {
-  /** Whether the expression is a path, or a list of them. */
+  /** Whether the expression evaluates to a single path or to a list of paths. */
   readonly form: "one" | "list";
   readonly expression: Expression;
 }
 
-/** The first argument for which a directory is searched, unless it is `false` or the kind has none. */
+/** Returns the `purge` or `recurse` argument that may cause a step to scan a directory, if any. */
 function findScanArgument(step: StepDeclaration): Attribute | undefined {
   if (step.kind?.schema.attributes.managed === undefined) return undefined;
   return findPossiblyTrueArgument(step, "purge") ?? findPossiblyTrueArgument(step, "recurse");
 }
 
-/** An argument that may be true. */
+/** Returns the named argument of a step, unless it is unset or is a literal `false` or `null`. */
 function findPossiblyTrueArgument({ settings }: StepDeclaration, name: string): Attribute | undefined {
   const found = settings?.body.items.find(
     (item): item is Attribute => item.kind === "attribute" && item.name === name,
@@ -83,7 +85,7 @@ function findPossiblyTrueArgument({ settings }: StepDeclaration, name: string): 
   return found;
 }
 
-/** The paths on the host that a step's kind declares, in terms of the step. */
+/** Returns the expressions for the paths that a step manages on its host, before their names are resolved. */
 function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
   const { kind, settings } = step;
   if (kind === undefined || settings === undefined) return [];
@@ -106,7 +108,8 @@ function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
     const texts = pieces.map((piece) => (typeof piece === "string" ? piece : literalString(piece)));
     if (!texts.includes(undefined))
       return encodeManagedPath(step, declared.occupies, build.string(texts.join("")), build);
-    // A setting may turn out to be null, which no template takes.
+    // A setting may evaluate to null, which is an error in a template, so fall back to the path without optional
+    // settings.
     const otherwise = fillPath(kind.schema, declared, (name) =>
       kind.schema.attributes[name]?.required ? written.get(name) : null,
     );
@@ -116,7 +119,10 @@ function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
   return [...named, ...derived];
 }
 
-/** A directory that sets what is in it as well is marked by a slash at its end; one that its step fills is named twice. */
+/**
+ * Encodes a path for the `managed` list. A recursively managed directory has a trailing slash. A directory that its
+ * step fills is listed twice: once for itself and once for its contents.
+ */
 function encodeManagedPath(
   step: StepDeclaration,
   occupies: Occupies,
@@ -135,7 +141,10 @@ function withSuffix(path: Expression, suffix: string, build: Builder): Expressio
   return text === undefined ? build.template(path, suffix) : build.string(text + suffix);
 }
 
-/** Paths of a step of the same circuit on the same host; on any host for a step with `run_on`. */
+/**
+ * Returns the paths of another step in the same circuit on the current host, or on all hosts if that step sets
+ * `run_on`.
+ */
 function collectSameCircuitPaths(
   other: StepDeclaration,
   scope: Scope,
@@ -148,7 +157,7 @@ function collectSameCircuitPaths(
   return isDelegated ? found.map((paths) => repeatForHosts(scope.circuit, paths, build)) : found;
 }
 
-/** Paths of the steps of another circuit, if that has the same host. */
+/** Returns the paths that the steps of another circuit manage on hosts with the same address as the current host. */
 function collectOtherCircuitPaths(
   { circuit, facts }: OtherCircuit,
   scope: Scope,
@@ -167,7 +176,7 @@ function collectOtherCircuitPaths(
       ...earlier,
       where: `step "${step.name}"`,
     };
-    // Errors in it are reported where it is compiled.
+    // Errors in these paths are reported when the other circuit is lowered.
     const found = resolveStepPaths(step, pathScope, build, () => undefined);
     return found.map((paths) => repeatForHosts(circuit, paths, build, isSameHost));
   });
@@ -180,7 +189,7 @@ const withHostVariable = (scope: Scope): Scope => ({
   hostName: (build) => build.path(generatedHostVariable, "name"),
 });
 
-/** A step's paths on the host of `view`. */
+/** Resolves the path expressions of a step for the host of the given scope. */
 function resolveStepPaths(
   step: StepDeclaration,
   pathScope: Scope,
@@ -207,7 +216,7 @@ function resolveStepPaths(
   }));
 }
 
-/** The paths for each host of a circuit. */
+/** Builds a flat list of the given paths for every host of a circuit that satisfies the optional condition. */
 function repeatForHosts(
   circuit: CircuitDeclaration,
   { form, expression }: PathExpression,
@@ -224,8 +233,8 @@ function repeatForHosts(
 }
 
 /**
- * Errors in the path of another step are reported where that is compiled. Only what is valid there and not here is
- * reported here: a reference to a step that does not come before this one.
+ * Creates the error callback for another step's path. Most errors are reported when that step is lowered, so the
+ * callback reports only a path that is valid there but refers to a step that does not precede the current step.
  */
 const createPathReporter =
   (step: StepDeclaration, other: StepDeclaration, report: Report) =>

@@ -9,7 +9,7 @@ const handler = (name: string, run = "x"): string => `handler "${name}" {\ncomma
 const circuit = (name: string, ...members: string[]): string =>
   `circuit "${name}" {\nhosts = { h = "h" }\n${members.join("")}}\n`;
 
-/** `member: what it waits for`, in the order of the resources. */
+/** Compiles a configuration and returns `member: dependencies` for each resource, in source order. */
 function listDependencies(text: string): readonly string[] {
   const compiled = compileFiles([new SourceFile("main.circuit.hcl", text)], { directory: ".", kinds });
   expect(compiled.diagnostics).toEqual([]);
@@ -17,7 +17,7 @@ function listDependencies(text: string): readonly string[] {
   return compiled.resources.map(({ address, dependsOn }) => `${short(address)}: ${dependsOn.map(short)}`);
 }
 
-test("C6: handlers run before the first step that waits for them, as they are written; the others at the end", () => {
+test("C6: runs handlers in source order before the first step that depends on them, and all other handlers last", () => {
   const text = circuit(
     "c",
     step("a", "notify = [handler.x, handler.y, handler.z]"),
@@ -28,7 +28,7 @@ test("C6: handlers run before the first step that waits for them, as they are wr
   expect(listDependencies(text)).toEqual(["a: ", "b: z,y", "c: b,y", "x: c", "y: a", "z: a,y"]);
 });
 
-test("a circuit that waits for another one waits for the step after its last handler", () => {
+test("makes a dependent circuit wait for the last step if that step follows the last handler", () => {
   const members = [step("a", "notify = [handler.x]"), step("b", "depends_on = [handler.x]"), handler("x")];
   const text = circuit("c", ...members) + circuit("d", "depends_on = [circuit.c]\n", step("next"));
   expect(listDependencies(text).at(-1)).toBe("next: b");
@@ -37,23 +37,23 @@ test("a circuit that waits for another one waits for the step after its last han
 const notifying = step("a", "notify = [handler.reload]");
 const waiting = step("b", "depends_on = [handler.reload]");
 
-testErrors("waiting for a handler", {
-  "a later step notifies it": {
+testErrors("depending on a handler", {
+  "rejects a notification from a step that runs after the handler": {
     text: circuit("c", notifying, waiting, step("c", "notify = [«handler.reload»]"), handler("reload")),
     summary: 'Handler "reload" is notified after it has run',
     detail: 'Move "c" before "b", or notify a second handler',
   },
-  "it refers to a step after it": {
+  "rejects a handler that refers to a step that runs after it": {
     text: circuit("c", notifying, waiting, handler("reload", "x ${step.«b».revision}")),
     summary: 'Reference to later step "b"',
     detail: 'Handler "reload" may refer to earlier steps only',
   },
-  "it is misspelt": {
+  "suggests the correct name for a misspelt handler": {
     text: circuit("c", notifying, step("b", "depends_on = [«handler.relaod»]"), handler("reload")),
     summary: 'Unknown handler "relaod"',
     detail: 'Did you mean "reload"?',
   },
-  "its own circuit waits for it": {
+  "rejects a circuit that depends on its own handler": {
     text: circuit("c", "depends_on = [«handler.reload»]\n", notifying, handler("reload")),
     summary: "A circuit cannot depend on a handler",
     detail: "circuit.NAME",

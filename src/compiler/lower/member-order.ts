@@ -20,8 +20,9 @@ export type OrderedMember =
   | { readonly role: "handler"; readonly member: HandlerDeclaration };
 
 /**
- * Steps and modules run as they are written. A handler runs right before the first that names it in `depends_on`, otherwise
- * after the last; handlers at the same position run as they are written.
+ * Returns the members of a circuit in execution order. Steps and modules run in source order. A handler runs
+ * immediately before the first step or module that lists it in `depends_on`, or otherwise at the end. Handlers at the
+ * same position run in source order.
  */
 export function orderMembers(circuit: CircuitDeclaration): readonly OrderedMember[] {
   const { handlers } = circuit;
@@ -38,7 +39,7 @@ export function orderMembers(circuit: CircuitDeclaration): readonly OrderedMembe
   ];
 }
 
-/** By the name of a handler, the first step that waits for it. */
+/** Maps each handler name to the first step or module that depends on the handler. */
 function findFirstDependents(steps: readonly StepOrCall[]): ReadonlyMap<string, StepOrCall> {
   const waiting = new Map<string, StepOrCall>();
   for (const step of steps) {
@@ -50,7 +51,7 @@ function findFirstDependents(steps: readonly StepOrCall[]): ReadonlyMap<string, 
   return waiting;
 }
 
-/** Reports notifications of handlers that have run by then: they would be lost. */
+/** Reports notifications that would be lost because the handler runs before the notifying step. */
 export function checkLateNotifications(circuit: CircuitDeclaration, report: Report): void {
   const steps = listStepsAndCalls(circuit);
   for (const [name, waiting] of findFirstDependents(steps)) {

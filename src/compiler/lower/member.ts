@@ -50,9 +50,9 @@ export interface LoweringContext {
 
 /** The position of a member in its circuit. */
 export interface MemberPosition {
-  /** Steps and modules that come before it. */
+  /** The steps and module calls that run before the member. */
   readonly earlier: readonly StepOrCall[];
-  /** Addresses of what it has to wait for. */
+  /** The addresses that the member depends on. */
   readonly dependsOn: readonly string[];
 }
 
@@ -68,7 +68,7 @@ const elsewhere = {
   revision: "Conn3x computes this attribute. Remove it.",
 };
 
-/** @returns undefined when the step has no usable kind, which was reported */
+/** Lowers a step to a resource. Returns undefined if the step has no valid kind, which has already been reported. */
 export function lowerStep(
   step: StepDeclaration,
   position: MemberPosition,
@@ -118,7 +118,10 @@ export function lowerStep(
   };
 }
 
-/** The step's `when`, before names are resolved. In a called circuit every step has one: the caller may. */
+/**
+ * Returns a step's unresolved `when` argument. In a called circuit, it is combined with the caller's condition, so
+ * every step has one.
+ */
 function buildStepCondition(
   { when, nameRange }: StepDeclaration,
   { isCalled }: CircuitDeclaration,
@@ -131,7 +134,10 @@ function buildStepCondition(
   );
 }
 
-/** An argument about other steps: the paths that a purge spares, the packages that go later. */
+/**
+ * Adds the generated argument that describes other steps: either the paths to exclude or the packages that are removed
+ * later.
+ */
 function withCrossStepArgument(
   body: Body,
   step: StepDeclaration,
@@ -142,7 +148,7 @@ function withCrossStepArgument(
   return found === undefined ? body : withAttribute(body, found);
 }
 
-/** The `for_each` of a step: its hosts, or its hosts and keys. */
+/** Builds the `for_each` of a step's resource, with one element for each host or for each pair of host and key. */
 function buildForEach(
   step: StepDeclaration,
   setting: ReturnType<typeof createScopeBase>,
@@ -156,7 +162,9 @@ function buildForEach(
   return buildHostKeyPairs(hosts, resolveExpression(step.forEach, createForEachScope(setting), report));
 }
 
-/** Settings outside of the kind's block that become arguments and blocks of the resource. */
+/**
+ * Adds the step's `when` argument and `drift` block, which are written outside the kind block, to the resource body.
+ */
 function withStepSettings(body: Body, when: Attribute | undefined, drift: Block | undefined): Body {
   return {
     ...body,
@@ -164,7 +172,11 @@ function withStepSettings(body: Body, when: Attribute | undefined, drift: Block 
   };
 }
 
-/** @param notifying the steps and modules that notify it, in their order */
+/**
+ * Lowers a handler to a resource. Returns undefined if the handler has no valid kind.
+ *
+ * @param notifying the steps and module calls that notify the handler, in execution order
+ */
 export function lowerHandler(
   handler: HandlerDeclaration,
   notifying: readonly StepOrCall[],
@@ -226,7 +238,7 @@ function buildResourceIdentity(
   };
 }
 
-/** `HOST/KEY` → `{ host, key, value }`, for each host and key of the step's own `for_each`. */
+/** Builds a map from `HOST/KEY` to `{ host, key, value }` for each host and each key of the step's `for_each`. */
 function buildHostKeyPairs(hosts: Expression, own: Expression): Expression {
   const build = buildAt(own);
   const perHost = build.forObject({
@@ -239,7 +251,10 @@ function buildHostKeyPairs(hosts: Expression, own: Expression): Expression {
   return build.spread("merge", build.forTuple({ valueName: "host", collection: hosts, value: perHost }));
 }
 
-/** The step's `on_remove` as an argument of the resource. */
+/**
+ * Adds the step's `on_remove` argument to the resource body. Reports it if it is unsupported or also set in the kind
+ * block.
+ */
 function withOnRemove(body: Body, step: StepDeclaration, kind: KindDeclaration, report: Report): Body {
   const { onRemove } = step;
   if (onRemove === undefined) return body;
@@ -260,7 +275,7 @@ const prependAttribute = (body: Body, attribute: Attribute): Body => ({
   items: [attribute, ...body.items],
 });
 
-/** The attribute goes after the others and before the blocks. */
+/** Inserts an argument after the last existing argument of a body. */
 function withAttribute(body: Body, attribute: Attribute): Body {
   const last = body.items.findLastIndex((item) => item.kind === "attribute");
   return { ...body, items: body.items.toSpliced(last + 1, 0, attribute) };

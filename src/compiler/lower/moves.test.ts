@@ -1,4 +1,4 @@
-/** `moved` in a circuit: what becomes of its resources' addresses. */
+/** Tests how `moved` blocks in a circuit are lowered to moves between resource addresses. */
 import { expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { kinds } from "../../resources/index.ts";
@@ -67,7 +67,7 @@ const moves = (moved: string) =>
     ...(hosts === undefined ? [] : [hosts]),
   ]);
 
-test("another name of the circuit moves all that it has", () => {
+test("moves all resources of a renamed circuit", () => {
   expect(moves("from = circuit.old\n    to = circuit.web")).toEqual([
     ["conn3x_file.old__config", "conn3x_file.web__config"],
     ["conn3x_directory.old__sites", "conn3x_directory.web__sites"],
@@ -76,7 +76,7 @@ test("another name of the circuit moves all that it has", () => {
   ]);
 });
 
-test("another name of a host moves what is on it", () => {
+test("moves all instances on a renamed host", () => {
   const expected = [
     ['conn3x_file.web__config["old.one"]', 'conn3x_file.web__config["new"]'],
     ['conn3x_directory.web__sites["old.one/a"]', 'conn3x_directory.web__sites["new/a"]'],
@@ -87,7 +87,7 @@ test("another name of a host moves what is on it", () => {
   expect(moves('from = host["old.one"]\n    to = host.new')).toEqual(expected);
 });
 
-test("plain OpenTofu is told what can be told, and who compiles what cannot", () => {
+test("emits moved blocks for literal keys, and warns about keys that OpenTofu cannot move", () => {
   const configuration = compiled('from = host["old.one"]\n    to = host.new');
   const [output] = [...emitHcl(configuration).values()];
   const blocks = output!.match(/moved \{[^}]*\}/g) ?? [];
@@ -102,7 +102,7 @@ test("plain OpenTofu is told what can be told, and who compiles what cannot", ()
   ]);
 });
 
-test("of several former names each leads to the next, and the last one to the present one", () => {
+test("chains several former names so that the last move leads to the current name", () => {
   const several = [
     "from = circuit.old\n    to = circuit.web",
     "from = step.x\n    to = step.config",

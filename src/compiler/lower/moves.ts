@@ -7,10 +7,10 @@ import { resourceName } from "../names.ts";
 import { expandHostMoveForCall, expandHostMoveForResource } from "./host-moves.ts";
 
 /**
- * For a series of names each move leads to the next one: of two moves to the same
- * address OpenTofu takes none.
+ * Lowers the moves of a circuit to moves of its resources and module calls. Several former names of one object are
+ * chained, because OpenTofu rejects two moves to the same address.
  *
- * @param resources of the circuit
+ * @param resources the compiled resources of the circuit
  */
 export function lowerMoves(
   moves: readonly CircuitMove[],
@@ -37,28 +37,31 @@ export function lowerMoves(
   ];
 }
 
-/** A member with what it compiles to. */
+/** A circuit member, with the type and name that it compiles to. */
 interface CompiledMember {
-  /** A resource type, or `module`. */
+  /** The resource type, or `module` for a module call. */
   readonly type: string;
   readonly name: string;
   readonly member: string;
 }
 
-/** A former name of a resource, and the block that gives it. */
+/** A former name of a resource, with the range of the `moved` block that declares it. */
 interface FormerName {
   readonly name: string;
   readonly range: Moved["range"];
 }
 
-/** Every former name of the circuit combined with every former name of the member. */
+/**
+ * Returns the former resource names of a member, for every combination of its own and its circuit's old and current
+ * names.
+ */
 function listFormerNames(
   { type, member }: CompiledMember,
   moves: readonly CircuitMove[],
   circuit: CircuitDeclaration,
 ): readonly FormerName[] {
   const circuitRenames = moves.filter((move) => move.of === "circuit");
-  // A step that is renamed keeps its kind: another kind makes another object.
+  // A renamed step keeps its resource type, because a step of a different kind manages a different object.
   const memberRenames = moves.filter(
     (move) => move.of === "member" && move.to.name === member && getResourceType(move.to, circuit) === type,
   );

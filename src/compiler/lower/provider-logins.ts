@@ -7,13 +7,13 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { buildAt } from "./build.ts";
 
-/** @param maps expressions that each give a map of entries */
+/** Merges maps of `circuit_logins` entries into one expression. Returns undefined if the list is empty. */
 export function mergeCircuitLogins(maps: readonly Expression[]): Expression | undefined {
   const [first, second] = maps;
   return first === undefined || second === undefined ? first : buildAt(first).call("merge", ...maps);
 }
 
-/** The provider's blocks, with the secrets in the one that is not an alias. */
+/** Adds `circuit_logins` to the provider block that has no alias, and creates that block if necessary. */
 export function withCircuitLogins(
   providers: readonly Block[],
   logins: Expression | undefined,
@@ -38,7 +38,7 @@ export function withCircuitLogins(
   return providers.map((block) => (block === main ? whole : block));
 }
 
-/** `provider "conn3x" { … }` */
+/** Builds a `provider "conn3x"` block with the given arguments. */
 export function buildProviderBlock(...items: readonly Attribute[]): Block {
   const build = buildAt(items[0]!);
   const block = build.block("provider", items);

@@ -1,5 +1,6 @@
 /**
- * @module Replaces `host`, `each`, `step`, `handler` and the modules of its circuit in a step or handler by expressions of plain OpenTofu.
+ * @module Rewrites references to `host`, `each`, `step` and the circuit's modules as plain OpenTofu expressions, and
+ * reports invalid references.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -17,9 +18,10 @@ import { type Replacer, rewriteBody, rewriteExpression } from "./rewrite.ts";
 import type { Scope, UnavailableName } from "./scope.ts";
 import { buildInstancesOnHost, buildInstanceWithKey } from "./step-instances.ts";
 
-/** Attributes of `host` in the language. The compiled value of a host also has login settings. */
+/** The attributes of `host` that users can refer to. The compiled host object also contains login settings. */
 const hostAttributes: readonly string[] = ["name", "address", "port", "vars", "groups", "facts"];
 
+/** Rewrites the circuit-specific references in an expression as plain OpenTofu expressions. */
 export const resolveExpression = (expression: Expression, scope: Scope, report: Report): Expression =>
   rewriteExpression(expression, createResolver(scope, report));
 
@@ -38,7 +40,9 @@ function createResolver(scope: Scope, report: Report): Replacer {
   return replace;
 }
 
-/** The root name if the node has one of the forms that are resolved: `x`, `x.a`, `x.a[key]`, `x.a.b`. */
+/**
+ * Returns the root name of an expression of the form `x`, `x.a`, `x.a[key]` or `x.a.b`, or undefined for other forms.
+ */
 function getRoot(node: Expression): { readonly name: string; readonly range: SourceRange } | undefined {
   const inner =
     node.kind === "index" ? node.collection : node.kind === "attributeAccess" ? node.object : node;
@@ -117,7 +121,7 @@ function resolveAttribute(
   }
 }
 
-/** Undefined for a module outside of the circuit. */
+/** Resolves `module.NAME` to the compiled name of a module in the circuit. Returns undefined for any other module. */
 function resolveModule(
   { name, nameRange: range }: AttributeAccess,
   { circuit, modules, where }: Scope,
@@ -181,7 +185,9 @@ function resolveHost(node: AttributeAccess, scope: Scope, build: Builder, report
   return build.broken();
 }
 
-/** Hosts of which none has groups have no such attribute. */
+/**
+ * Builds the value of `host.groups`. The attribute is missing if no host has groups, so it defaults to an empty list.
+ */
 const buildGroups = (host: Expression, build: Builder): Expression =>
   build.call("try", build.attributeOf(host, "groups"), build.tuple([]));
 
@@ -195,7 +201,9 @@ function reportUnavailable(
   return build.broken();
 }
 
-/** One instance of a step with keys of its own: `step.tools["curl"]` or `step.tools.curl`. */
+/**
+ * Resolves a reference to one instance of a step with `for_each`, such as `step.tools["curl"]` or `step.tools.curl`.
+ */
 function resolveStepKey(
   object: Expression,
   node: AttributeAccess | IndexAccess,

@@ -4,7 +4,7 @@ import { parseExpression } from "../../lang/hcl/parse/parse.ts";
 import { printExpression } from "../../lang/hcl/print/print.ts";
 import { rewriteExpression } from "./rewrite.ts";
 
-/** Every `host` replaced by `each`, except where a `for` hides it. */
+/** Replaces every reference to `host` with `each`, unless a `for` variable shadows it. */
 const rewritten = (text: string): string =>
   printExpression(
     rewriteExpression(parseExpression(new SourceFile("test", text)).expression, (node, hidden) =>
@@ -20,6 +20,6 @@ test.each([
   ["[for host in host.list : host.name]", "[for host in each.list : host.name]"],
   ["a[*].b[host.name]", "a[*].b[each.name]"],
   ["a[*].b[*][host.name]", "a[*].b[*][each.name]"],
-])("%s", (text, expected) => {
+])("rewrites %s to %s", (text, expected) => {
   expect(rewritten(text)).toBe(expected);
 });

@@ -1,5 +1,5 @@
 /**
- * @module Replaces or visits the nodes of an expression, with the names that enclosing `for` expressions bind.
+ * @module Rewrites or visits the nodes of an expression while tracking the names that enclosing `for` expressions bind.
  */
 import {
   addBoundNames,
@@ -18,14 +18,14 @@ import type {
 } from "../../lang/hcl/tree.ts";
 
 /**
- * Called for every expression, outermost first.
+ * A callback that may replace a node. It is called for every subexpression, outermost first.
  *
- * @param hidden names that are variables of an enclosing `for` here
- * @returns the replacement, which is not searched again; undefined to go on to the parts of the expression
+ * @param hidden the names that enclosing `for` expressions bind at this node
+ * @returns the replacement, which is not traversed, or undefined to continue with the node's children
  */
 export type Replacer = (expression: Expression, bound: BoundNames) => Expression | undefined;
 
-/** A copy of the expression with every replacement made. */
+/** Returns a copy of an expression in which nodes are replaced by the results of the callback. */
 export function rewriteExpression(
   expression: Expression,
   replace: Replacer,
@@ -85,7 +85,9 @@ export function rewriteExpression(
   }
 }
 
-/** A bare name as key is the string of that name, whatever else the name means. */
+/**
+ * Rewrites an object item. A bare name as the key is a literal string rather than a reference, so it is left unchanged.
+ */
 const rewriteItem = (
   { key, value }: ObjectItem,
   rewriteChild: (part: Expression) => Expression,
@@ -145,7 +147,10 @@ function rewritePart(part: TemplatePart, replace: Replacer, bound: BoundNames): 
   }
 }
 
-/** A copy of the body with every expression in it, nested blocks included, rewritten by `rewrite`. */
+/**
+ * Returns a copy of a body with `rewrite` applied to the expression of every argument, including those in nested
+ * blocks.
+ */
 export function rewriteBody(body: Body, rewrite: (expression: Expression) => Expression): Body {
   return {
     ...body,
@@ -157,7 +162,9 @@ export function rewriteBody(body: Body, rewrite: (expression: Expression) => Exp
   };
 }
 
-/** Calls `visit` for the expression and every one inside, outermost first, with the `for` variables bound there. */
+/**
+ * Calls `visit` for an expression and each subexpression, outermost first, with the `for` variables that are in scope.
+ */
 export function visitExpression(
   expression: Expression,
   visit: (expression: Expression, bound: BoundNames) => void,

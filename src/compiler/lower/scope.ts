@@ -1,5 +1,6 @@
 /**
- * @module The meaning of names in the different parts of a circuit, as expressions of plain OpenTofu.
+ * @module Defines the plain OpenTofu expressions that names such as `host` and `each` resolve to in each part of a
+ * circuit.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import {
@@ -10,7 +11,7 @@ import {
 } from "../declare/declaration.ts";
 import type { Builder } from "./build.ts";
 
-/** The error for a name without a meaning where it is written. */
+/** The error to report when a name is used in a scope where it is not available. */
 export interface UnavailableName {
   readonly code: string;
   readonly summary: string;
@@ -22,32 +23,38 @@ export interface EachBuilders {
   readonly value: (build: Builder) => Expression;
 }
 
-/** The circuit with the expressions whose names are resolved. */
+/** The context for resolving the names in one part of a circuit. */
 export interface Scope {
   readonly circuit: CircuitDeclaration;
-  /** For messages: `step "config"`. */
+  /** The description of the enclosing block in messages, such as `step "config"`. */
   readonly where: string;
-  /** Steps that may be referred to: the earlier ones. */
+  /** The earlier steps that expressions may refer to, keyed by name. */
   readonly steps: ReadonlyMap<string, StepDeclaration>;
-  /** Names of the circuit's modules that may be referred to: the earlier ones. Absent in the circuit's login and in secrets. */
+  /** The names of the earlier modules that expressions may refer to. Absent in the circuit's login and in secrets. */
   readonly modules?: ReadonlySet<string> | undefined;
-  /** The root name in {@link host} and {@link hostName}. */
+  /** The root name that the expressions from {@link host} and {@link hostName} refer to. */
   readonly carrier: "each" | "host" | typeof generatedHostVariable;
-  /** The instance's host: `{ name, address, port, …, vars }`. */
+  /** Builds a reference to the current host object, `{ name, address, port, …, vars }`. */
   readonly host: (build: Builder) => Expression;
-  /** The name of the instance's host. */
+  /** Builds a reference to the name of the current host. */
   readonly hostName: (build: Builder) => Expression;
   readonly each: EachBuilders | UnavailableName;
-  /** The resource with the facts of the hosts, by their names. */
+  /**
+   * Builds a reference to the facts resource, whose instances are keyed by host name. It is an error if facts are
+   * unavailable.
+   */
   readonly facts: ((build: Builder) => Expression) | UnavailableName;
 }
 
-/** Name of the variable for a host in generated expressions: no user can choose it. */
+/**
+ * The variable for the host object in generated `for` expressions. The prefix avoids collisions with user-defined
+ * names.
+ */
 export const generatedHostVariable = "conn3x_host";
 
 type ScopeBase = Pick<Scope, "circuit" | "where" | "steps" | "modules" | "facts">;
 
-/** The steps and modules that something may refer to. */
+/** The steps and modules that precede a member, and that the member may therefore refer to. */
 export type EarlierMembers = Pick<Scope, "steps"> & { readonly modules: ReadonlySet<string> };
 
 export const indexEarlierMembers = (earlier: readonly StepOrCall[]): EarlierMembers => ({
@@ -58,14 +65,17 @@ export const indexEarlierMembers = (earlier: readonly StepOrCall[]): EarlierMemb
 export const findMembersBefore = ({ block }: StepOrCall, circuit: CircuitDeclaration): EarlierMembers =>
   indexEarlierMembers(listStepsAndCalls(circuit).filter((one) => one.block.start < block.start));
 
-/** The scope of what has one instance for each host. */
+/** Creates the scope of a resource that has one instance for each host. */
 export function createHostScope(base: ScopeBase): Scope {
   const host = (build: Builder) => build.path("each", "value");
   const hostName = (build: Builder) => build.path("each", "key");
   return { ...base, carrier: "each", host, hostName, each: { key: hostName, value: host } };
 }
 
-/** The scope of a step whose instances have the keys `HOST/KEY`: `each.value` is `{ host, key, value }`. */
+/**
+ * Creates the scope of a step with `for_each`, whose instance keys are `HOST/KEY` and whose `each.value` is
+ * `{ host, key, value }`.
+ */
 export const createHostKeyScope = (base: ScopeBase): Scope => ({
   ...base,
   carrier: "each",
@@ -83,7 +93,10 @@ const hostVariable = {
   hostName: (build: Builder) => build.path("host", "name"),
 } as const;
 
-/** The scope of a step's `for_each`: it is compiled into a `for` over the hosts with the variable `host`. */
+/**
+ * Creates the scope of a step's `for_each` argument, which is compiled into a `for` expression with the variable
+ * `host`.
+ */
 export const createForEachScope = (base: ScopeBase): Scope => ({
   ...base,
   ...hostVariable,
@@ -96,8 +109,8 @@ export const createForEachScope = (base: ScopeBase): Scope => ({
 });
 
 /**
- * The scope of a host's login secrets. They go to the provider's configuration, which exists before any resource, for each
- * host with the variable `host`.
+ * Creates the scope of login secrets, which are compiled into a `for` expression with the variable `host`. They cannot
+ * refer to steps or facts, because the provider is configured before any resource exists.
  */
 export const createSecretScope = (base: Pick<ScopeBase, "circuit" | "where">, ownKeys: boolean): Scope => ({
   ...base,
@@ -118,7 +131,10 @@ export const createSecretScope = (base: Pick<ScopeBase, "circuit" | "where">, ow
   },
 });
 
-/** The scope of a circuit's settings that are compiled into its members: `each` is the host, whatever it is in the member. */
+/**
+ * Creates the scope of circuit-level settings that are compiled into a member. In these settings, `each` always refers
+ * to the host.
+ */
 export const createCircuitScope = (member: Scope): Scope => ({
   ...member,
   where: "the circuit",

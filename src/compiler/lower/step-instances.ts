@@ -1,8 +1,8 @@
 /**
- * @module The instances of a step that other members of its circuit refer to: those on the same host.
+ * @module Builds references to the instances of a step on the same host as the referring member.
  *
- * For a step with keys of its own the model says which they are, and how that is written for engines that read HCL: as a
- * `for` over the instances of all hosts.
+ * A reference to a step with `for_each` has two forms. The embedded engine looks up the instances directly, whereas the
+ * HCL for other engines filters the instances of all hosts with a `for` expression.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
@@ -11,28 +11,36 @@ import type { Builder } from "./build.ts";
 import type { Scope } from "./scope.ts";
 
 /**
- * The root of `instances on host["conn3x_package.web__tools"]["web1"]`: a map of the instances on a host by their own keys.
- * HCL has no such name. It occurs only in the meaning of a `DualFormExpression` expression, and the embedded engine resolves it.
+ * The root name in `instances on host["conn3x_package.web__tools"]["web1"]`, which evaluates to a step's instances on
+ * one host, keyed by their `for_each` keys. The name is not valid HCL and appears only in expressions for the embedded
+ * engine.
  */
 export const instancesOnHostRoot = "instances on host";
 
-/** `instances by own key["conn3x_package.web__tools"]`: of a step that is on one host only. */
+/**
+ * The root name in `instances by own
+ * key["conn3x_package.web__tools"]`, which evaluates to the instances of a `run_once` step, keyed by their `for_each`
+ * keys.
+ */
 export const runOnceInstancesRoot = "instances by own key";
 
-/** @param resource its address within the module */
+/** Builds the embedded engine's lookup of the instances on one host. `resource` is the address within the module. */
 const buildHostLookup = (resource: string, host: Expression, build: Builder): Expression =>
   build.index(build.index(build.path(instancesOnHostRoot), build.string(resource)), host);
 
-/** @param resource its address within the module */
+/**
+ * Builds the embedded engine's lookup of the instances of a `run_once` step. `resource` is the address within the
+ * module.
+ */
 const buildRunOnceLookup = (resource: string, build: Builder): Expression =>
   build.index(build.path(runOnceInstancesRoot), build.string(resource));
 
-/** What resolving references to steps needs. */
+/** The parts of a scope that are needed to resolve references to steps. */
 type ReferenceScope = Pick<Scope, "circuit" | "hostName">;
 
 /**
- * The instance on the same host; for a step with keys of its own a map of them. For a step that runs once it is the only
- * one, whatever its host.
+ * Builds a reference to a step's instance on the current host, or to a map of instances if the step sets `for_each`.
+ * For a `run_once` step, it refers to the one host that the step ran on.
  */
 export function buildInstancesOnHost(
   step: StepDeclaration,
@@ -64,7 +72,7 @@ export function buildInstancesOnHost(
   );
 }
 
-/** One instance of a step with keys of its own. @param key a string, or an expression for it */
+/** Builds a reference to the instance with the given key of a step that sets `for_each`. */
 export function buildInstanceWithKey(
   step: StepDeclaration,
   key: string | Expression,
@@ -86,20 +94,21 @@ export function buildInstanceWithKey(
   );
 }
 
-/** What a handler on the host `each.key` watches of a step's instances there. */
+/** The expressions that a handler on the host `each.key` uses to track a step's instances on that host. */
 export interface TriggerExpressions {
-  /** Their revisions: one, or a map by the instances' whole keys. */
+  /** The revision of the single instance, or a map of revisions by full instance key. */
   readonly revisions: Expression;
-  /** Whether one of them is in effect. */
+  /** Whether at least one of the instances is in effect. */
   readonly applied: Expression;
-  /** Whether there are any; undefined for a step that has one on each host. */
+  /** Whether the step has any instance on the host. Undefined if the step has exactly one instance on every host. */
   readonly present: Expression | undefined;
 }
 
 /**
- * A step with keys of its own may have several instances on a host, and there may be none of one that is not on every host.
+ * Builds the expressions that a handler uses to track a step. A host may have several instances of a step with
+ * `for_each`, and no instance of a step with `for_each` or `run_once`.
  *
- * @returns undefined when the step has no usable kind
+ * @returns undefined if the step has no valid kind
  */
 export function buildStepTriggers(
   step: StepDeclaration,
@@ -136,8 +145,10 @@ export function buildStepTriggers(
 }
 
 /**
- * @param key of an instance, as an expression of `k`
- * @param condition for `k` to be on the host; undefined where all of the collection are
+ * Builds the trigger expressions for a collection of instances, iterating with the variables `k` and `v`.
+ *
+ * @param key the full instance key, as an expression of `k`
+ * @param condition tests whether `k` belongs to the host. Undefined if the whole collection belongs to the host.
  */
 function buildCollectionTriggers(
   collection: Expression,
@@ -158,11 +169,14 @@ function buildCollectionTriggers(
 
 const eachInstance = { keyName: "k", valueName: "v" };
 
-/** Whether `k` is the key of an instance on a host. */
+/** Builds a condition that tests whether the instance key `k` belongs to a host. */
 const buildOnHostCondition = (host: Expression, build: Builder): Expression =>
   build.call("startswith", build.path("k"), build.template(host, "/"));
 
-/** `conn3x_file.web__config`; undefined when the step has no usable kind, which was reported. */
+/**
+ * Returns the resource address of a step, such as `conn3x_file.web__config`, or undefined if the step has no valid
+ * kind.
+ */
 const getResourceAddress = (
   { kind, name }: StepDeclaration,
   { circuit }: Pick<Scope, "circuit">,

@@ -1,6 +1,6 @@
 /**
- * @module What a handler watches (C7): the revisions of the steps that notify it on the same host,
- * and whether any of them is there.
+ * @module Builds a handler's `triggers` from the revisions of the notifying steps on the same host (C7), and its `when`
+ * condition from whether any of those steps applies there.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { buildCallChanges } from "../calls/changes.ts";
@@ -10,10 +10,11 @@ import { buildAt } from "./build.ts";
 import { buildStepTriggers, type TriggerExpressions } from "./step-instances.ts";
 
 /**
- * `conn3x_file.web__config[each.key].revision`; for a step with keys of its own a map of its instances' revisions by
- * instance key; for a module a list of those of its steps.
+ * Builds one element of a handler's `triggers`, such as
+ * `conn3x_file.web__config[each.key].revision`. For a step with `for_each` it is a map of revisions by instance key,
+ * and for a module it is a list of the revisions of its steps.
  *
- * @returns undefined when the step has no usable kind
+ * @returns undefined if the step has no valid kind
  */
 export function buildTriggerEntry(
   circuit: CircuitDeclaration,
@@ -24,11 +25,13 @@ export function buildTriggerEntry(
 }
 
 /**
- * Whether any of the steps is, or has been, in effect on the host `each.key`: otherwise nothing notifies the handler
- * there. One whose `when` has turned false counts, since what it had made was removed by then. Not so when
- * that of its whole module has: as when the module is taken out, what the handler acts on may be gone with the rest.
+ * Builds a handler's `when` condition, which is true if any notifying step is or was in effect on the host `each.key`.
  *
- * @returns undefined when that is certain: one of them is on every host, without a `when`
+ * A step whose `when` has become false still counts, because removing its object is a change. However, the condition is
+ * false once the `when` of the enclosing module is false. In that case, as when the module is deleted, the object that
+ * the handler acts on may have been removed too.
+ *
+ * @returns undefined if the condition is always true because a notifying step runs unconditionally on every host
  */
 export function buildHandlerCondition(
   circuit: CircuitDeclaration,
@@ -53,7 +56,7 @@ function buildAppliesCondition(
   return step.when === undefined ? (triggers?.present ?? triggers?.applied) : triggers?.applied;
 }
 
-/** Whether it is in effect on every host of its circuit. */
+/** Checks whether a step has exactly one unconditional instance on every host of its circuit. */
 const runsOnEveryHost = (step: StepOrCall): boolean =>
   !("call" in step) && step.when === undefined && step.forEach === undefined && !step.runOnce;
 

@@ -16,12 +16,12 @@ beforeEach(async () => {
 
 afterEach(() => rm(root, { recursive: true, force: true }));
 
-it("removes what is left of a circuit file that is gone", async () => {
+it("removes the generated file of a deleted circuit file", async () => {
   await removeOrphanedOutputs(root, new Set([""]), false);
   expect(await readdir(join(root, "old"))).toEqual([]);
 });
 
-it("leaves it while something of the circuit file's name is there, and waits for no pipe", async () => {
+it("keeps the generated file if its source path is a named pipe, without blocking on the pipe", async () => {
   execFileSync("mkfifo", [join(root, "old/web.circuit.hcl")]);
   expect(await removeOrphanedOutputs(root, new Set([""]), false)).toEqual([]);
   expect(await readdir(join(root, "old"))).toEqual(["web.circuit.hcl", "web.circuit.tf"]);

@@ -1,6 +1,6 @@
 /**
- * @module Outputs in directories that no module call refers to any more. They are removed when their circuit files are
- * gone. A directory with circuit files is left alone.
+ * @module Removes orphaned generated files from directories that are no longer called as modules. A directory that
+ * still contains circuit files is left unchanged.
  */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -11,18 +11,22 @@ import { type FileAction, mayBeOutput, type OutputPlan, planOutputs } from "./ou
 import { applyOutputPlan } from "./write-outputs.ts";
 
 export interface OrphanedOutputs extends OutputPlan {
-  /** Path from the root. */
+  /** The path of the directory, relative to the root module. */
   readonly directory: string;
 }
 
-/** Directories that are not searched: those of package managers, version control and engines. */
+/**
+ * Checks whether a directory is excluded from the search because it belongs to a package manager, version control or an
+ * engine.
+ */
 const isExcludedDirectory = (name: string): boolean => name.startsWith(".") || name === "node_modules";
 
 /**
- * Removes the outputs, or returns what it would remove.
+ * Removes the generated files whose circuit files no longer exist, and returns the changes for each directory.
  *
- * @param root the directory to search; links to directories are not followed
- * @param compiled paths from the root of the directories that are compiled
+ * @param root the directory to search recursively. Symbolic links to directories are not followed.
+ * @param compiled the directories that are still compiled and are therefore skipped, relative to the root
+ * @param check whether to return the planned changes without removing anything
  */
 export async function removeOrphanedOutputs(
   root: string,
@@ -56,14 +60,15 @@ async function planOrphanRemoval(directory: string, names: readonly string[]): P
   if (texts.size === 0 || names.some((name) => getSourceType(name) === "circuit")) return emptyPlan;
   const sources = [...texts.values()].map((text) => readHeader(text)!.source);
   const present = await Promise.all(sources.map((source) => pathExists(join(directory, source))));
-  // With -out outputs are elsewhere than what they are made from, which their headers lead to.
+  // With -out, the generated files are in a different directory from their sources, and the headers contain the source
+  // paths.
   if (present.includes(true) || sources.every((source) => source === overrideSources.plain)) return emptyPlan;
   return planOutputs(new Map(), texts);
 }
 
 const emptyPlan: OutputPlan = { actions: [] as readonly FileAction[], diagnostics: [] };
 
-/** Reads regular files only: a pipe could block for ever. */
+/** Checks whether a path exists. It does not open the file, because opening a named pipe could block forever. */
 const pathExists = (path: string): Promise<boolean> =>
   stat(path).then(
     () => true,

@@ -10,7 +10,7 @@ const generated = (content: string, source = "main.circuit.hcl") => withHeader(s
 const files = (entries: Readonly<Record<string, string>>) => new Map(Object.entries(entries));
 
 describe("planning outputs", () => {
-  it("writes what is not there", () => {
+  it("writes a file that does not exist yet", () => {
     const text = generated("a\n");
     expect(planOutputs(files({ "main.circuit.tf": text }), files({}))).toEqual({
       actions: [{ action: "write", name: "main.circuit.tf", text }],
@@ -18,13 +18,13 @@ describe("planning outputs", () => {
     });
   });
 
-  it("does nothing when all is as it should be", () => {
+  it("plans no changes when all files are up to date", () => {
     const text = generated("a\n");
     const same = files({ "main.circuit.tf": text });
     expect(planOutputs(same, same)).toEqual({ actions: [], diagnostics: [] });
   });
 
-  it("overwrites an older output", () => {
+  it("overwrites an outdated generated file", () => {
     const { actions, diagnostics } = planOutputs(
       files({ "main.circuit.tf": generated("b\n") }),
       files({ "main.circuit.tf": generated("a\n") }),
@@ -33,7 +33,7 @@ describe("planning outputs", () => {
     expect(diagnostics).toEqual([]);
   });
 
-  it("refuses to overwrite an output that was changed by hand", () => {
+  it("refuses to overwrite a generated file that was edited manually", () => {
     const { actions, diagnostics } = planOutputs(
       files({ "main.circuit.tf": generated("b\n") }),
       files({ "main.circuit.tf": `${generated("a\n")}# mine\n` }),
@@ -45,7 +45,7 @@ describe("planning outputs", () => {
     expect(diagnostics[0]!.detail).toContain("main.circuit.hcl");
   });
 
-  it("refuses to overwrite a file that is not ours", () => {
+  it("refuses to overwrite a file that Conn3x did not generate", () => {
     const { actions, diagnostics } = planOutputs(
       files({ "main.circuit.tf": generated("b\n") }),
       files({ "main.circuit.tf": "locals {}\n" }),
@@ -56,7 +56,7 @@ describe("planning outputs", () => {
     ]);
   });
 
-  it("removes the outputs of circuit files that are gone, in both formats, and nobody else's", () => {
+  it("removes only the generated HCL and JSON files of deleted circuit files", () => {
     const { actions, diagnostics } = planOutputs(
       files({}),
       files({
@@ -75,7 +75,7 @@ describe("planning outputs", () => {
     expect(diagnostics).toEqual([]);
   });
 
-  it("keeps a stale output that was changed by hand", () => {
+  it("keeps a stale generated file that was edited manually", () => {
     const { actions, diagnostics } = planOutputs(
       files({}),
       files({ "a.circuit.tf": `${generated("a\n", "a.circuit.hcl")}# mine\n` }),
@@ -94,7 +94,7 @@ describe("writing outputs", () => {
   });
   afterEach(() => rm(directory, { recursive: true }));
 
-  it("writes, removes, and has nothing to do the second time", async () => {
+  it("writes and removes files, and plans no changes on the second run", async () => {
     await writeFile(join(directory, "old.circuit.tf"), generated("a\n", "old.circuit.hcl"));
     await writeFile(join(directory, "own.tf"), "locals {}\n");
     const outputs = files({ "main.circuit.tf": generated("b\n") });
@@ -108,7 +108,7 @@ describe("writing outputs", () => {
     expect(await checkOutputs(directory, outputs)).toEqual({ actions: [], diagnostics: [] });
   });
 
-  it("touches nothing when one file is in the way", async () => {
+  it("changes nothing if one output conflicts with an existing file", async () => {
     await writeFile(join(directory, "b.circuit.tf"), "locals {}\n");
     const { actions, diagnostics } = await writeOutputs(
       directory,
@@ -119,7 +119,7 @@ describe("writing outputs", () => {
     expect(await readdir(directory)).toEqual(["b.circuit.tf"]);
   });
 
-  it("creates a directory that is not there; a check says that it is missing", async () => {
+  it("creates a missing directory when writing, but reports it when checking", async () => {
     const missing = join(directory, "missing");
     const { diagnostics } = await checkOutputs(missing, files({}));
     expect(diagnostics).toMatchObject([{ severity: "error", summary: `Failed to read ${missing}` }]);
@@ -128,7 +128,7 @@ describe("writing outputs", () => {
   });
 });
 
-describe("outputs that are no plain files", () => {
+describe("output paths that are not ordinary writable files", () => {
   let directory: string;
   const path = (name: string) => join(directory, name);
   const outputs = files({ "main.circuit.tf": generated("new\n") });
@@ -139,7 +139,7 @@ describe("outputs that are no plain files", () => {
 
   afterEach(() => rm(directory, { recursive: true }));
 
-  it("are written through a link, which stays", async () => {
+  it("writes through a symbolic link and keeps the link", async () => {
     await mkdir(path("real"));
     await writeFile(path("real/x"), generated("old\n"));
     await symlink("real/x", path("main.circuit.tf"));
@@ -148,7 +148,7 @@ describe("outputs that are no plain files", () => {
     expect(await readFile(path("real/x"), "utf8")).toBe(outputs.get("main.circuit.tf"));
   });
 
-  it("are written where the old one is read-only, and stay so", async () => {
+  it("replaces a read-only file and keeps its mode", async () => {
     await writeFile(path("main.circuit.tf"), generated("old\n"), { mode: 0o444 });
     expect((await writeOutputs(directory, outputs)).diagnostics).toEqual([]);
     expect((await stat(path("main.circuit.tf"))).mode & 0o777).toBe(0o444);
@@ -156,11 +156,15 @@ describe("outputs that are no plain files", () => {
   });
 
   it.each([
-    ["a link to nothing", () => symlink("nowhere", path("main.circuit.tf")), "No such file"],
-    ["a link to itself", () => symlink("main.circuit.tf", path("main.circuit.tf")), "symbolic links"],
+    ["a dangling symbolic link", () => symlink("nowhere", path("main.circuit.tf")), "No such file"],
+    [
+      "a symbolic link to itself",
+      () => symlink("main.circuit.tf", path("main.circuit.tf")),
+      "symbolic links",
+    ],
     ["a directory", () => mkdir(path("main.circuit.tf")), "a directory"],
     ["a device", () => symlink("/dev/zero", path("main.circuit.tf")), "not a regular file"],
-  ])("are an error: %s", async (_, make, why) => {
+  ])("reports an error if the path is %s", async (_, make, why) => {
     await make();
     const { actions, diagnostics } = await writeOutputs(directory, outputs);
     expect(actions).toEqual([]);
@@ -170,7 +174,7 @@ describe("outputs that are no plain files", () => {
     expect(diagnostics[0]!.detail).toContain(why);
   });
 
-  it.skipIf(process.getuid?.() === 0)("are an error where they may not be read", async () => {
+  it.skipIf(process.getuid?.() === 0)("reports an error if the file is not readable", async () => {
     await writeFile(path("main.circuit.tf"), generated("old\n"), { mode: 0 });
     expect((await checkOutputs(directory, outputs)).diagnostics[0]?.detail).toMatch(/^Permission denied\. /);
   });

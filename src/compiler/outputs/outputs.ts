@@ -1,6 +1,4 @@
-/**
- * @module The changes that bring the outputs in a directory up to date and remove stale ones.
- */
+/** @module Plans the changes that update the generated files in a directory and remove stale ones. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { overrideFileName, readHeader } from "./header.ts";
 
@@ -9,19 +7,21 @@ export type FileAction =
   | { readonly action: "remove"; readonly name: string };
 
 export interface OutputPlan {
-  /** Empty when nothing has to change. */
+  /** The files to write or remove. Empty if the directory is up to date. */
   readonly actions: readonly FileAction[];
-  /** Files of others at the paths of outputs. With any of them nothing is changed. */
+  /** The errors, such as conflicts with hand-written or edited files. A plan that has errors is not applied. */
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** Whether a file of this name may be an output of the compiler. */
+/** Checks whether a file name is one that the compiler could generate. */
 export const mayBeOutput = (name: string): boolean =>
   name === overrideFileName || /\.circuit\.tf(\.json)?$/.test(name) || name === `${overrideFileName}.json`;
 
 /**
- * @param outputs texts by file name
- * @param existing texts of the files in the directory, at least of those that {@link mayBeOutput}
+ * Compares the generated files with the contents of a directory, and returns the files to write and remove.
+ *
+ * @param outputs the desired contents, keyed by file name
+ * @param existing the current contents, keyed by file name. It must include every file that passes {@link mayBeOutput}.
  */
 export function planOutputs(
   outputs: ReadonlyMap<string, string>,

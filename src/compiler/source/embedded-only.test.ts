@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { compileText, inCircuit, validStep } from "../testing/marked-source.ts";
 import { findEmbeddedOnlyFeatures, findSettingsIgnoredByExternalEngines } from "./embedded-only.ts";
 
-test("what plain OpenTofu does not know of is named, circuit by circuit and step by step", () => {
+test("warns about each circuit and step with settings that plain OpenTofu ignores", () => {
   const configuration = compileText(
     inCircuit(`  order = "host"
   rollout {
@@ -16,20 +16,20 @@ test("what plain OpenTofu does not know of is named, circuit by circuit and step
     expect.stringContaining('Circuit "web" sets rollout and order,'),
     ofStep,
   ]);
-  // Batch after batch is what conn3x does with other engines, too.
+  // Conn3x also performs rollouts when it drives an external engine, so rollout is not listed here.
   expect(findSettingsIgnoredByExternalEngines(configuration).map(({ detail }) => detail)).toEqual([
     expect.stringContaining('Circuit "web" sets order,'),
     ofStep,
   ]);
 });
 
-test("what OpenTofu does by itself is not", () => {
+test("does not warn about a setting that matches OpenTofu's own behaviour", () => {
   const configuration = compileText(inCircuit(`  on_failure = "stop"\n  ${validStep("a")}`));
   expect(configuration.diagnostics).toEqual([]);
   expect(findEmbeddedOnlyFeatures(configuration)).toEqual([]);
 });
 
-test("instances in removed blocks", () => {
+test("warns about instance keys in removed blocks", () => {
   const removed = (from: string) => `removed {\n  from = ${from}\n}\n`;
   const froms = [
     "conn3x_file.a",

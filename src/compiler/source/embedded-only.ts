@@ -1,12 +1,15 @@
 /**
- * @module Settings that only the embedded engine acts on. OpenTofu and Terraform choose their own order for the
- * compiled resources, and nothing in those can change it.
+ * @module Warns about settings that only the embedded engine supports. OpenTofu and Terraform schedule the compiled
+ * resources themselves, and no resource setting can change that.
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatAddress, moduleText } from "../../values/address.ts";
 import type { AnalyzerBlock, Circuit, Configuration, Removed, Resource } from "../model.ts";
 
-/** A warning for each circuit and each step with settings that have no effect after compiling. */
+/**
+ * Returns warnings for the settings and blocks that do not work when plain OpenTofu or Terraform runs the compiled
+ * files.
+ */
 export const findEmbeddedOnlyFeatures = ({
   circuits,
   resources,
@@ -20,7 +23,10 @@ export const findEmbeddedOnlyFeatures = ({
   ...analyzers.map(analyzerWarning),
 ];
 
-/** The same for what has no effect with `conn3x -engine` either, which rolls out and forgets gone hosts by itself. */
+/**
+ * Returns warnings for the settings that have no effect with `conn3x -engine`. In that mode, Conn3x still handles
+ * rollouts and removed or unreachable hosts itself.
+ */
 export const findSettingsIgnoredByExternalEngines = ({
   circuits,
   resources,
@@ -46,11 +52,13 @@ function checkCircuit({
     ...(onHostGone === "forget" ? ["on_host_gone"] : []),
     ...(skipsUnreachable ? ["on_unreachable"] : []),
   ];
-  // Other engines always stop, so on_failure = "stop" has no effect there.
+  // External engines always stop after a failure, so on_failure = "stop" needs no warning.
   return warnAboutIgnoredSettings(`Circuit "${name}"`, settings, range);
 }
 
-/** OpenTofu can move a step's own keys only if they are literals. */
+/**
+ * Warns about host renames that OpenTofu cannot apply because the `for_each` keys of a step or module are not literals.
+ */
 const checkHostMoves = ({ moved }: Circuit): readonly Diagnostic[] =>
   moved.flatMap(({ from, hosts, range }) => {
     if (hosts === undefined) return [];

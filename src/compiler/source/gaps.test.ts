@@ -1,6 +1,4 @@
-/**
- * A step or a handler that was not understood is missed by nobody; every other name that nothing has is an error.
- */
+/** Tests that references to a step or handler with errors are not reported, while other unknown names still are. */
 import { expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { compileFiles } from "../testing/compile-files.ts";
@@ -13,7 +11,9 @@ ${file}    when   = step.lost.changed || step.nope.changed
   }
 `;
 
-/** What is said of names in a circuit with the blocks, and of a circuit's resources. */
+/**
+ * Compiles a circuit with the given blocks, and returns the error summaries that mention the names "lost" or "nope".
+ */
 function listUnknownNameErrors(blocks: string): readonly string[] {
   const text = `circuit "web" {\n  hosts = { a = "10.0.0.1" }\n${blocks}${users}}\noutput "o" {\n  value = [conn3x_file.web__lost, conn3x_file.web__nope]\n}\n`;
   const { diagnostics } = compileFiles([new SourceFile("main.circuit.hcl", text)], {
@@ -26,29 +26,29 @@ function listUnknownNameErrors(blocks: string): readonly string[] {
 const nope = ['Unknown step "nope"', 'Unknown handler "nope"', 'Undeclared conn3x_file "web__nope"'];
 
 it.each<[what: string, blocks: string, ...wanted: string[]]>([
-  ["a misspelt type of block, which may be either", `  stpe "lost" {\n${file}  }\n`, ...nope],
+  ["assumes that a misspelt block type may be a step or a handler", `  stpe "lost" {\n${file}  }\n`, ...nope],
   [
-    "a step with two names",
+    "does not report references to a step with two labels",
     `  step "lost" "file" {\n${file}  }\n`,
     'Unknown step "nope"',
     'Unknown handler "lost"',
     ...nope.slice(1),
   ],
   [
-    "a handler with two names",
+    "does not report references to a handler with two labels",
     `  handler "lost" "reload" {\n${file}  }\n`,
     'Unknown step "lost"',
     'Unknown step "nope"',
     ...nope.slice(1),
   ],
   [
-    "a step without a name, which may have any",
+    "assumes that a step without a label may have any name",
     `  step {\n${file}  }\n`,
     'Unknown handler "lost"',
     'Unknown handler "nope"',
   ],
   [
-    "a name twice",
+    "still reports unknown names when a step is declared twice",
     `  step "twice" {\n${file}  }\n  step "twice" {\n${file}  }\n`,
     'Unknown step "lost"',
     'Unknown step "nope"',
@@ -61,7 +61,7 @@ it.each<[what: string, blocks: string, ...wanted: string[]]>([
   expect([...listUnknownNameErrors(blocks)].sort()).toEqual([...wanted].sort());
 });
 
-it("a handler of which a misspelt step may tell is not said to be told by nobody", () => {
+it("does not report a handler as unused if a misspelt step block may notify it", () => {
   const text = `circuit "web" {\n  hosts = { a = "10.0.0.1" }\n  stpe "s" {\n${file}    notify = [handler.h]\n  }\n  handler "h" {\n    command {\n      run = "true"\n    }\n  }\n}\n`;
   const { diagnostics } = compileFiles([new SourceFile("main.circuit.hcl", text)], {
     directory: ".",

@@ -1,16 +1,16 @@
 /**
- * @module Ranges that were not understood after syntax errors. Further errors about them would only follow from
- * the first.
+ * @module Tracks gaps, which are source ranges that the parser skipped after a syntax error. Follow-up errors about
+ * them are suppressed.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block, Body } from "../../lang/hcl/tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 
-/** Blocks whose items are independent of each other: a gap among them does not affect the others. */
+/** The block types whose items are independent, so that a gap in the body does not affect the other items. */
 const containers: readonly string[] = ["circuit", "locals"];
 
-/** The ranges in a file about which nothing more is reported. */
+/** Returns the ranges in a file in which follow-up errors must be suppressed. */
 export function findGaps(body: Body): readonly SourceRange[] {
   const found: SourceRange[] = [...(body.gaps ?? [])];
   const visit = (inner: Body, headers: readonly SourceRange[]): void => {
@@ -19,7 +19,10 @@ export function findGaps(body: Body): readonly SourceRange[] {
       else if (isInvalidExpression(item.expression)) found.push(item, item.expression);
     }
   };
-  /** @param headers of the surrounding blocks, which may lack something because of a gap in this one */
+  /**
+   * Records the gaps in a block. The headers of the enclosing blocks are included, because a gap may hide a required
+   * item.
+   */
   const visitBlock = (block: Block, headers: readonly SourceRange[]): void => {
     const isContainer = containers.includes(block.type);
     if (block.body.gaps !== undefined) {
@@ -32,7 +35,7 @@ export function findGaps(body: Body): readonly SourceRange[] {
   return found;
 }
 
-/** Whether a circuit may have steps, modules or handlers that were not understood. */
+/** Checks whether a circuit may contain steps, modules or handlers that were skipped because of errors. */
 export function mayHaveSkippedMembers({ block, steps, calls, handlers }: CircuitDeclaration): boolean {
   const modules = block.body.items.filter((item) => item.kind === "block" && item.type === "module");
   return (
@@ -42,7 +45,7 @@ export function mayHaveSkippedMembers({ block, steps, calls, handlers }: Circuit
   );
 }
 
-/** Whether a circuit may have a step or handler of this name that was not understood. */
+/** Checks whether a step or handler with the given name may have been skipped because of an error. */
 export function mayHaveSkippedMember(
   circuit: CircuitDeclaration,
   role: "step" | "handler",
@@ -54,14 +57,14 @@ export function mayHaveSkippedMember(
 
 export interface SkippedNames {
   readonly labels: ReadonlySet<string>;
-  /** Whether there may be any others. */
+  /** Whether a skipped member could have any name, in addition to those in `labels`. */
   readonly isOpen: boolean;
 }
 
 /**
- * Possible names of the steps and handlers of a circuit that were not understood.
+ * Returns the possible names of a circuit's steps and handlers that were skipped because of errors.
  *
- * @param role of the one kind only
+ * @param role restricts the result to steps or to handlers
  */
 export function findSkippedNames(
   { block, steps, handlers }: CircuitDeclaration,
@@ -84,13 +87,16 @@ export function findSkippedNames(
   };
 }
 
-/** Steps, handlers, and blocks of unknown types, which may be meant as either. */
+/**
+ * Returns the `step` and `handler` blocks of a circuit, and any blocks of unknown types, which may be misspellings of
+ * either.
+ */
 const findPossibleMembers = ({ body }: Block): readonly Block[] =>
   body.items.filter((item): item is Block => item.kind === "block" && !otherBlocks.includes(item.type));
 
-/** Block types of a circuit other than steps and handlers. */
+/** The types of the blocks in a circuit that are neither steps nor handlers. */
 const otherBlocks: readonly string[] = ["ssh", "rollout", "moved", "hosts", "module"];
 
-/** Whether the block, or any block in it, has a gap. */
+/** Checks whether a block or any of its nested blocks contains a gap. */
 export const hasGap = ({ body }: Block): boolean =>
   body.gaps !== undefined || body.items.some((item) => item.kind === "block" && hasGap(item));

@@ -29,7 +29,7 @@ describe("loading a directory", () => {
     return loadConfiguration(directory, { kinds: testKinds });
   };
 
-  it("takes circuit files and OpenTofu files together, by name", async () => {
+  it("loads circuit files and OpenTofu files together, sorted by name", async () => {
     const configuration = await load({
       "b.circuit.hcl": circuit("web"),
       "a.tf": 'variable "x" {\n}\n',
@@ -46,7 +46,7 @@ describe("loading a directory", () => {
     expect([...configuration.locals.keys()]).toEqual(["conn3x_web_hosts", "y"]);
   });
 
-  it("reads JSON as it reads HCL", async () => {
+  it("loads files in JSON syntax", async () => {
     const configuration = await load({
       "main.circuit.hcl.json": JSON.stringify({
         circuit: {
@@ -61,7 +61,7 @@ describe("loading a directory", () => {
     expect([...configuration.variables.keys()]).toEqual(["x"]);
   });
 
-  it("skips the compiler's own outputs", async () => {
+  it("skips generated files", async () => {
     const configuration = await load({
       "main.circuit.hcl": circuit("web"),
       "main.circuit.tf": withHeader("main.circuit.hcl", 'resource "conn3x_file" "web__s" {\n}\n'),
@@ -71,7 +71,7 @@ describe("loading a directory", () => {
     expect(configuration.files).toHaveLength(1);
   });
 
-  it("warns of an output that was changed by hand", async () => {
+  it("warns about a generated file that was edited manually", async () => {
     const configuration = await load({
       "main.circuit.hcl": circuit("web"),
       "main.circuit.tf": `${withHeader("main.circuit.hcl", "locals {\n}\n")}# mine\n`,
@@ -82,7 +82,7 @@ describe("loading a directory", () => {
     ]);
   });
 
-  it("gives the same again when its outputs are there", async () => {
+  it("produces the same output when the generated files already exist", async () => {
     for (const emit of [emitHcl, emitJson]) {
       const first = emit(await load({ "main.circuit.hcl": circuit("web") }));
       const { actions } = await writeOutputs(directory, first);
@@ -93,10 +93,10 @@ describe("loading a directory", () => {
     }
   });
 
-  it("counts the byte order mark among a file's bytes", async () => {
+  it("includes the byte order mark in byte offsets", async () => {
     const { diagnostics } = await load({ "main.tf": '\ufeffoutput "x" {\n  value = var.nope\n}\n' });
     const { file, start } = diagnostics[0]!.range!;
-    // As a real engine gave it.
+    // The expected position was recorded from a real engine.
     expect(file.position(start)).toEqual({ line: 2, column: 11, byte: 26 });
   });
 
@@ -107,33 +107,33 @@ describe("loading a directory", () => {
   });
 
   it.each([
-    ["nothing to read", {}, "No configuration files"],
-    ["broken JSON", { "a.tf.json": "{" }, "Invalid JSON"],
+    ["an empty directory", {}, "No configuration files"],
+    ["invalid JSON", { "a.tf.json": "{" }, "Invalid JSON"],
     [
       "override files",
       { "a_override.tf": "locals {\n}\n" },
       "Override files are not supported by this version",
     ],
-  ])("says what is wrong: %s", async (_, files, summary) => {
+  ])("reports an error for %s", async (_, files, summary) => {
     const { diagnostics } = await load(files as Record<string, string>);
     expect(diagnostics).toMatchObject([{ severity: "error", summary }]);
   });
 
-  it("refuses text that is not UTF-8", async () => {
+  it("rejects a file that is not valid UTF-8", async () => {
     const { diagnostics } = await load({ "a.tf": new Uint8Array([0x23, 0xff, 0xfe]) });
     expect(diagnostics).toMatchObject([
       { severity: "error", detail: "The file is not valid UTF-8. Save it with the UTF-8 encoding." },
     ]);
   });
 
-  it("says so when the directory is not there", async () => {
+  it("reports a directory that does not exist", async () => {
     const { diagnostics } = await loadConfiguration(join(directory, "missing"), { kinds: testKinds });
     expect(diagnostics).toMatchObject([
       { severity: "error", summary: `Failed to read ${join(directory, "missing")}` },
     ]);
   });
 
-  it("refuses a circuit in a file that OpenTofu reads", async () => {
+  it("rejects a circuit in a file that OpenTofu reads directly", async () => {
     const { diagnostics } = await load({ "main.tf": circuit("web") });
     expect(diagnostics.map(({ summary }) => summary)).toEqual([
       "A circuit is not allowed in an OpenTofu file",
@@ -146,7 +146,7 @@ describe("loading a directory", () => {
     const summaries = (configuration: Configuration) =>
       configuration.diagnostics.map(({ summary }) => summary);
 
-    it("compiles the circuits of a local module, with outputs for its own directory", async () => {
+    it("compiles the circuits of a local module into files in the module's directory", async () => {
       const configuration = await load({
         "main.circuit.hcl": `${circuit("base")}${call("web", "./modules/web", '  name = "x"\n')}`,
         "modules/web/web.circuit.hcl": `variable "name" {\n}\n${circuit("web")}${call("inner", "../inner")}`,
@@ -166,7 +166,7 @@ describe("loading a directory", () => {
       ]);
     });
 
-    it("loads a module once that is called twice", async () => {
+    it("loads a module only once when it is called twice", async () => {
       const configuration = await load({
         "main.tf": call("a", "./m") + call("b", "./m/../m"),
         "m/main.tf": "bad {\n}\n",
@@ -178,7 +178,7 @@ describe("loading a directory", () => {
       expect(configuration.diagnostics[0]!.range!.file.name).toBe(join(directory, "m", "main.tf"));
     });
 
-    it("leaves modules from elsewhere alone", async () => {
+    it("does not load or validate remote modules", async () => {
       const configuration = await load({
         "main.tf": call("a", "git::https://example.org/a.git", "  x = 1\n"),
       });
@@ -187,25 +187,29 @@ describe("loading a directory", () => {
     });
 
     it.each<[string, Readonly<Record<string, string>>, string]>([
-      ["is not there", { "main.tf": call("a", "./m") }, "Module not found"],
+      ["a missing module directory", { "main.tf": call("a", "./m") }, "Module not found"],
       [
-        "contains itself",
+        "a recursive module call",
         { "main.tf": call("a", "./m"), "m/main.tf": call("b", "../n"), "n/main.tf": call("a", "../m") },
         "Recursive module call",
       ],
-      ["has no source", { "main.tf": 'module "a" {\n}\n' }, 'Missing source for module "a"'],
       [
-        "has no such variable",
+        "a module block without a source",
+        { "main.tf": 'module "a" {\n}\n' },
+        'Missing source for module "a"',
+      ],
+      [
+        "an unknown input variable",
         { "main.tf": call("a", "./m", "  nmae = 1\n"), "m/main.tf": 'variable "name" {\n  default = 1\n}\n' },
         'Module "a" has no variable "nmae"',
       ],
       [
-        "needs a variable",
+        "a missing required variable",
         { "main.tf": call("a", "./m"), "m/main.tf": 'variable "name" {\n}\n' },
         'Missing required variable "name" for module "a"',
       ],
       [
-        "has no such output",
+        "a reference to an unknown output",
         {
           "main.tf": `${call("a", "./m")}locals {\n  x = module.a.adress\n}\n`,
           "m/main.tf": 'output "address" {\n  value = 1\n}\n',
@@ -213,15 +217,19 @@ describe("loading a directory", () => {
         'Module "a" has no output "adress"',
       ],
       [
-        "has instances",
+        "a reference without the required instance key",
         {
           "main.tf": `${call("a", "./m", "  count = 2\n")}locals {\n  x = module.a.address\n}\n`,
           "m/main.tf": 'output "address" {\n  value = 1\n}\n',
         },
         "Missing instance key for module.a",
       ],
-      ["is not declared", { "main.tf": "locals {\n  x = module.a.y\n}\n" }, 'Undeclared module "a"'],
-    ])("says that one %s", async (_, files, summary) => {
+      [
+        "a reference to an undeclared module",
+        { "main.tf": "locals {\n  x = module.a.y\n}\n" },
+        'Undeclared module "a"',
+      ],
+    ])("reports %s", async (_, files, summary) => {
       const configuration = await load(files);
       expect(summaries(configuration)).toEqual([summary]);
       expect(configuration.diagnostics[0]!.range).toBeDefined();

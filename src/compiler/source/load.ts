@@ -27,25 +27,29 @@ import { getSourceType, isOverride, selectSourceNames } from "./source-set.ts";
 
 export interface LoadOptions {
   readonly kinds: KindRegistry;
-  /** Whether a directory without any configuration is allowed. Default false. */
+  /** Whether a directory without configuration files is accepted. The default is false. */
   readonly mayBeEmpty?: boolean;
 }
 
 /**
- * Reads and compiles the configuration of a directory and of the local modules that it calls. Never throws:
- * everything that is wrong is in the diagnostics of the result.
+ * Reads and compiles a configuration directory and the local modules that it calls. It does not throw: all problems are
+ * returned in the diagnostics of the result.
  *
- * @param directory as the user named it; names of files in diagnostics start with it
+ * @param directory the directory as the user specified it. File names in diagnostics start with this path.
  */
 export const loadConfiguration = (directory: string, options: LoadOptions): Promise<Configuration> =>
   loadDirectory(directory, [], { ...options, modules: new Map() });
 
 interface Loader extends LoadOptions {
-  /** The loaded configurations by real path: a module that is called twice is loaded once. */
+  /** The configurations that are loaded or loading, keyed by real path, so that each module is loaded only once. */
   readonly modules: Map<string, Promise<Configuration>>;
 }
 
-/** @param callers real paths of the directories through whose modules it was reached */
+/**
+ * Loads one directory and, recursively, its local modules.
+ *
+ * @param callers the real paths of the calling directories, which are used to detect recursive calls
+ */
 async function loadDirectory(
   directory: string,
   callers: readonly string[],
@@ -70,7 +74,7 @@ async function loadDirectory(
     if ("problem" in loaded) diagnostics.push(loaded.problem);
     else modules.set(source, loaded.configuration);
   }
-  // What a module's sensitive variable is given is as secret where it is written.
+  // A value that is passed to a module's sensitive variable must also be hidden in source excerpts of the calling file.
   for (const file of files) for (const module of modules.values()) file.conceal(listSecretVariables(module));
   return compileSources(parsed, { directory, kinds, diagnostics, incomplete, modules, isModule });
 }
@@ -80,7 +84,12 @@ const listSecretVariables = ({ variables }: Configuration): readonly string[] =>
 
 type LoadedModule = { readonly configuration: Configuration } | { readonly problem: Diagnostic };
 
-/** @param directory where its compiled files belong: the package may be read-only, and is shared */
+/**
+ * Loads a ready-made circuit from the installed package.
+ *
+ * @param directory the directory for its compiled files. They cannot be written to the package, which is shared and may
+ *   be read-only.
+ */
 async function loadReadyMade(
   name: string,
   directory: string,
@@ -122,7 +131,7 @@ async function loadModule(
   return { configuration: await loading };
 }
 
-/** At the top of a file, and in its circuits. */
+/** Returns the `module` blocks at the top level of a file and inside its circuits. */
 const findModuleBlocks = ({ items }: Body): readonly Block[] =>
   items.flatMap((item) => {
     if (item.kind !== "block") return [];
@@ -132,11 +141,15 @@ const findModuleBlocks = ({ items }: Body): readonly Block[] =>
 interface Sources {
   readonly files: readonly SourceFile[];
   readonly diagnostics: Diagnostic[];
-  /** Whether one could not be read. */
+  /** Whether the directory or any of its files could not be read. */
   readonly incomplete: boolean;
 }
 
-/** @param mayBeEmpty true for modules: an empty one does nothing */
+/**
+ * Reads the configuration files of a directory, skipping generated files.
+ *
+ * @param mayBeEmpty whether the directory may have no configuration files, which is always the case for child modules
+ */
 async function readSources(directory: string, mayBeEmpty: boolean): Promise<Sources> {
   const diagnostics: Diagnostic[] = [];
   const files: SourceFile[] = [];

@@ -14,44 +14,55 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 
-/** The expression of `source` in a `module` block. */
+/** Returns the expression of the `source` argument in a `module` block, if it is set. */
 export function findSourceExpression(block: Block): Expression | undefined {
   const source = block.body.items.find((item) => item.kind === "attribute" && item.name === "source");
   return source?.kind === "attribute" ? source.expression : undefined;
 }
 
-/** The `source` of a `module` block, if it is a string without `${…}`. */
+/** Returns the `source` of a `module` block, or undefined if it is not a literal string. */
 export function readModuleSource(block: Block): string | undefined {
   const source = findSourceExpression(block);
   return source && literalString(source);
 }
 
-/** Whether a source needs no fetching: a directory relative to the calling module (`./`, `../`), or a ready-made circuit. */
+/**
+ * Checks whether a module source needs no download, because it is a relative path (`./`, `../`) or a ready-made
+ * circuit.
+ */
 export const isLocalSource = (source: string): boolean => /^\.\.?\//.test(toCompiledSource(source));
 
 const prefix = "conn3x//";
 
-/** `nginx` for `conn3x//nginx`; undefined for any other source. */
+/** Returns the circuit name in a source such as `conn3x//nginx`, or undefined for any other source. */
 export const readyMadeName = (source: string): string | undefined =>
   source.startsWith(prefix) ? source.slice(prefix.length) : undefined;
 
-/** The source as OpenTofu and Terraform get it: for a ready-made circuit, the directory of its compiled files. */
+/**
+ * Returns the source to emit for OpenTofu and Terraform. For a ready-made circuit, this is the directory of its
+ * compiled files.
+ */
 export function toCompiledSource(source: string): string {
   const name = readyMadeName(source);
   return name === undefined ? source : `./conn3x_circuits/${name}`;
 }
 
-/** Where one is installed, seen from this file or from a bundle in `dist`. */
+/**
+ * Returns the directory in which a ready-made circuit is installed. It works both from the source tree and from a
+ * bundle in `dist`.
+ */
 export const readyMadeDirectory = (name: string): string =>
   join(__dirname, __filename.endsWith(".ts") ? "../../.." : "..", "circuits", name);
 
-/** Sorted; empty if the program was copied out of its package. */
+/**
+ * Returns the sorted names of the ready-made circuits. The list is empty if the program was copied out of its package.
+ */
 export async function readyMadeNames(): Promise<readonly string[]> {
   const entries = await readdir(readyMadeDirectory("."), { withFileTypes: true }).catch(() => []);
   return entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).sort();
 }
 
-/** @returns an error if the package has no circuit of this name */
+/** Returns an error if the package has no ready-made circuit with the given name. */
 export async function checkReadyMade(name: string, range?: SourceRange): Promise<Diagnostic | undefined> {
   const names = await readyMadeNames();
   if (names.includes(name)) return undefined;

@@ -1,6 +1,4 @@
-/**
- * @module Source files → syntax trees, whichever of the two syntaxes they are in.
- */
+/** @module Parses source files in HCL or JSON syntax into syntax trees. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
@@ -11,13 +9,17 @@ import { isJsonSource } from "./source-set.ts";
 
 export interface ParsedSources {
   readonly sources: readonly ParsedFile[];
-  /** Syntax errors. */
+  /** The syntax errors in all files. */
   readonly diagnostics: readonly Diagnostic[];
-  /** Files with syntax errors after which it is unclear what belongs to which block. */
+  /** The files whose block structure could not be recovered after a syntax error. */
   readonly unclear: ReadonlySet<SourceFile>;
 }
 
-/** @param files in the order in which their blocks count; outputs of ours are not among them */
+/**
+ * Parses each file as HCL or JSON, depending on its name.
+ *
+ * @param files the files in load order, excluding files that the compiler generated
+ */
 export function parseSources(files: readonly SourceFile[], kinds: KindRegistry): ParsedSources {
   const diagnostics: Diagnostic[] = [];
   const unclear = new Set<SourceFile>();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { getSourceType, isOverride, selectSourceNames } from "./source-set.ts";
 
-describe("files of a configuration", () => {
+describe("configuration file names", () => {
   it.each([
     ["main.circuit.hcl", "circuit"],
     ["deep/er/main.circuit.hcl", "circuit"],
@@ -18,11 +18,11 @@ describe("files of a configuration", () => {
     ["#main.tf#", undefined],
     ["main.tf~", undefined],
     ["deep/.main.tf", undefined],
-  ])("%s is %s", (name, form) => {
+  ])("classifies %s as %s", (name, form) => {
     expect(getSourceType(name)).toBe(form);
   });
 
-  it("prefers .tofu to .tf, in HCL and in JSON, and sorts", () => {
+  it("sorts the names and prefers .tofu to .tf for both HCL and JSON files", () => {
     expect(
       selectSourceNames([
         "z.tf",
@@ -43,7 +43,7 @@ describe("files of a configuration", () => {
     ["a_override.tofu.json", true],
     ["overrides.tf", false],
     ["my-override.tf", false],
-  ])("%s is an override: %s", (name, expected) => {
+  ])("detects whether %s is an override file (%s)", (name, expected) => {
     expect(isOverride(name)).toBe(expected);
   });
 });

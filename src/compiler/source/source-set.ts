@@ -1,9 +1,7 @@
-/**
- * @module Which files of a directory make up its configuration.
- */
+/** @module Determines which files in a directory belong to its configuration. */
 import { basename } from "node:path";
 
-/** Files of circuits are compiled; OpenTofu reads the others. */
+/** The type of a configuration file. `circuit` files are compiled, and `tofu` files are read directly by OpenTofu. */
 export type SourceType = "circuit" | "tofu";
 
 const endings: readonly (readonly [string, SourceType])[] = [
@@ -12,7 +10,7 @@ const endings: readonly (readonly [string, SourceType])[] = [
   [".tofu", "tofu"],
 ];
 
-/** The form of a file by its name, with or without its directory; undefined for files that do not belong to a configuration. */
+/** Returns the type of a configuration file from its name or path, or undefined if it is not a configuration file. */
 export function getSourceType(name: string): SourceType | undefined {
   const base = basename(name);
   if (base.startsWith(".") || base.endsWith("~") || (base.startsWith("#") && base.endsWith("#")))
@@ -21,13 +19,14 @@ export function getSourceType(name: string): SourceType | undefined {
   return endings.find(([ending]) => plain.endsWith(ending))?.[1];
 }
 
-/** Whether a file of the configuration is written in JSON. */
+/** Checks whether a configuration file uses the JSON syntax. */
 export const isJsonSource = (name: string): boolean => name.endsWith(".json");
 
 /**
- * The names of the files of a configuration, sorted. As in OpenTofu, `a.tofu` replaces `a.tf`.
+ * Returns the sorted names of the configuration files in a directory. As in OpenTofu, `a.tofu` takes precedence over
+ * `a.tf`.
  *
- * @param names of all files of the directory
+ * @param names the names of all files in the directory
  */
 export function selectSourceNames(names: Iterable<string>): readonly string[] {
   const all = [...names].filter((name) => getSourceType(name) !== undefined);
@@ -37,5 +36,5 @@ export function selectSourceNames(names: Iterable<string>): readonly string[] {
     .sort();
 }
 
-/** Whether OpenTofu merges the file into the others instead of adding it. */
+/** Checks whether a file is an override file, which OpenTofu merges into the blocks of the other files. */
 export const isOverride = (name: string): boolean => /(^|_)override\.(tf|tofu)(\.json)?$/.test(name);

@@ -15,7 +15,7 @@ test.each([
   'import {\n to = conn3x_file.a\n id = "x"\n}',
   'check "a" {\n assert {\n condition = true\n error_message = "x"\n }\n}',
   "removed {\n from = module.a\n}",
-])("is for the embedded engine as well: %s", (text) => expect(explain(text)).toBe(undefined));
+])("accepts %s in the embedded engine", (text) => expect(explain(text)).toBe(undefined));
 
 test.each([
   ['module "a" {\n source = "hashicorp/consul/aws"\n}', "does not download modules"],
@@ -33,4 +33,6 @@ test.each([
   ],
   ['import {\n to = conn3x_file.a\n id = "x"\n provider = conn3x.b\n}', "Multiple provider configurations"],
   ['check "a" {\n data "http" "b" {\n }\n}', "another provider (http)"],
-])("is not: %s", (text, reason) => expect(explain(text)).toContain(reason));
+])("explains why the embedded engine does not support %s", (text, reason) =>
+  expect(explain(text)).toContain(reason),
+);

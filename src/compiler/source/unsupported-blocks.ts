@@ -1,12 +1,13 @@
 /**
- * @module Blocks of OpenTofu's language that the embedded engine does not support, and why. Other engines do.
+ * @module Identifies OpenTofu blocks that only external engines support, and explains why the embedded engine rejects
+ * them.
  */
 import type { Block, Expression } from "../../lang/hcl/tree.ts";
 import { describeLiteral } from "../check/literal-values.ts";
 import { findSourceExpression, isLocalSource, readModuleSource } from "./module-source.ts";
 import { checkRequiredVersion } from "./required-version.ts";
 
-/** Every block type that may stand at the top of a file. */
+/** The block types that are allowed at the top level of a file. */
 export const topLevelTypes: readonly string[] = [
   "circuit",
   "variable",
@@ -28,7 +29,7 @@ export const topLevelTypes: readonly string[] = [
 
 const isConn3xType = (label: string | undefined): boolean => label?.startsWith("conn3x_") ?? false;
 
-/** Why the embedded engine does not accept the block; undefined when it does. */
+/** Returns the reason why the embedded engine does not support a block, or undefined if the block is supported. */
 export function explainUnsupportedBlock(block: Block): string | undefined {
   switch (block.type) {
     case "resource":
@@ -104,12 +105,15 @@ function explainUnsupportedModule(block: Block): string | undefined {
     : undefined;
 }
 
-/** Whether `providers` passes on what a module has anyway: `{ conn3x = conn3x }`. */
+/** Checks whether a `providers` argument passes only default provider configurations, as in `{ conn3x = conn3x }`. */
 const hasOnlyDefaultProviders = (expression: Expression): boolean =>
   expression.kind === "object" &&
   expression.items.every(({ key, value }) => key.kind === "variable" && value.kind === "variable");
 
-/** A `terraform` block may hold what needs no engine, and a backend: the engine knows which of them it has. */
+/**
+ * Explains why a `terraform` block is unsupported, if it is. Any backend is accepted here, because the engine validates
+ * its type.
+ */
 function explainUnsupportedSettings(block: Block): string | undefined {
   for (const item of block.body.items) {
     const name = item.kind === "block" ? item.type : item.name;
@@ -120,7 +124,7 @@ function explainUnsupportedSettings(block: Block): string | undefined {
   return checkRequiredVersion(block);
 }
 
-/** Whether a block within a `terraform` block is a `backend` block with its one label. */
+/** Checks whether a block inside a `terraform` block is a `backend` block with exactly one label. */
 export const isBackend = ({ type, labels }: Block): boolean => type === "backend" && labels.length === 1;
 
 function hasItem(block: Block, kind: "attribute" | "block", name: string): boolean {

@@ -1,19 +1,20 @@
-/**
- * @module For tests of diagnostics: a table of configurations with a marked location and the expected diagnostic.
- */
+/** @module A test helper that runs a table of invalid configurations, each with an expected diagnostic and location. */
 import { describe, expect, it } from "vitest";
 import { diagnose } from "./marked-source.ts";
 
 export interface ErrorCase {
-  /** The configuration, with the location of the diagnostic in «…». */
+  /** The configuration source, with the expected location of the diagnostic enclosed in «…». */
   readonly text: string;
   readonly summary: string;
-  /** The part of the detail that makes it helpful. */
+  /** A substring that the detail of the diagnostic must contain. */
   readonly detail: string;
   readonly severity?: "warning";
 }
 
-/** Each case gives exactly this diagnostic, at this location. */
+/**
+ * Defines one test for each case, which checks that compiling produces only the expected diagnostic at the marked
+ * location.
+ */
 export function testErrors(title: string, cases: Readonly<Record<string, ErrorCase>>): void {
   describe(title, () => {
     for (const [name, { text, summary, detail, severity }] of Object.entries(cases)) {

@@ -1,6 +1,4 @@
-/**
- * @module For tests: a few kinds that do not change when the real ones do.
- */
+/** @module Defines a few minimal kinds, so that compiler tests do not depend on the real ones. */
 import { hostResource, onRemove } from "../../resources/framework/settings.ts";
 import { dynamic, string } from "../../values/schema/schema.ts";
 import type { KindDeclaration, KindRegistry } from "../declare/declaration.ts";
@@ -44,12 +42,12 @@ const service: KindDeclaration = {
   type: "conn3x_service_action",
   schema: hostResource("An action.", {
     name: string({ required: true, description: "Unit." }),
-    action: string({ required: true, description: "What to do." }),
-    triggers: dynamic({ optional: true, description: "What is watched." }),
+    action: string({ required: true, description: "The action to perform." }),
+    triggers: dynamic({ optional: true, description: "The values that trigger the action." }),
   }),
 };
 
-const commandSettings = { run: string({ required: true, description: "What to run." }) };
+const commandSettings = { run: string({ required: true, description: "The command to run." }) };
 
 const command: KindDeclaration = {
   role: "step",
@@ -57,7 +55,7 @@ const command: KindDeclaration = {
   type: "conn3x_command",
   schema: hostResource("A command.", {
     ...commandSettings,
-    stdout: string({ computed: true, description: "What it printed." }),
+    stdout: string({ computed: true, description: "The output of the command." }),
   }),
 };
 
@@ -67,7 +65,7 @@ const commandAction: KindDeclaration = {
   type: "conn3x_command_action",
   schema: hostResource("A command of a handler.", {
     ...commandSettings,
-    triggers: dynamic({ optional: true, description: "What is watched." }),
+    triggers: dynamic({ optional: true, description: "The values that trigger the action." }),
   }),
 };
 
@@ -75,7 +73,7 @@ const facts: KindDeclaration = {
   role: "step",
   name: "facts",
   type: "conn3x_facts",
-  schema: hostResource("What is found.", {
+  schema: hostResource("Host facts.", {
     os: dynamic({ computed: true, description: "Operating system." }),
   }),
 };

@@ -1,7 +1,4 @@
-/**
- * @module Configurations with the location of an expected diagnostic marked in their text: `«` where it starts, `»` where
- * it ends.
- */
+/** @module Test helpers for configuration sources in which `«` and `»` mark the location of an expected diagnostic. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import type { Configuration } from "../model.ts";
@@ -11,17 +8,17 @@ import { testKinds } from "./kinds.ts";
 export const compileText = (text: string): Configuration =>
   compileFiles([new SourceFile("main.circuit.hcl", text)], { directory: ".", kinds: testKinds });
 
-/** A circuit named `web` with one host and the given content. */
+/** Returns the source of a circuit named `web` with one host and the given content. */
 export const inCircuit = (content: string): string =>
   `circuit "web" {\n  hosts = { web1 = "10.0.0.1" }\n${content}\n}\n`;
 
-/** A valid step. */
+/** Returns the source of a valid `file` step, optionally with extra lines in its body. */
 export const validStep = (name: string, more = ""): string =>
   `step "${name}" {\n    file {\n      path = "/srv/${name}"\n    }\n${more}\n  }`;
 
 export interface MarkedSource {
   readonly text: string;
-  /** The text between the marks, and its position. */
+  /** The start and end offsets of the marked range, after the marks are removed. */
   readonly expected: { readonly start: number; readonly end: number };
 }
 
@@ -31,7 +28,7 @@ export function readMarks(marked: string): MarkedSource {
   return { text: marked.replace(/[«»]/g, ""), expected: { start, end } };
 }
 
-/** The diagnostics of a marked text, and the location where one is expected. */
+/** Compiles a marked source, and returns its diagnostics and the marked range. */
 export function diagnose(
   marked: string,
 ): Pick<MarkedSource, "expected"> & { readonly diagnostics: readonly Diagnostic[] } {
