@@ -1,20 +1,25 @@
 /**
- * @module What counts as one character: grapheme clusters, as HCL's columns and OpenTofu's functions have them.
+ * @module Splits strings into characters (grapheme clusters) in the same way as HCL's column numbers and OpenTofu's
+ * functions.
  *
- * Source: Unicode Standard Annex 29 as of Unicode 15.0, which OpenTofu's library follows. From 15.1 on, an Indic
- * consonant joins the one before it across a virama (rule GB9c); here each begins a character.
+ * Source: Unicode Standard Annex 29 for Unicode 15.0, which OpenTofu's library follows. Since Unicode 15.1, rule GB9c
+ * joins Indic consonants that are separated by a virama. This module does not apply that rule, so each consonant starts
+ * a new character.
  */
 
-/** Made when first needed: that takes 20 ms, and ASCII needs none. */
+/** The grapheme segmenter. It is created lazily, because that takes 20 ms and ASCII strings do not need it. */
 let segmenter: Intl.Segmenter | undefined;
 
-/** Before a letter that follows a mark: only GB9c joins these, but for two letters that are spacing marks themselves. */
+/**
+ * Matches the position between a combining mark and a letter, which only rule GB9c joins. The two excluded letters are
+ * spacing marks themselves.
+ */
 const conjunct = /(?<=[\p{M}\u200d])(?![\u0e33\u0eb3])(?=\p{Lo})/u;
 
-/** Most scripts have no viramas, and need no second look. */
+/** Matches the scripts that have viramas. Strings in other scripts do not need to be checked for conjuncts. */
 const mayBeConjunct = /[\u0900-\u0dff\u1000-\u1aff\u1b00-\u1cff\ua800-\uabff\u{11000}-\u{11fff}]/u;
 
-/** The characters of a text, one after the other. */
+/** Yields the characters (grapheme clusters) of a string in order. */
 export function* charactersOf(text: string): Generator<string> {
   const isPlain = !mayBeConjunct.test(text);
   for (const segment of clustersOf(text)) {
@@ -28,19 +33,21 @@ function* segments(text: string): Generator<string> {
   for (const { segment } of segmenter.segment(text)) yield segment;
 }
 
-/** Code units that are looked at together. */
+/** The number of UTF-16 code units that are passed to the segmenter at a time. */
 const window = 512;
 
 /**
- * The segmenter takes time quadratic in the length of long runs of joined emoji and flags. So it gets windows: each begins
- * where a cluster does, and its last one, which may go on, is where the next begins.
+ * Yields the grapheme clusters of a string by segmenting one window at a time.
+ *
+ * `Intl.Segmenter` takes quadratic time on long runs of joined emoji and flags. The last cluster of a window may be
+ * incomplete, so the next window starts at that cluster.
  */
 function* clustersOf(text: string): Generator<string> {
   let start = 0;
   let size = window;
   while (start < text.length) {
     let end = Math.min(start + size, text.length);
-    // Half a character would be taken for one of its own.
+    // A split surrogate pair would be counted as a separate character.
     if (end < text.length && /[\ud800-\udbff]/.test(text[end - 1]!)) end++;
     const part = text.slice(start, end);
     const last = end === text.length;
@@ -59,6 +66,7 @@ function* clustersOf(text: string): Generator<string> {
   }
 }
 
+/** Returns the number of characters (grapheme clusters) in a string. */
 export function countCharacters(text: string): number {
   let count = 0;
   for (const _ of charactersOf(text)) count++;

@@ -1,7 +1,8 @@
 /**
- * @module Finds the values to mask in excerpts of source files: settings that are secret by name or declaration, and in
- * variable files all values not known to be harmless. It scans instead of parsing, because excerpts often come from files with
- * syntax errors.
+ * @module Finds the values to mask in excerpts of source files. A setting is masked if its name or declaration marks it
+ * as secret. In variable files, every value is masked unless it is known to be harmless.
+ *
+ * The module scans tokens instead of parsing, because excerpts often come from files with syntax errors.
  */
 import { isIdentifier } from "../values/strings.ts";
 import { type Diagnostic, maskShortReason } from "./diagnostic.ts";
@@ -9,23 +10,27 @@ import { createHiddenTexts } from "./hidden-texts.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
 import { type Token, tokensOf } from "./tokens.ts";
 
-/** A part of a file, `end` exclusive. */
+/** A range of offsets in a file. `end` is exclusive. */
 interface Span {
   readonly start: number;
   readonly end: number;
 }
 
-/** Names of settings whose values are secret in any block, whatever is declared: not those of files or users. */
+/**
+ * Matches the names of settings that are treated as secret in every block. Names of key files and users do not match.
+ */
 const secretName =
   /^(?:.*_)?(?:pass(?:word|phrase|wd)?|pw|pwd|secrets?|secret_.*|tokens?|credentials?|private_key|api_?key|access_key|conn_str)$/i;
 
-/** Settings with a secret whose names do not end in one of those words. */
+/** The secret settings whose names are not matched by {@link secretName}. */
 const secretSettings = new Set(["stdin", "circuit_logins", "password_hash", "authorization"]);
 
-/** Whether a setting of this name never shows its value in an excerpt. */
+/** Checks whether the value of a setting with this name must always be masked in source excerpts. */
 export const isSecretName = (name: string): boolean => secretName.test(name) || secretSettings.has(name);
 
-/** Files whose parts were looked for, with the number of names that were secret then. */
+/**
+ * The masked spans of each scanned file. The number of secret names at the time of the scan detects outdated entries.
+ */
 const known = new WeakMap<SourceFile, { readonly names: number; readonly spans: readonly Span[] }>();
 
 function spansOf(file: SourceFile): readonly Span[] {
@@ -38,10 +43,14 @@ function spansOf(file: SourceFile): readonly Span[] {
   return spans;
 }
 
-/** What stands for a part that is not shown. */
+/** The text that replaces a masked span in an excerpt. */
 const inPlaceOf = "…";
 
-/** The text from `from` to `to` without what is not shown. @param revealed a part that may be shown all the same */
+/**
+ * Returns the source text between the offsets `from` and `to`, with secret values masked.
+ *
+ * @param revealed a span that is known not to be secret and is left unmasked
+ */
 export function shownText(file: SourceFile, from: number, to: number, revealed?: Span): string {
   let text = "";
   let at = from;
@@ -56,7 +65,7 @@ export function shownText(file: SourceFile, from: number, to: number, revealed?:
   return text + file.text.slice(at, Math.max(at, to));
 }
 
-/** The parts of a span before and after another. */
+/** Returns the parts of a span that lie before and after `other`. */
 function without({ start, end }: Span, other: Span | undefined): readonly Span[] {
   if (other === undefined || other.end <= start || end <= other.start) return [{ start, end }];
   return [
@@ -65,12 +74,14 @@ function without({ start, end }: Span, other: Span | undefined): readonly Span[]
   ].filter((part) => part.start < part.end);
 }
 
-/** Shorter texts are in many words. */
+/** The minimum length of a string that is masked in messages. Shorter strings occur in too many ordinary words. */
 const shortest = 4;
 
 /**
- * Texts on the lines of a range that no message quotes: what is written out in parts that are not shown. A word whose
- * quotes were forgotten, where the range begins, may be of any length.
+ * Returns the masked literals on the lines of a range, longest first, so that they can also be masked in messages.
+ *
+ * Short strings are omitted, except for an unquoted word at the start of the range, which is probably a secret with
+ * missing quotes.
  */
 function concealedTexts({ file, start, end, shown }: SourceRange): readonly string[] {
   if (shown === true) return [];
@@ -88,7 +99,7 @@ function concealedTexts({ file, start, end, shown }: SourceRange): readonly stri
   return [...new Set(texts)].sort((a, b) => b.length - a.length);
 }
 
-/** In a file with values: all but names of variables and what is between them. */
+/** Returns the spans to mask in a variable file, which cover everything except variable names and their separators. */
 function outsideOfNames({ text, isJson }: SourceFile, all: readonly Token[]): readonly Span[] {
   const tokens = all.filter(({ kind }) => kind !== "comment");
   const shown = new Set<Token>();
@@ -117,14 +128,14 @@ function outsideOfNames({ text, isJson }: SourceFile, all: readonly Token[]): re
   return [...spans, ...hiddenBetween(text, at, text.length)];
 }
 
-/** Whether a token of JSON follows `{` or `,`. */
+/** Checks whether a JSON token follows `{` or `,`, so that it can be an object key. */
 function isFirst(tokens: readonly Token[], index: number): boolean {
   let i = index - 1;
   while (tokens[i]?.kind === "newline") i--;
   return /^[{,]$/.test(tokens[i]?.text ?? "");
 }
 
-/** The part between two offsets, without the white space around it. */
+/** Returns the span between two offsets without its surrounding whitespace, or no span if it is blank. */
 function hiddenBetween(text: string, from: number, to: number): readonly Span[] {
   const part = text.slice(from, to);
   const start = from + (part.length - part.trimStart().length);
@@ -132,7 +143,7 @@ function hiddenBetween(text: string, from: number, to: number): readonly Span[] 
   return start < end ? [{ start, end }] : [];
 }
 
-/** A body or object that is open: what is in it becomes secret where it turns out to be declared so. */
+/** A block or object that is being scanned. Its `candidates` are masked if it is declared sensitive or ephemeral. */
 interface Open {
   readonly candidates: Span[];
   sensitive: boolean;
@@ -162,13 +173,16 @@ function secretParts(file: SourceFile, all: readonly Token[]): readonly Span[] {
   return merged(spans);
 }
 
-/** Where the value of a setting begins, or the argument of `sensitive`; undefined for what has none. */
+/**
+ * Returns the token index of a setting's value or of the argument of `sensitive()`, or undefined if token `i` starts
+ * neither.
+ */
 function valueStart(tokens: readonly Token[], i: number): number | undefined {
   const [before, { kind, text }, next] = [tokens[i - 1], tokens[i]!, tokens[i + 1]];
   if (kind !== "word" && kind !== "string") return undefined;
   if (next?.text === "=" || next?.text === ":") return before?.text === "." ? undefined : i + 2;
   if (kind === "word" && text === "sensitive" && next?.text === "(") return i + 2;
-  // The equals sign was forgotten.
+  // A secret setting is also recognized if its equals sign is missing.
   const starts = before === undefined || before.kind === "newline" || /^[{,]$/.test(before.text);
   return kind === "word" &&
     starts &&
@@ -178,7 +192,7 @@ function valueStart(tokens: readonly Token[], i: number): number | undefined {
     : undefined;
 }
 
-/** The index behind a value: its line ends, or what it is in goes on or ends. */
+/** Returns the token index after a value, which ends at a newline, a comma or the enclosing closing bracket. */
 function valueEnd(tokens: readonly Token[], from: number): number {
   let depth = 0;
   for (let i = from; i < tokens.length; i++) {
@@ -192,7 +206,7 @@ function valueEnd(tokens: readonly Token[], from: number): number {
 
 const keywords = new Set(["true", "false", "null", "for", "in", "if"]);
 
-/** What is written out in an expression: references, calls and operators may be shown. */
+/** Returns the spans of the literals in an expression. References, function calls and operators are safe to show. */
 function literalsIn(tokens: readonly Token[], from: number, to: number): readonly Span[] {
   const spans: Span[] = [];
   for (let i = from; i < to; i++) {
@@ -205,11 +219,11 @@ function literalsIn(tokens: readonly Token[], from: number, to: number): readonl
   return spans;
 }
 
-/** Whether a word is neither part of a reference nor the name of a function or of an item. */
+/** Checks whether a word stands alone, rather than being part of a reference, a function name or an object key. */
 const isAlone = (tokens: readonly Token[], i: number): boolean =>
   tokens[i - 1]?.text !== "." && !/^(?:[.([=:]|::)$/.test(tokens[i + 1]?.text ?? "");
 
-/** In order, and each once. */
+/** Sorts spans by their start and drops each span that overlaps an earlier one. */
 function merged(spans: readonly Span[]): readonly Span[] {
   const found: Span[] = [];
   for (const span of [...spans].sort((a, b) => a.start - b.start)) {
@@ -218,7 +232,10 @@ function merged(spans: readonly Span[]): readonly Span[] {
   return found;
 }
 
-/** Masks in a message the values that its source excerpt masks. Otherwise `password = hunter2` would be quoted as an unknown reference. */
+/**
+ * Masks the same values in a diagnostic's message as in its source excerpt. Otherwise, `password = hunter2` would
+ * reveal the password in an error about an unknown reference.
+ */
 export function withoutConcealed(diagnostic: Diagnostic): Diagnostic {
   const { range, summary, detail } = diagnostic;
   const texts = range === undefined ? [] : concealedTexts(range);

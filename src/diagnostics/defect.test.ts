@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { defect, traceOf } from "./defect.ts";
 import { errorDiagnostic } from "./diagnostic.ts";
 
-test("a defect is told in one line, and keeps where it happened", () => {
+test("reports an internal error with its location and stack trace, but without its message", () => {
   const error = new TypeError("x is undefined");
   const diagnostic = defect(error, "handling PlanResourceChange");
   expect(diagnostic).toMatchObject({ severity: "error", summary: "Internal error in Conn3x" });
@@ -13,7 +13,7 @@ test("a defect is told in one line, and keeps where it happened", () => {
   expect(traceOf(diagnostic)).toMatch(/^TypeError\n +at .*defect\.test\.ts/);
 });
 
-test("what is no error is told by its type, and what is no defect has no trace", () => {
+test("reports only the type of a thrown non-error value, and returns no trace for ordinary diagnostics", () => {
   expect(traceOf(defect("odd"))).toBe("string");
   expect(traceOf(errorDiagnostic("host-unreachable", "Host cannot be reached", ""))).toBeUndefined();
 });

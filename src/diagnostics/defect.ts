@@ -1,12 +1,15 @@
 /**
- * @module Reports defects: errors that no configuration should be able to cause.
+ * @module Reports internal errors, which are bugs that no configuration should be able to trigger.
  *
- * The message of an unexpected error is never shown, because it may quote a value: `JSON.parse` quotes its input, and Node.js
- * quotes arguments. Only the error's name and location are shown.
+ * The message of an unexpected error is never shown, because it may contain a sensitive value. For example,
+ * `JSON.parse` quotes its input, and Node.js quotes arguments. Only the error's name and location are shown.
  */
 import { type Diagnostic, errorDiagnostic } from "./diagnostic.ts";
 
-/** A fault of code that is not Conn3x's, such as a plug-in's. Where defects are caught, it is reported by its own diagnostic. */
+/**
+ * An error in third-party code, such as a plug-in. It is reported with its own diagnostic instead of as a bug in
+ * Conn3x.
+ */
 export class ForeignFault extends Error {
   constructor(readonly diagnostic: Diagnostic) {
     super(`${diagnostic.summary}: ${diagnostic.detail}`);
@@ -14,7 +17,9 @@ export class ForeignFault extends Error {
 }
 
 /**
- * @param error what was thrown; kept for whoever shows traces
+ * Converts an unexpected exception to an "Internal error in Conn3x" diagnostic.
+ *
+ * @param error the thrown value, which is stored as `cause` for printing the stack trace
  * @param during the activity that failed, such as `handling PlanResourceChange`
  */
 export function defect(error: unknown, during?: string): Diagnostic {
@@ -24,30 +29,36 @@ export function defect(error: unknown, during?: string): Diagnostic {
   return { ...errorDiagnostic("internal-error", "Internal error in Conn3x", detail), cause: error };
 }
 
-/** Where a defect happened, with all of the stack; undefined for other diagnostics. */
+/** Returns the stack trace of an internal error, or undefined for any other diagnostic. */
 export const traceOf = ({ cause }: Diagnostic): string | undefined =>
   cause === undefined ? undefined : unexpectedTrace(cause);
 
-/** An error whose message has no value in it: it may be shown. */
+/** An error whose message contains no configuration values and is therefore safe to show. */
 export class PlainError extends Error {}
 
-/** `TypeError at doIt (…/file.ts:1:2)` */
+/**
+ * Describes an error by its name and top stack frame, such as `TypeError at run (file.ts:1:2)`. A {@link PlainError} is
+ * described by its message.
+ */
 export function unexpectedLocation(error: unknown): string {
   if (error instanceof PlainError) return error.message;
   const [first] = framesOf(error);
   return first === undefined ? nameOf(error) : `${nameOf(error)} ${first.trim()}`;
 }
 
-/** The error without its message: its name and all of the stack. */
+/** Formats the name and full stack of an error, without its message. */
 export const unexpectedTrace = (error: unknown): string => [nameOf(error), ...framesOf(error)].join("\n");
 
-/** A name that somebody gave an error may be anything. */
+/**
+ * Returns the name of an error. A name can be any string, so one that is not a short identifier is replaced with
+ * `Error`.
+ */
 const nameOf = (error: unknown): string => {
   if (!(error instanceof Error)) return typeof error;
   return /^\w{1,60}$/.test(error.name) ? error.name : "Error";
 };
 
-/** The lines of a stack below the message, which may have several lines itself. */
+/** Returns the frames of an error's stack, skipping the message, which may span several lines. */
 function framesOf(error: unknown): readonly string[] {
   if (!(error instanceof Error)) return [];
   const { message, stack = "" } = error;

@@ -1,5 +1,6 @@
 /**
- * @module The form in which every layer reports problems: what is wrong, where, and what to do about it.
+ * @module Defines diagnostics, the errors and warnings that every layer uses to report a problem, its location and its
+ * remedy.
  */
 import type { Path } from "../values/path.ts";
 import type { FailureCause } from "./failure-cause.ts";
@@ -8,41 +9,48 @@ import type { SourceFile, SourceRange } from "./source.ts";
 
 export type Severity = "error" | "warning";
 
+/** An error or warning that is reported to the user. */
 export interface Diagnostic {
   readonly severity: Severity;
   /**
-   * Identifies the problem, in lower-case kebab case: `unknown-kernel-parameter`. Unlike the text, a code is stable, so
-   * programs match on it. docs/reference/diagnostics.md lists all codes.
+   * The identifier of the problem in lower-case kebab case, such as `unknown-kernel-parameter`. Unlike the message, the
+   * code is stable, so programs can match on it. docs/reference/diagnostics.md lists all codes.
    */
   readonly code: string;
-  /** One line without a final full stop: what happened. */
+  /** A one-line title for the problem, without a final period. */
   readonly summary: string;
-  /** Whole sentences: why, and what to do. May have several lines. Never holds a sensitive value. */
+  /**
+   * The cause and the next step, in complete sentences. It may span several lines and never contains a sensitive value.
+   */
   readonly detail: string;
   /**
-   * The detail without values of the configuration, if it has any: for callers that do not know which are sensitive.
+   * A version of the detail that quotes no configuration values, for callers that cannot determine which values are
+   * sensitive.
    */
   readonly withoutValues?: string;
   /**
-   * The failure as one phrase, for a table of failed steps: `could not restart the service web: status 1`. It repeats a part of
-   * the detail, so code that masks the detail must also call {@link maskShortReason}.
+   * A one-phrase description for the table of failed steps, such as `could not restart the service web: status 1`. It
+   * repeats part of the detail, so code that masks the detail must also call {@link maskShortReason}.
    */
   readonly shortReason?: string;
-  /** Where in the configuration. */
+  /** The location of the problem in the configuration. */
   readonly range?: SourceRange;
-  /** The attribute of the resource, for a diagnostic from a resource kind. */
+  /** The path of the affected resource attribute, if a resource kind reported the diagnostic. */
   readonly attribute?: Path;
-  /** Address of the resource instance: `conn3x_file.web__config["web1"]`. */
+  /** The address of the resource instance, such as `conn3x_file.web__config["web1"]`. */
   readonly address?: string;
-  /** The name of the step or handler in the plan: `web / nginx / reload on web1`. It is shown instead of the address. */
+  /**
+   * The name of the step or handler in the plan, such as `web / nginx / reload on web1`. It replaces the address in
+   * output.
+   */
   readonly stepName?: string;
-  /** Name of the host in its circuit. */
+  /** The name of the affected host in its circuit. */
   readonly host?: string;
-  /** The error behind a defect, for a trace. It is never part of a message. */
+  /** The exception that caused an internal error. It is used for the stack trace and never appears in a message. */
   readonly cause?: unknown;
   /**
-   * The machine-readable cause of the failure on a host that the detail describes, such as `unsafe-path`. It selects the severity
-   * and the advice inside the provider, and is not shown or stored.
+   * The machine-readable cause of a failure on a host, such as `unsafe-path`. The provider uses it to select the
+   * severity and the advice. It is neither shown nor stored.
    */
   readonly failureCause?: FailureCause;
 }
@@ -50,6 +58,7 @@ export interface Diagnostic {
 /** The code and summary of a problem whose detail is only known where it occurs. */
 export type DiagnosticTitle = Pick<Diagnostic, "code" | "summary">;
 
+/** The fields of a diagnostic that identify where the problem occurred. */
 export type DiagnosticLocation = Pick<Diagnostic, "range" | "attribute" | "address" | "stepName" | "host">;
 
 export const errorDiagnostic = (
@@ -101,10 +110,13 @@ export const withStoredCode = (
   code: stored.code ?? "saved-diagnostic",
 });
 
-/** Receives a diagnostic. It never throws. */
+/** A callback that receives diagnostics. It must not throw. */
 export type Report = (diagnostic: Diagnostic) => void;
 
-/** Diagnostics without a location first, then file by file from the top down, those of other files last; a stable order. */
+/**
+ * Sorts diagnostics stably by file and offset. Diagnostics without a location come first, and those outside `files`
+ * come last.
+ */
 export function inFileOrder(
   diagnostics: readonly Diagnostic[],
   files: readonly SourceFile[],
@@ -117,14 +129,14 @@ export function inFileOrder(
   );
 }
 
-/** More hosts than this are counted. */
+/** The maximum number of hosts that a diagnostic lists by name. Any further hosts are only counted. */
 const mostHosts = 20;
 
 /**
- * Appends to a diagnostic's detail the other hosts that have the same problem.
+ * Appends a list of the other hosts that have the same problem to a diagnostic's detail.
  *
- * @param detail the detail for one host
- * @param others the names of the other hosts, in the order of reporting; not empty
+ * @param detail the detail for the first host
+ * @param others the names of the other hosts in the order in which they were reported. It must not be empty.
  */
 export function sameOn(detail: string, others: readonly string[]): string {
   const named = others.slice(0, mostHosts).join(", ");

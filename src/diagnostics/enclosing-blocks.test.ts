@@ -2,14 +2,14 @@ import { describe, expect, it } from "vitest";
 import { enclosingBlocks } from "./enclosing-blocks.ts";
 import { SourceFile } from "./source.ts";
 
-/** The offset is that of `§`, which is not part of the text. */
+/** Returns the enclosing blocks at the marker `§`, which is removed from the source first. */
 function at(marked: string): string[] {
   const offset = marked.indexOf("§");
   return enclosingBlocks(new SourceFile("a.tf", marked.replace("§", "")), offset);
 }
 
 describe("enclosingBlocks", () => {
-  it("names the blocks around a place, outermost first", () => {
+  it("lists the blocks that enclose an offset, outermost first", () => {
     expect(at('circuit "web" {\n  step "a" {\n    file {\n      pa§th = 1\n    }\n  }\n}\n')).toEqual([
       'circuit "web"',
       'step "a"',
@@ -23,15 +23,15 @@ describe("enclosingBlocks", () => {
     expect(at('output "y" {\n}§\n')).toEqual([]);
   });
 
-  it("forgets blocks that ended", () => {
+  it("omits blocks that end before the offset", () => {
     expect(at('circuit "web" {\n  ssh { user = "x" }\n  ho§sts = {}\n}\n')).toEqual(['circuit "web"']);
   });
 
-  it("does not take an object for a block", () => {
+  it("does not mistake an object for a block", () => {
     expect(at("locals {\n  a = {\n    b = §1\n  }\n}\n")).toEqual(["locals"]);
   });
 
-  it("is not misled by braces in strings, templates, comments and heredocs", () => {
+  it("ignores braces in strings, templates, comments and heredocs", () => {
     expect(
       at(`locals {\n  a = "} \${ f("}", { x = "}" }) } }"\n  # }\n  /* } */\n  // }\n  b = §1\n}\n`),
     ).toEqual(["locals"]);
@@ -39,7 +39,7 @@ describe("enclosingBlocks", () => {
     expect(at('locals {\n  a = "$${ %%{"\n}\nvariable "x" {\n  §\n}\n')).toEqual(['variable "x"']);
   });
 
-  it("works on a file that does not parse", () => {
+  it("finds the blocks in a file with syntax errors", () => {
     expect(at('circuit "web" {\n  step "a" {\n    x = "never closed\n    §\n')).toEqual([
       'circuit "web"',
       'step "a"',

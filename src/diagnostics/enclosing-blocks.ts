@@ -1,30 +1,31 @@
 /**
- * @module The blocks around a location in a configuration file, for "in circuit "web", step "config"".
+ * @module Finds the blocks that enclose a location in a configuration file, so that a diagnostic can show context such
+ * as `in circuit "web", step "config"`.
  *
- * They are found by scanning the text, not by parsing: diagnostics about files that do not parse show them, too.
+ * The module scans the text instead of parsing it, so it also works for files with syntax errors.
  */
 import { identifierPattern } from "../values/strings.ts";
 import type { SourceFile } from "./source.ts";
 
 interface OpenBlock {
-  /** `step "config"`; undefined for the braces of an object. */
+  /** The block header, such as `step "config"`, or undefined if the braces belong to an object. */
   readonly header: string | undefined;
   readonly start: number;
 }
 
-/** From its header to its closing brace. */
+/** A block whose range extends from its header to its closing brace. */
 interface FoundBlock {
   readonly header: string;
   readonly start: number;
   readonly end: number;
 }
 
-/** What matters in code: comments, heredoc starts, quotes, braces, line ends. */
+/** Matches the tokens that affect nesting outside strings: comments, heredoc openers, quotes, braces and newlines. */
 const tokenInCode = new RegExp(
   String.raw`#[^\n]*|//[^\n]*|/\*[\s\S]*?(?:\*/|$)|<<-?(?<heredoc>${identifierPattern})\r?\n|["{}\n]`,
   "gu",
 );
-/** What matters in a quoted template: escapes are skipped; `${` and `%{` lead back into code. */
+/** Matches the tokens that affect nesting inside a quoted template. Escapes are matched so that they are skipped. */
 const tokenInQuotes = /\\.|\$\$\{|%%\{|[$%]\{|["\n]/gsu;
 const blockHeader = new RegExp(
   String.raw`^${identifierPattern}(?:\s+(?:"(?:[^"\\]|\\.)*"|${identifierPattern}))*$`,
@@ -32,15 +33,15 @@ const blockHeader = new RegExp(
 );
 
 /**
- * Headers of the blocks around `offset`, outermost first: `circuit "web"`, `step "config"`, `file`. A block reaches
- * from its header to its closing brace.
+ * Returns the headers of the blocks that enclose `offset`, outermost first, such as `circuit "web"`, `step "config"`
+ * and `file`. A block includes its header and its closing brace.
  */
 export const enclosingBlocks = (file: SourceFile, offset: number): string[] =>
   blocksOf(file)
     .filter(({ start, end }) => start <= offset && offset < end)
     .map(({ header }) => header);
 
-/** The blocks of files that were scanned: a file with many diagnostics is scanned once. */
+/** The blocks of each scanned file, so that a file with many diagnostics is scanned only once. */
 const known = new WeakMap<SourceFile, readonly FoundBlock[]>();
 
 function blocksOf(file: SourceFile): readonly FoundBlock[] {
@@ -49,7 +50,7 @@ function blocksOf(file: SourceFile): readonly FoundBlock[] {
   return found;
 }
 
-/** Blocks in the order of their starts. One that is not closed extends beyond the end of the file. */
+/** Returns all blocks, sorted by their start. An unclosed block extends beyond the end of the file. */
 function findBlocks(text: string): readonly FoundBlock[] {
   const found: FoundBlock[] = [];
   const open: (OpenBlock | "quotes")[] = [];
@@ -67,7 +68,7 @@ function findBlocks(text: string): readonly FoundBlock[] {
     if (token.groups?.heredoc !== undefined) at = endOfHeredoc(text, at, token.groups.heredoc);
     else if (token[0] === '"') quoted ? open.pop() : open.push("quotes");
     else if (quoted) {
-      // A quoted template ends with its line: one that does not is a syntax error, and must not swallow the file.
+      // An unterminated string is closed at the end of its line, so that it does not consume the rest of the file.
       if (token[0] === "\n") open.pop();
       else if (token[0] === "${" || token[0] === "%{") open.push({ header: undefined, start: token.index });
     } else if (token[0] === "{") {

@@ -1,8 +1,10 @@
 /**
- * @module The machine-readable cause of a failure on a host. It travels beside the message, so the message can be reworded freely.
+ * @module Defines the machine-readable causes of failures on a host. A cause is passed separately from the message, so
+ * messages can be reworded freely.
  *
- * A query reports the cause in a field or section of its response. A script that fails prints a *cause line* to standard error:
- * the character 0x1e, `cause=` and the name. The session removes that line from the output, so no message shows it.
+ * A query reports the cause in a field or section of its response. A failing script prints a *cause line* to standard
+ * error, which consists of the character 0x1e, `cause=` and the name. The session removes that line from the output, so
+ * it never appears in a message.
  */
 
 /** A cause of a failure on a host that changes how the failure is reported. Most failures have none. */
@@ -21,7 +23,7 @@ const failureCauses = [
   "not-started",
 ] as const;
 
-/** Returns the cause that a host script has named, or undefined if the name is empty or unknown. */
+/** Parses the name of a cause that a host script reported. Returns undefined if the name is empty or unknown. */
 export const parseFailureCause = (name: string | undefined): FailureCause | undefined =>
   failureCauses.find((cause) => cause === name);
 
@@ -45,8 +47,8 @@ interface ScriptOutput {
 }
 
 /**
- * Moves the cause lines of a script's output into the field `cause`, and keeps all other bytes. Standard output is only searched
- * after a failure, because it then may include standard error: through `2>&1`, or on a terminal.
+ * Moves the cause lines of a script's output into the field `cause`, and keeps all other bytes. Standard output is
+ * searched only after a failure, when it may include standard error because of `2>&1` or a terminal.
  */
 export function extractFailureCause(output: ScriptOutput): ScriptOutput & { readonly cause?: FailureCause } {
   const stderr = takeFromBytes(output.stderr);
@@ -63,6 +65,8 @@ function takeFromBytes(bytes: Buffer) {
   return { bytes: Buffer.from(text, "latin1"), cause };
 }
 
-/** Returns a diagnostic or refusal with the cause of the failure that it describes. Without a cause, it is returned unchanged. */
+/**
+ * Attaches a failure cause to a diagnostic or refusal. If the cause is undefined, the problem is returned unchanged.
+ */
 export const withFailureCause = <T extends object>(problem: T, failureCause: FailureCause | undefined): T =>
   failureCause === undefined ? problem : { ...problem, failureCause };

@@ -10,22 +10,37 @@ const hiding = (...texts: readonly string[]) => {
   return hidden;
 };
 
-describe("texts are left out", () => {
+describe("masking", () => {
   test.each([
-    ["one", ["hunter2"], "a hunter2, hunter2.", "a *, *."],
-    ["the longer of two that begin alike", ["hunt", "hunter2"], "hunter2 hunters", "* *ers"],
-    ["both of two that overlap", ["abcdef", "defghi"], "-abcdefghi-", "-*-"],
-    ["one in another", ["abcdefgh", "cdef"], "abcdefgh cdef abcdefg", "* * ab*g"],
-    ["side by side", ["hunter2"], "hunter2hunter2", "**"],
-    ["nothing short", ["abc"], "abc", "abc"],
-    ["what means something in patterns", [".*+?()[]", "\\d{2}"], "x.*+?()[] \\d{2} 42", "x* * 42"],
-    ["lines and characters beyond 16 bits", ["a\nb🔑c"], "x a\nb🔑c y", "x * y"],
+    ["masks every occurrence of a string", ["hunter2"], "a hunter2, hunter2.", "a *, *."],
+    [
+      "prefers the longer of two strings with the same prefix",
+      ["hunt", "hunter2"],
+      "hunter2 hunters",
+      "* *ers",
+    ],
+    ["replaces two overlapping strings with one mask", ["abcdef", "defghi"], "-abcdefghi-", "-*-"],
+    [
+      "masks a string that is contained in another string",
+      ["abcdefgh", "cdef"],
+      "abcdefgh cdef abcdefg",
+      "* * ab*g",
+    ],
+    ["masks adjacent occurrences separately", ["hunter2"], "hunter2hunter2", "**"],
+    ["ignores strings below the minimum length", ["abc"], "abc", "abc"],
+    [
+      "treats regular expression metacharacters literally",
+      [".*+?()[]", "\\d{2}"],
+      "x.*+?()[] \\d{2} 42",
+      "x* * 42",
+    ],
+    ["masks strings with newlines and surrogate pairs", ["a\nb🔑c"], "x a\nb🔑c y", "x * y"],
   ])("%s", (_, texts, text, expected) => {
     expect(hiding(...texts).hide(text)).toBe(expected);
   });
 
-  // The oracle marks every character that belongs to an occurrence, found one after another.
-  test("whatever they are, and nothing else", () => {
+  // The expected result comes from a naive search that marks every character of every occurrence.
+  test("masks exactly the occurrences of arbitrary strings", () => {
     const word = fc.string({ unit: fc.constantFrom("a", "b"), maxLength: 20 });
     fc.assert(
       fc.property(fc.array(word, { maxLength: 8 }), fc.array(word, { maxLength: 6 }), (texts, parts) => {
@@ -46,24 +61,27 @@ describe("texts are left out", () => {
   });
 });
 
-test("short ones where they are wanted", () => {
+test("masks short strings if the minimum length is lowered", () => {
   const hidden = createHiddenTexts(mask, 1);
   for (const text of ["a", "ab", "abcd"]) hidden.add(text);
   expect(hidden.hide("a abc abcd b")).toBe("* *c * b");
 });
 
-describe("at the end of a text that is cut", () => {
+describe("truncated text", () => {
   const secret = "a very long secret, of which a cut leaves the beginning";
-  test.each([1, 4, 20, secret.length - 1, secret.length])("%i characters of a text are left out", (some) => {
-    expect(hiding(secret, "other").hide(`before ${secret.slice(0, some)}`, true)).toBe("before *");
-  });
+  test.each([1, 4, 20, secret.length - 1, secret.length])(
+    "masks the first %i characters of a secret at the end",
+    (some) => {
+      expect(hiding(secret, "other").hide(`before ${secret.slice(0, some)}`, true)).toBe("before *");
+    },
+  );
 
-  test("nothing is left out where nothing begins", () => {
+  test("leaves the end unchanged if it is not the start of a secret", () => {
     expect(hiding(secret, "other").hide("before it", true)).toBe("before it");
     expect(hiding("other").hide("xx other", true)).toBe("xx *");
   });
 
-  test("wherever a text is cut, no part of a secret is shown", () => {
+  test("reveals no part of a secret at any truncation point", () => {
     const text = `xx ${secret} yy ${secret}`;
     for (let end = 0; end <= text.length; end++) {
       const shown = hiding(secret).hide(text.slice(0, end), true);
@@ -73,10 +91,13 @@ describe("at the end of a text that is cut", () => {
 });
 
 test.each([
-  ["one of 4 MiB", [`start ${"x".repeat(4 * 2 ** 20)}`]],
-  ["50,000 that begin alike", Array.from({ length: 50_000 }, (_, i) => `the same beginning ${i} the end`)],
+  ["a 4 MiB string", [`start ${"x".repeat(4 * 2 ** 20)}`]],
+  [
+    "50,000 strings with a common prefix",
+    Array.from({ length: 50_000 }, (_, i) => `the same beginning ${i} the end`),
+  ],
   ["50,000 lines", Array.from({ length: 50_000 }, (_, i) => `${i * 7919}`.padStart(9, "0"))],
-])("%s are found in good time", (_, texts) => {
+])("masks %s within the time limit", (_, texts) => {
   const seconds = measureCpuSeconds(() => {
     const hidden = hiding(...texts);
     const wanted = texts.slice(-100);

@@ -1,29 +1,38 @@
 /**
- * @module Leaves texts out of others: exactly, whatever their number and size. Each position is looked at once, and
- * texts that begin alike are distinguished by beginnings of twice the length each time, so that neither thousands of secrets
- * nor one of megabytes makes it slow. (One regular expression of all would have been too large from some 24 KiB on, and the
- * message of the error quoted it.)
+ * @module Masks every occurrence of a set of strings in a text.
+ *
+ * Each position is checked once, against an index of prefixes whose lengths double at each level. Masking therefore
+ * stays fast with thousands of secrets or with a secret of several megabytes. A single regular expression is not an
+ * option, because it fails to compile at about 24 KiB and the resulting error message quotes the secrets.
  */
 import { StringIndex } from "../values/secrets/string-index.ts";
 
+/** A growing set of strings that can be masked in any text. */
 export interface HiddenTexts {
-  /** A text that is left out from now on, unless it is too short. */
+  /** Registers a string for masking. Strings below the minimum length are ignored. */
   add(text: string): void;
   /**
-   * The text with the mask instead of everything that was added. What overlaps is left out together.
-   * @param isCut whether more follows that is not here: what may be the beginning of a text at its end is left out as well
+   * Replaces all registered strings in `text` with the mask. Overlapping occurrences share one mask.
+   *
+   * @param isTruncated whether the text was cut off. If so, a prefix of a registered string at its end is also masked.
    */
   hide(text: string, isCut?: boolean): string;
 }
 
-/** Characters. What is shorter is in many words, and each mask would reveal what it hides. */
+/**
+ * The default minimum length of a masked string. Shorter strings occur in many words, where the mask would reveal them.
+ */
 export const shortestHidden = 4;
 
-/** @param least characters of the shortest text that is looked for */
+/**
+ * Creates an empty masker that replaces strings with `mask`.
+ *
+ * @param minLength the length of the shortest string to mask, in characters
+ */
 export function createHiddenTexts(mask: string, least = shortestHidden): HiddenTexts {
   const all = new Set<string>();
   const index = new StringIndex(least);
-  /** In the order of their characters; undefined when there are new ones. */
+  /** The registered strings in code unit order. It is reset to undefined when a string is added. */
   let sorted: readonly string[] | undefined;
   let longest = 0;
 
@@ -48,7 +57,7 @@ export function createHiddenTexts(mask: string, least = shortestHidden): HiddenT
       if (all.size === 0) return text;
       const end = isCut ? partlyAtEnd(text) : text.length;
       let shown = "";
-      /** Until where the text has been shown or left out. */
+      /** The offset up to which the text has been copied or masked. */
       let done = 0;
       for (let at = 0; at < end; at++) {
         const length = index.findAt(text, at)?.reduce((most, one) => Math.max(most, one.length), 0) ?? 0;
@@ -64,7 +73,7 @@ export function createHiddenTexts(mask: string, least = shortestHidden): HiddenT
 
 const byCharacters = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** The index of the first text that is not before another. */
+/** Returns the index of the first string in `sorted` that is greater than or equal to `text`. */
 function firstFrom(sorted: readonly string[], text: string): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {

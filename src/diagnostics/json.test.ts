@@ -4,8 +4,8 @@ import { validateJson } from "./json.ts";
 import { SourceFile } from "./source.ts";
 
 describe("validateJson", () => {
-  it("has the shape of OpenTofu's", () => {
-    // Numbers as a real engine gave them for this text.
+  it("produces the same structure as OpenTofu", () => {
+    // The expected positions were captured from a real engine for this source text.
     const file = new SourceFile("main.tf", 'locals {\n}\n\nvariable "s" {\n  default = upper("x")\n}\n');
     const start = file.text.indexOf("upper");
     const place = { range: { file, start, end: start + 'upper("x")'.length } };
@@ -47,12 +47,12 @@ describe("validateJson", () => {
     });
   });
 
-  it("counts warnings and stays valid with them", () => {
+  it("counts warnings without marking the configuration as invalid", () => {
     const json = validateJson([warningDiagnostic("test-problem", "W", "")]);
     expect([json.valid, json.error_count, json.warning_count]).toEqual([true, 0, 1]);
   });
 
-  it("counts offsets in bytes and gives the whole lines of a range", () => {
+  it("counts offsets in bytes and includes the complete lines of a range", () => {
     const file = new SourceFile("a.tf", 'a = "é"\nb = [\n  1]\nc = 2\n');
     const start = file.text.indexOf("[");
     const [diagnostic] = validateJson([
@@ -68,7 +68,7 @@ describe("validateJson", () => {
     expect(diagnostic?.range?.start.byte).toBe(13);
   });
 
-  it("counts bytes of the file, as OpenTofu does, and columns of the text", () => {
+  it("includes the byte order mark in byte offsets but not in columns, as OpenTofu does", () => {
     const text = "a = 1\nb = x\n";
     const file = new SourceFile("a.tf", text, 3);
     const start = text.indexOf("x");

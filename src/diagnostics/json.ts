@@ -1,5 +1,5 @@
 /**
- * @module Diagnostics as OpenTofu's `validate -json` gives them, format version 1.0.
+ * @module Converts diagnostics to the format of OpenTofu's `validate -json`, version 1.0.
  * Source: https://opentofu.org/docs/cli/commands/validate/#json-output-format
  */
 
@@ -19,12 +19,12 @@ export interface ValidateJson {
 
 export interface DiagnosticJson {
   readonly severity: Severity;
-  /** An addition to OpenTofu's format: see {@link Diagnostic.code}. */
+  /** The stable {@link Diagnostic.code}. This field is an addition to OpenTofu's format. */
   readonly code: string;
   readonly summary: string;
   readonly detail: string;
   readonly address?: string;
-  /** Not OpenTofu's: the host's name in its circuit. */
+  /** The name of the host in its circuit. This field is an addition to OpenTofu's format. */
   readonly host?: string;
   readonly range?: { readonly filename: string; readonly start: Position; readonly end: Position };
   readonly snippet?: SnippetJson;
@@ -32,16 +32,16 @@ export interface DiagnosticJson {
 
 export interface SnippetJson {
   readonly context: string | null;
-  /** The whole lines that the range touches. */
+  /** The complete source lines that contain the range. */
   readonly code: string;
   readonly start_line: number;
-  /** Bytes of UTF-8 from the start of `code`. */
+  /** The start of the highlighted range, in UTF-8 bytes from the start of `code`. */
   readonly highlight_start_offset: number;
   readonly highlight_end_offset: number;
   readonly values: readonly never[];
 }
 
-/** What `validate -json` prints. */
+/** Builds the document that `validate -json` prints. */
 export function validateJson(diagnostics: readonly Diagnostic[]): ValidateJson {
   const errors = diagnostics.filter(({ severity }) => severity === "error").length;
   return {
@@ -53,6 +53,7 @@ export function validateJson(diagnostics: readonly Diagnostic[]): ValidateJson {
   };
 }
 
+/** Converts a diagnostic to its JSON representation, with the secrets in its source lines masked. */
 export function diagnosticJson(diagnostic: Diagnostic): DiagnosticJson {
   const { severity, code, summary, detail, address, host, range } = withoutConcealed(diagnostic);
   return {
@@ -88,7 +89,7 @@ function snippetJson(range: SourceRange): SnippetJson {
     code,
     start_line: file.lineOf(start),
     highlight_start_offset: startOffset,
-    // An empty range points at the character after it, as OpenTofu's does.
+    // As in OpenTofu, an empty range highlights the following character.
     highlight_end_offset: startOffset + Math.max(1, length),
     values: [],
   };

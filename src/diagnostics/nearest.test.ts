@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { didYouMean, nearest } from "./nearest.ts";
 
-describe("nearest", () => {
+describe("findClosestName", () => {
   it.each([
     ["uper", ["lower", "upper"], "upper"],
     ["moduel", ["module", "model"], "module"],
@@ -14,11 +14,11 @@ describe("nearest", () => {
     ["x", [], undefined],
     ["b", ["a"], undefined],
     ["A", ["a"], "a"],
-  ])("%s among %j is %s", (name, candidates, found) => {
+  ])("given %s and the candidates %j, returns %s", (name, candidates, found) => {
     expect(nearest(name, candidates)).toBe(found);
   });
 
-  it("makes a sentence", () => {
+  it("formats a suggestion only if a candidate is similar", () => {
     expect(didYouMean("uper", ["upper"])).toBe(' Did you mean "upper"?');
     expect(didYouMean("uper", ["x"])).toBe("");
   });

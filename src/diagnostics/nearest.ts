@@ -1,11 +1,10 @@
-/**
- * @module "Did you mean …?": the existing name with the nearest spelling.
- */
+/** @module Suggests the existing name that is closest to a misspelled one ("Did you mean …?"). */
 
 /**
- * The candidate nearest to `name`, or undefined when none is near: at most two letters
- * added, dropped, changed or swapped with their neighbour; one in names of up to four letters, none in a single letter.
- * Letter case does not matter.
+ * Returns the candidate that is closest to `name`, ignoring case, or undefined if no candidate is close enough.
+ *
+ * An edit adds, removes or changes a character, or swaps two adjacent ones. At most two edits are allowed, or one for
+ * names of up to four characters, or none for a single character.
  */
 export function nearest(name: string, candidates: Iterable<string>): string | undefined {
   const limit = name.length < 2 ? 0 : name.length <= 4 ? 1 : 2;
@@ -22,26 +21,29 @@ export function nearest(name: string, candidates: Iterable<string>): string | un
   return best;
 }
 
-/** Every suggestion begins with these words, so that {@link withoutNearest} finds it. */
+/** The start of every suggestion, which {@link removeSuggestions} searches for. */
 const opening = "Did you mean";
 
-/** Returns the question that suggests a correction. @param text the correction, as it is to appear */
+/** Formats a "Did you mean …?" suggestion. The correction `text` is inserted verbatim. */
 export const suggestText = (text: string): string => `${opening} ${text}?`;
 
-/** Returns the question that suggests a name, in quotes. */
+/** Formats a "Did you mean …?" suggestion with the name in quotes. */
 export const suggestName = (name: string): string => suggestText(JSON.stringify(name));
 
-/** ` Did you mean "x"?` for the end of a diagnostic's detail; empty when no candidate is near. */
+/** Returns ` Did you mean "x"?` for appending to a diagnostic's detail, or an empty string if no candidate is close. */
 export function didYouMean(name: string, candidates: Iterable<string>): string {
   const near = nearest(name, candidates);
   return near === undefined ? "" : ` ${suggestName(near)}`;
 }
 
-/** A text without its {@link didYouMean}: what is near a secret gives it away. */
+/**
+ * Removes {@link didYouMean} suggestions from a message, because a name that resembles a secret would reveal the
+ * secret.
+ */
 export const withoutNearest = (text: string): string =>
   text.replace(new RegExp(String.raw` ?${opening} "(?:[^"\\]|\\.)*"\?`, "g"), "");
 
-/** A sentence with the allowed name that is probably meant, or with all of them. */
+/** Returns a sentence that suggests the closest allowed name, or lists all allowed names if none is close. */
 export function suggestion(name: string, allowed: readonly string[]): string {
   const near = nearest(name, allowed);
   if (near !== undefined) return suggestName(near);
@@ -49,7 +51,7 @@ export function suggestion(name: string, allowed: readonly string[]): string {
   return `Valid choices are: ${allowed.join(", ")}.`;
 }
 
-/** Optimal string alignment distance: Levenshtein's, with swapped neighbours as one edit. */
+/** Computes the optimal string alignment distance, a Levenshtein distance that counts an adjacent swap as one edit. */
 function editDistance(a: string, b: string): number {
   let beforePrevious: number[] = [];
   let previous = Array.from({ length: b.length + 1 }, (_, j) => j);

@@ -12,6 +12,6 @@ it.each([
   ["\u200ea\u2028\u200b", '"\\u200ea\\u2028\\u200b"'],
   ["👩‍🚀", '"👩‍🚀"'],
   ["\ud83d", '"\\ud83d"'],
-])("%j is shown as %s", (text, shown) => {
+])("quotes %j as %s", (text, shown) => {
   expect(quoted(text)).toBe(shown);
 });

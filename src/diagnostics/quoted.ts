@@ -1,8 +1,6 @@
-/**
- * @module Names in messages, always on one line.
- */
+/** @module Quotes names for use in messages, so that they always fit on one line. */
 
-/** Characters that are escaped: quotes, backslashes, line ends, lone surrogates, control characters. */
+/** Matches the characters to escape: quotes, backslashes, line breaks, lone surrogates and control characters. */
 const awkward = /["\\\p{Cc}\p{Cs}\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff\ufff9-\ufffb]/gu;
 
 const short: Readonly<Record<string, string>> = {
@@ -13,6 +11,6 @@ const short: Readonly<Record<string, string>> = {
   "\t": "\\t",
 };
 
-/** The text in quotes, as HCL would write it. */
+/** Returns a string in double quotes, with special characters escaped as in HCL. */
 export const quoted = (text: string): string =>
   `"${text.replace(awkward, (one) => short[one] ?? `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`)}"`;

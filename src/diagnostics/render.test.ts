@@ -8,7 +8,7 @@ import { SourceFile, type SourceRange } from "./source.ts";
 const plain = { colors: pico.createColors(false), width: 78 };
 const coloured = { colors: pico.createColors(true), width: 78 };
 
-/** The range is what stands between `«` and `»`, which are not part of the text. */
+/** Returns the range between the markers `«` and `»`, which are removed from the source. */
 function range(name: string, marked: string): SourceRange {
   const start = marked.indexOf("«");
   const end = marked.indexOf("»") - 1;
@@ -18,7 +18,7 @@ function range(name: string, marked: string): SourceRange {
 const web = range("main.circuit.hcl", 'circuit "web" {\n  step "a" {\n    «fil» {}\n  }\n}\n');
 
 describe("renderDiagnostic", () => {
-  it("shows what, where and why", () => {
+  it("shows the summary, the source location and the detail", () => {
     const diagnostic = errorDiagnostic(
       "test-problem",
       "Unknown step kind",
@@ -38,7 +38,7 @@ There is no step kind "fil". Did you mean "file"?
 `);
   });
 
-  it("draws OpenTofu's box and underlines the range where there are colours", () => {
+  it("draws OpenTofu's box and underlines the range when colours are enabled", () => {
     const text = renderDiagnostic(
       errorDiagnostic("test-problem", "Bad", "Because.", { range: web }),
       coloured,
@@ -66,7 +66,7 @@ There is no step kind "fil". Did you mean "file"?
     expect(text).toContain(`Add this line:\n${key}\nThen go on.\n`);
   });
 
-  it("names instance, attribute, step and host", () => {
+  it("shows the step, the host and the setting of an instance", () => {
     const diagnostic = errorDiagnostic("test-problem", "The disk is full", "", {
       address: 'conn3x_file.web__config["web1"]',
       stepName: "web / config on web1",
@@ -90,7 +90,7 @@ Error: The disk is full
     expect(renderDiagnostic(own, plain)).toContain("  with conn3x_file.motd\n");
   });
 
-  it("cuts a wide line around the range", () => {
+  it("truncates a long source line on both sides of the range", () => {
     const place = range("a.tf", `x = "${"a".repeat(200)}«bcd»${"e".repeat(200)}"\n`);
     const lines = renderDiagnostic(
       errorDiagnostic("test-problem", "Wide", "", { range: place }),
@@ -102,13 +102,13 @@ Error: The disk is full
     expect(lines[5]!.indexOf("^^^")).toBe(source.indexOf("bcd"));
   });
 
-  it("puts the pointer under wide characters where a terminal shows them", () => {
+  it("aligns the pointer correctly after double-width characters", () => {
     const place = range("a.tf", 'x = "日本" «+» 1\n');
     const lines = renderDiagnostic(
       errorDiagnostic("test-problem", "Wide", "", { range: place }),
       plain,
     ).split("\n");
-    // 4 + `x = "日本" ` is 11 columns though 9 characters.
+    // After the 7-column line number, the 9 characters of `x = "日本" ` occupy 11 columns.
     expect(lines[5]).toBe(`${" ".repeat(7 + 11)}^`);
   });
 
@@ -130,7 +130,7 @@ Error: Long
 `);
   });
 
-  it("wraps sentences and leaves indented lines alone", () => {
+  it("wraps paragraphs but not indented lines", () => {
     const long = `${"word ".repeat(20).trim()}.\n  ${"x".repeat(90)}`;
     const lines = renderDiagnostic(errorDiagnostic("test-problem", "W", long), plain).split("\n");
     expect(lines[3]).toBe("word ".repeat(15).trim());
@@ -138,7 +138,7 @@ Error: Long
     expect(lines[5]).toBe(`  ${"x".repeat(90)}`);
   });
 
-  it("lets no text steer the terminal", () => {
+  it("replaces terminal control characters", () => {
     const text = renderDiagnostic(
       errorDiagnostic("test-problem", "Answer \x1b[2J", "said\x07 \u202eabc"),
       plain,
@@ -146,7 +146,7 @@ Error: Long
     expect(text).toBe("\nError: Answer ␛[2J\n\nsaid␇ �abc\n");
   });
 
-  it("hides no character, and moves none", () => {
+  it("replaces invisible and bidirectional control characters", () => {
     const place = range("main.tf", 'a = «"x\u200fy\u2028z\u061c\u200b\ufeff"»\n');
     const lines = renderDiagnostic(errorDiagnostic("test-problem", "Odd", "", { range: place }), plain).split(
       "\n",
@@ -154,7 +154,7 @@ Error: Long
     expect(lines[4]).toBe('    1: a = "x�y�z���"');
   });
 
-  it("piles no marks up", () => {
+  it("limits the number of combining marks on one character", () => {
     const place = range("main.tf", `a = «"x${"\u0301".repeat(3000)}"»\n`);
     const lines = renderDiagnostic(
       errorDiagnostic("test-problem", "Marks", "", { range: place }),
@@ -165,7 +165,7 @@ Error: Long
     expect(renderDiagnostic(thai, plain)).toContain("ที่นี่ नमस्ते שָׁלוֹם");
   });
 
-  it("leaves out the middle of endless names", () => {
+  it("elides the middle of very long names", () => {
     const name = "n".repeat(10_000);
     const place = range("main.tf", `step "${name}" {\n  «${name}» = 1\n}\n`);
     const problem = errorDiagnostic("test-problem", `Unknown argument "${name}"`, `"${name}" is none.`, {
@@ -180,7 +180,7 @@ Error: Long
     }
   });
 
-  it("shows keys and addresses whole", () => {
+  it("does not shorten a long public key", () => {
     const key = "A".repeat(1400);
     expect(renderDiagnostic(errorDiagnostic("test-problem", "Key", `It is ${key}.`), plain)).toContain(key);
   });

@@ -1,6 +1,4 @@
-/**
- * @module Diagnostics for people: in OpenTofu's form, with the location in the source underlined.
- */
+/** @module Renders diagnostics for the terminal in OpenTofu's style, with the affected source range underlined. */
 import type { Colors } from "picocolors/types";
 import { formatPath } from "../values/path.ts";
 import { withoutConcealed } from "./concealed.ts";
@@ -12,15 +10,15 @@ import { shortWords, visible, visibleLine, wrap } from "./visible.ts";
 
 export interface RenderOptions {
   readonly colors: Colors;
-  /** Columns of the terminal. */
+  /** The width of the terminal in columns. */
   readonly width: number;
 }
 
 /**
- * With colours, lines stand in OpenTofu's box (`╷ │ ╵`); without, they are plain.
+ * Renders a diagnostic as text. If colours are enabled, the lines are framed by OpenTofu's box (`╷ │ ╵`).
  *
  * @param hint a final paragraph that follows the detail
- * @returns whole lines, with an empty one before and a line end after
+ * @returns complete lines, ending with a newline. Without colours, the first line is blank.
  */
 export function renderDiagnostic(whole: Diagnostic, options: RenderOptions, hint = ""): string {
   const diagnostic = withoutConcealed(whole);
@@ -39,15 +37,17 @@ export function renderDiagnostic(whole: Diagnostic, options: RenderOptions, hint
   return `${tint("╷")}\n${framed.join("\n")}\n${tint("╵")}\n`;
 }
 
-/** Longest name or address that is shown whole; a longer one loses its middle. JSON always has all of it. */
+/** The maximum length of a name or address before its middle is elided. JSON output is never shortened. */
 const longestName = 200;
 
-/** Longest word that is shown whole in a detail. Public keys have up to about 1,500 characters. */
+/**
+ * The maximum length of a word in a detail before its middle is elided. Public keys have up to 1,500 characters or so.
+ */
 const longestValue = 2000;
 
 const nameLine = (text: string): string => shortWords(visibleLine(text), longestName);
 
-/** The lines after an empty one, if there are any. */
+/** Prepends a blank line to a section, or returns no lines if the section is empty. */
 const section = (lines: readonly string[]): string[] => (lines.join("") === "" ? [] : ["", ...lines]);
 
 function locationLines(diagnostic: Diagnostic, options: RenderOptions): string[] {
@@ -69,20 +69,22 @@ function instanceText({ address, stepName, attribute = [], host }: Diagnostic): 
   return parts.length === 0 ? undefined : nameLine(parts.join(", "));
 }
 
-/** `on main.circuit.hcl line 3, in circuit "web", step "config"` */
+/** Formats a source location, such as `on main.circuit.hcl line 3, in circuit "web", step "config"`. */
 function rangeText({ file, start }: SourceRange): string {
   const context = contextOf(file, start);
   return `${formatLocation(visibleLine(file.name), file.lineOf(start))}${context === undefined ? "" : `, in ${nameLine(context)}`}`;
 }
 
-/** The outermost block, and the blocks inside it that have labels. */
+/**
+ * Lists the outermost block and the labelled inner blocks that enclose an offset. Returns undefined outside any block.
+ */
 export function contextOf(file: SourceFile, offset: number): string | undefined {
-  // A file with values has no blocks: what looks like one may be a value without its equals sign.
+  // A variable file has no blocks. Text that resembles a block header may be a secret value with a missing equals sign.
   if (file.holdsValues) return undefined;
   const blocks = enclosingBlocks(file, offset).filter((header, i) => i === 0 || header.includes(" "));
   return blocks.length === 0 ? undefined : blocks.join(", ");
 }
 
-/** Returns the words with which a rendered diagnostic names a line of a file. */
+/** Formats a file name and line number as they appear in a rendered diagnostic. */
 export const formatLocation = (fileName: string, line: number | string): string =>
   `on ${fileName} line ${line}`;

@@ -7,36 +7,39 @@ import { secretForms } from "./secret-forms.ts";
 const shell = (program: string, script: string, secret: string): string =>
   execFileSync(program, ["-c", `{ ${script}; } 2>&1`, program, secret], { encoding: "utf8" });
 
-/** What programs print of a secret, which is their argument or their variable `S`. */
+/**
+ * Functions that print a secret as various programs would. The shells receive it as an argument or as the variable `S`.
+ */
 const printed: Readonly<Record<string, (secret: string) => string>> = {
-  "as it is": (secret) => `x ${secret} y`,
-  "a URL's part": (secret) => `?q=${encodeURIComponent(secret)}`,
-  "a form": (secret) => new URLSearchParams({ q: secret }).toString(),
-  "lower-case percents": (secret) => encodeURIComponent(secret).replace(/%../g, (one) => one.toLowerCase()),
+  "verbatim text": (secret) => `x ${secret} y`,
+  "a URL component": (secret) => `?q=${encodeURIComponent(secret)}`,
+  "form data": (secret) => new URLSearchParams({ q: secret }).toString(),
+  "lower-case percent-encoding": (secret) =>
+    encodeURIComponent(secret).replace(/%../g, (one) => one.toLowerCase()),
   JSON: (secret) => JSON.stringify({ q: secret }),
-  "JSON in JSON": (secret) => JSON.stringify(JSON.stringify({ q: secret })),
-  // As Python's json.dumps.
-  "JSON in ASCII": (secret) =>
+  "nested JSON": (secret) => JSON.stringify(JSON.stringify({ q: secret })),
+  // This imitates Python's json.dumps.
+  "ASCII-only JSON": (secret) =>
     JSON.stringify(secret).replace(
       /[\x80-\uffff]/g,
       (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`,
     ),
-  // As Go's encoding/json.
-  "JSON for HTML": (secret) =>
+  // This imitates Go's encoding/json.
+  "HTML-safe JSON": (secret) =>
     JSON.stringify(secret).replace(/[<>&]/g, (one) => `\\u00${one.charCodeAt(0).toString(16)}`),
-  "set -x of bash": (secret) => shell("bash", 'S=$1; set -x; : "$S"', secret),
-  "set -x of sh": (secret) => shell("sh", 'S=$1; set -x; : "$S"', secret),
-  "set of sh": (secret) =>
+  "the output of set -x in bash": (secret) => shell("bash", 'S=$1; set -x; : "$S"', secret),
+  "the output of set -x in sh": (secret) => shell("sh", 'S=$1; set -x; : "$S"', secret),
+  "the output of set in sh": (secret) =>
     shell("sh", "S=$1; set", secret)
       .split("\n")
       .filter((line) => !/^_=/.test(line))
       .join("\n"),
-  "export -p of bash": (secret) => shell("bash", 'export S="$1"; export -p', secret),
+  "the output of export -p in bash": (secret) => shell("bash", 'export S="$1"; export -p', secret),
   "printf %q": (secret) => shell("bash", 'printf %q "$1"', secret),
-  "base64 in lines": (secret) => shell("sh", 'printf %s "$1" | base64', secret),
-  "base64 within other bytes": (secret) =>
+  "line-wrapped base64": (secret) => shell("sh", 'printf %s "$1" | base64', secret),
+  "base64 with surrounding bytes": (secret) =>
     [0, 1, 2, 3].map((n) => Buffer.from(`${"u".repeat(n)}${secret}!`).toString("base64")).join(" "),
-  "base64 for URLs": (secret) => Buffer.from(secret).toString("base64url"),
+  "URL-safe base64": (secret) => Buffer.from(secret).toString("base64url"),
   hexadecimal: (secret) => shell("sh", `printf %s "$1" | od -An -v -tx1 | tr -d ' \\n'`, secret),
 };
 
@@ -48,10 +51,10 @@ const secrets = {
   long: "0123456789abcdef/+=&".repeat(10),
 };
 
-/** A secret's parts of this length must not be left, but where a form's ends depend on what is beside it. */
+/** The longest fragment that may stay unmasked. The ends of an encoded secret can depend on the adjacent bytes. */
 const longestLeft = 5;
 
-test.each(Object.entries(printed))("%s", (_, print) => {
+test.each(Object.entries(printed))("masks a secret in %s", (_, print) => {
   for (const secret of Object.values(secrets)) {
     const { add, hide } = createHiddenTexts("\0");
     for (const form of secretForms(secret)) add(form);
@@ -59,13 +62,13 @@ test.each(Object.entries(printed))("%s", (_, print) => {
     const shown = hide(text);
     expect(shown).toContain("\0");
     const empty = print("");
-    // What is left of it stands in what is printed for no secret as well, or is too short to tell anything.
+    // Each unmasked fragment must either be too short to matter or also appear in the output for an empty secret.
     const left = shown.split(/[\0\s]+/).filter((part) => part.length > longestLeft && !empty.includes(part));
     expect(left).toEqual([]);
   }
 });
 
-test("many lines and a secret of megabytes are found in time", () => {
+test("masks a secret with 40,000 lines within the time limit", () => {
   const seconds = measureCpuSeconds(() => {
     const { add, hide } = createHiddenTexts("(secret)");
     const large = Array.from({ length: 40_000 }, (_, i) => `line ${i} of "it"`).join("\n");

@@ -1,10 +1,8 @@
-/**
- * @module The forms in which a secret turns up in other texts: what is looked for wherever one must not be shown.
- */
+/** @module Lists the encodings in which a secret can appear in output, so that all of them can be masked. */
 
 /**
- * As it is, each of its lines, and what shells, JSON, URLs, base64 and hexadecimal digits make of it. Forms that are alike
- * come once; some may be too short to be looked for.
+ * Returns a secret and each of its lines, both verbatim and escaped for shells, JSON and URLs, as well as the secret's
+ * base64 and hexadecimal encodings. The result has no duplicates, but some entries may be too short to mask.
  */
 export function secretForms(secret: string): readonly string[] {
   const bytes = Buffer.from(secret, "utf8");
@@ -16,7 +14,10 @@ export function secretForms(secret: string): readonly string[] {
   return [...new Set([...written, ...encoded])];
 }
 
-/** Characters up to which each line is looked for in all forms: longer texts are files, which nobody puts into a URL. */
+/**
+ * The maximum length, in characters, of a secret that is expanded to all encodings. Longer secrets are files, which do
+ * not appear in URLs.
+ */
 const mostForAll = 32 * 1024;
 
 const allForms = (text: string): readonly string[] => [
@@ -33,10 +34,13 @@ const commonForms = (text: string): readonly string[] => [
   JSON.stringify(text).slice(1, -1),
 ];
 
-/** What is written the same everywhere. */
+/** Matches strings that shells, JSON and URLs all leave unescaped. */
 const plain = /^[\w.-]*$/;
 
-/** Between single quotes (a command for another user has two pairs), by `set -x` of dash and of bash, by `printf %q`. */
+/**
+ * Returns the shell-escaped forms of a string: in single quotes (nested twice for `become`), and as printed by `set -x`
+ * in dash and bash and by `printf %q`.
+ */
 function inShells(text: string): readonly string[] {
   const quoted = inQuotes(text);
   const ansi = text.replace(/[\\'\n\r\t]/g, (one) => ansiEscapes[one]!);
@@ -54,7 +58,7 @@ function inShells(text: string): readonly string[] {
 
 const inQuotes = (text: string): string => text.replaceAll("'", "'\\''");
 
-/** What is not ASCII, where a shell has no language. */
+/** Encodes a string as octal byte escapes, which is how a shell prints non-ASCII characters in the C locale. */
 const octals = (text: string): string =>
   [...Buffer.from(text, "utf8")].map((byte) => `\\${byte.toString(8).padStart(3, "0")}`).join("");
 
@@ -66,7 +70,10 @@ const ansiEscapes: Readonly<Record<string, string>> = {
   "\t": "\\t",
 };
 
-/** As JavaScript writes it; as Go does, for HTML; and in ASCII. Each may be part of another text in JSON. */
+/**
+ * Returns the JSON-escaped forms of a string: JavaScript's, Go's HTML-safe one and the ASCII-only one, each also nested
+ * in JSON.
+ */
 function inJson(text: string): readonly string[] {
   const json = JSON.stringify(text).slice(1, -1);
   const forms = [json, json.replace(/[<>&\u2028\u2029]/g, unicode), json.replace(/[^ -~]/g, unicode)];
@@ -75,9 +82,12 @@ function inJson(text: string): readonly string[] {
 
 const unicode = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
-/** Of parts of URLs as JavaScript and others write them, and of forms; with both spellings of digits. */
+/**
+ * Returns the percent-encoded forms of a string for URL components and form data, with upper-case and lower-case
+ * digits.
+ */
 function inUrls(text: string): readonly string[] {
-  // Half a character cannot be written there.
+  // The round trip through UTF-8 replaces lone surrogates, for which encodeURIComponent would throw.
   const part = encodeURIComponent(Buffer.from(text, "utf8").toString("utf8"));
   const strict = part.replace(/[!'()*]/g, percents);
   const form = part.replace(/[!'()~]/g, percents).replaceAll("%20", "+");
@@ -87,12 +97,14 @@ function inUrls(text: string): readonly string[] {
 
 const percents = (one: string): string => `%${one.charCodeAt(0).toString(16).toUpperCase()}`;
 
-/** Columns at which `base64` and PEM break lines. */
+/** The line widths of the `base64` command and of PEM files. */
 const widths = [76, 64];
 
 /**
- * Alone and within other bytes, where it begins at any of three offsets in four characters and its first and last ones depend
- * on what is around it; in both alphabets, and broken into lines.
+ * Returns the base64 forms of a byte string in the standard and URL-safe alphabets, and wrapped into lines.
+ *
+ * A secret inside larger data can have any of three alignments. The first and last characters then depend on the
+ * adjacent bytes, so they are omitted.
  */
 function base64Forms(bytes: Buffer): readonly string[] {
   const whole = bytes.toString("base64").replace(/=+$/, "");

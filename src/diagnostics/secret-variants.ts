@@ -1,10 +1,10 @@
-/**
- * @module The spellings that a secret can have after a program has normalised or parsed it.
- */
+/** @module Lists the spellings that a secret can have after a program has normalised or parsed it. */
 import { isIPv6 } from "node:net";
 import { canonicalIPv6 } from "../values/ip-address.ts";
 
-/** In characters. Longer secrets are files, which programs do not normalise as a whole. */
+/**
+ * The maximum length, in characters, of a secret that has variants. Longer secrets are files, which are not normalised.
+ */
 const maxLength = 4096;
 
 /**

@@ -1,16 +1,14 @@
-/**
- * @module The source lines that a diagnostic is about, with its range marked.
- */
+/** @module Renders the source lines of a diagnostic with the affected range highlighted. */
 import type { Colors } from "picocolors/types";
 import { shownText } from "./concealed.ts";
 import type { SourceRange } from "./source.ts";
 import { displayWidth, graphemes, visible } from "./visible.ts";
 
-/** At most so many lines of one range are shown. */
+/** The maximum number of source lines that are shown for one range. */
 const mostLines = 4;
 const ellipsis = "…";
 
-/** A line in three parts: before, inside and after the range. */
+/** A source line, split into the parts before, inside and after the highlighted range. */
 interface MarkedLine {
   readonly number: number;
   readonly before: string;
@@ -19,8 +17,10 @@ interface MarkedLine {
 }
 
 /**
- * @param width columns that a line may take
- * @returns lines with their numbers; the range is underlined, by a line of `^` below where there are no colours
+ * Renders the source lines of a range with line numbers. The range is underlined, or marked with `^` if colours are
+ * disabled.
+ *
+ * @param width the maximum line width in columns
  */
 export function snippetLines(range: SourceRange, colors: Colors, width: number): string[] {
   const lines = markedLines(range);
@@ -38,7 +38,7 @@ export function snippetLines(range: SourceRange, colors: Colors, width: number):
 function markedLines(range: SourceRange): MarkedLine[] {
   const { file, start, end } = range;
   const first = file.lineOf(start);
-  // A range that ends just after a line end does not reach into the next line.
+  // A range that ends directly after a newline does not include the next line.
   const last = Math.max(first, file.lineOf(Math.max(start, end - 1)));
   const lines: MarkedLine[] = [];
   let lineStart = startOfLine(file.text, start);
@@ -54,23 +54,25 @@ function markedLines(range: SourceRange): MarkedLine[] {
   return lines;
 }
 
-/** Offset at which the line of `offset` starts. */
+/** Returns the offset of the start of the line that contains `offset`. */
 export const startOfLine = (text: string, offset: number): number =>
   offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
 
-/** Characters on either side of the marked part that are considered: no screen shows more. */
+/** The maximum number of characters that are read for each part of a line. No terminal is wider than this. */
 const mostShown = 4000;
 
-/** The text between two offsets of a file, as far as it may be shown. */
+/** A function that returns the source text between two offsets, with secrets masked. */
 type Show = (from: number, to: number) => string;
 
-/** How excerpts for a range show the text of its file. */
+/**
+ * Creates a function that reads masked excerpts from the file of a range. The range is left unmasked if `shown` is set.
+ */
 export const showing =
   ({ file, start, end, shown }: SourceRange): Show =>
   (from, to) =>
     shownText(file, from, to, shown === true ? { start, end } : undefined);
 
-/** @param from and `to`: offsets in the line */
+/** Splits a line around the highlighted part. `from` and `to` are offsets from the start of the line. */
 function marked(
   number: number,
   line: Pick<SourceRange, "start" | "end">,
@@ -91,7 +93,7 @@ const oneLine = (text: string): string => visible(text).replaceAll("\t", "  ");
 
 const clamp = (value: number, low: number, high: number): number => Math.min(Math.max(value, low), high);
 
-/** Makes a line fit by leaving out what is far from the marked part. */
+/** Truncates a line to `width` columns, keeping the text that is closest to the highlighted part. */
 function cut(line: MarkedLine, width: number): MarkedLine {
   const room = Math.max(width, 20);
   if (displayWidth(line.before + line.marked + line.after) <= room) return line;
@@ -116,7 +118,7 @@ function keepEnd(text: string, width: number): string {
   );
 }
 
-/** As many of the first characters as take at most `width` columns. */
+/** Returns as many leading characters as fit into `width` columns. */
 function fitting(characters: readonly string[], width: number): string[] {
   let columns = 0;
   const end = characters.findIndex((character) => {

@@ -1,14 +1,14 @@
-/**
- * @module Source files as stored on disk: UTF-8, optionally with a byte order mark.
- */
+/** @module Decodes source files, which are stored as UTF-8 with an optional byte order mark. */
 import { type Diagnostic, errorDiagnostic } from "./diagnostic.ts";
 import { SourceFile } from "./source.ts";
 import { systemErrorText } from "./system-error.ts";
 
 /**
- * @param name as shown to the user
- * @param holds what is in it, where its name does not show it
- * @throws TypeError for bytes that are not UTF-8
+ * Decodes the bytes of a source file.
+ *
+ * @param name the file name to show to the user
+ * @param holds `"values"` for a variable file whose name does not identify it as one
+ * @throws TypeError if the bytes are not valid UTF-8
  */
 export function sourceFrom(name: string, bytes: Uint8Array, holds?: "values"): SourceFile {
   const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: false }).decode(bytes);
@@ -17,7 +17,11 @@ export function sourceFrom(name: string, bytes: Uint8Array, holds?: "values"): S
 
 const byteOrderMark = [0xef, 0xbb, 0xbf];
 
-/** @param error what reading it or {@link sourceFrom} threw */
+/**
+ * Creates the diagnostic for a source file that could not be read.
+ *
+ * @param error the exception from reading the file or from {@link decodeSourceFile}
+ */
 export const unreadable = (name: string, error: unknown): Diagnostic =>
   errorDiagnostic(
     "file-read-failed",

@@ -1,37 +1,35 @@
-/**
- * @module Source files and ranges in them.
- */
+/** @module Represents source files, and positions and ranges within them. */
 import { charactersOf } from "./characters.ts";
 
-/** A position in a file, for people and tools. */
+/** A position in a source file, as it is reported to users and tools. */
 export interface Position {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
-  /** From 1, counted in Unicode grapheme clusters, as HCL does. */
+  /** The column number, starting at 1. As in HCL, columns are counted in grapheme clusters. */
   readonly column: number;
-  /** From 0, counted in bytes of the file. */
+  /** The byte offset in the file, starting at 0. */
   readonly byte: number;
 }
 
 /**
- * A text with a name. Offsets into it are in UTF-16 code units, as in JavaScript strings;
- * {@link SourceFile.position} converts one to a line and column.
+ * The name and text of a source file. Offsets into the text are in UTF-16 code units, as in JavaScript strings.
+ * {@link SourceFile.position} converts an offset to a line and column.
  */
 export class SourceFile {
   #lineStarts: number[] | undefined;
-  /** For lines that were asked for: offsets of code units at which no character begins. */
+  /** A cache, keyed by line number, of the offsets of code units that do not start a character. */
   readonly #characters = new Map<number, readonly number[]>();
-  /** For these lines: bytes of the file before them. */
+  /** A cache, keyed by line number, of the byte offset at which the line starts. */
   readonly #bytes = new Map<number, number>();
   readonly #secretNames = new Set<string>();
-  /** Whether it holds values of variables or of a backend, any of which may be secret. */
+  /** Whether the file contains variable values or backend settings, any of which may be secret. */
   readonly holdsValues: boolean;
 
   /**
-   * @param name path as shown to the user: relative to the working directory where possible
-   * @param text whole text, without a byte order mark
-   * @param bytesBefore number of bytes in the file before the text: 3 for a byte order mark
-   * @param holds what is in it. By default its name decides: `*.tfvars` and `*.tfvars.json` hold values
+   * @param name the path to show to the user, relative to the working directory if possible
+   * @param text the complete text, without a byte order mark
+   * @param bytesBefore the number of bytes that precede the text in the file, which is 3 if it has a byte order mark
+   * @param holds `"values"` for a variable file. Files named `*.tfvars` and `*.tfvars.json` are detected automatically.
    */
   constructor(
     readonly name: string,
@@ -46,24 +44,30 @@ export class SourceFile {
     return this.name.endsWith(".json");
   }
 
-  /** Settings in it whose values no excerpt shows, besides those whose names show it. */
+  /** The names of additional settings whose values are masked in excerpts of this file. */
   get secretNames(): ReadonlySet<string> {
     return this.#secretNames;
   }
 
-  /** Which variables are sensitive is known only once all files of a configuration and its modules are read. */
+  /**
+   * Marks settings as secret. This happens after loading, because sensitive variables are known only once all modules
+   * are read.
+   */
   conceal(names: Iterable<string>): void {
     for (const name of names) this.#secretNames.add(name);
   }
 
-  /** Line, column and byte of an offset. The first one of a line takes time linear in the file's length. */
+  /**
+   * Converts an offset to a line, column and byte offset. The first call for each line takes time linear in the file
+   * size.
+   */
   position(offset: number): Position {
     const line = this.lineOf(offset);
     const start = this.#starts()[line - 1]!;
     return { line, column: 1 + this.#columns(line, offset - start), byte: this.#byte(line, offset) };
   }
 
-  /** How many characters of a line begin before an offset in it. */
+  /** Counts the characters of a line that start before `offset`, which is relative to the start of the line. */
   #columns(line: number, offset: number): number {
     let positions = this.#characters.get(line);
     if (positions === undefined) {
@@ -83,7 +87,7 @@ export class SourceFile {
     return before + Buffer.byteLength(this.text.slice(start, offset));
   }
 
-  /** Line of an offset, from 1. */
+  /** Returns the number of the line that contains an offset, starting at 1. */
   lineOf(offset: number): number {
     const starts = this.#starts();
     let low = 0;
@@ -96,7 +100,7 @@ export class SourceFile {
     return low + 1;
   }
 
-  /** Text of a line (from 1) without its line end. */
+  /** Returns the text of a line without its line terminator. Line numbers start at 1. */
   line(number: number): string {
     const starts = this.#starts();
     const end = starts[number] ?? this.text.length + 1;
@@ -114,12 +118,14 @@ export class SourceFile {
   }
 }
 
-/** Text that is not printable ASCII, with its ASCII neighbours: these may belong to the same character. */
+/**
+ * Matches non-ASCII text together with the adjacent ASCII characters, which may belong to the same grapheme cluster.
+ */
 const mixed = /[ -~]?[^ -~]+(?:[ -~][^ -~]+)*[ -~]?/gu;
 
 /**
- * Offsets at which no character begins, in order. Only the parts that are not ASCII are segmented: a line of megabytes would
- * take seconds.
+ * Returns the offsets of the code units that do not start a character, in ascending order. Only non-ASCII parts are
+ * segmented, because segmenting a line of several megabytes would take seconds.
  */
 function joinedIn(text: string): readonly number[] {
   const found: number[] = [];
@@ -133,7 +139,7 @@ function joinedIn(text: string): readonly number[] {
   return found;
 }
 
-/** How many of the numbers, which are in order, are below a limit. */
+/** Counts the elements of a sorted array that are less than `limit`. */
 function countBelow(numbers: readonly number[], limit: number): number {
   let low = 0;
   let high = numbers.length;
@@ -145,11 +151,11 @@ function countBelow(numbers: readonly number[], limit: number): number {
   return low;
 }
 
-/** Part of a file. Syntax tree nodes are ranges themselves. Offsets are UTF-16 code units, `end` is exclusive. */
+/** A range in a source file, in UTF-16 code units with an exclusive `end`. Syntax tree nodes are also ranges. */
 export interface SourceRange {
   readonly file: SourceFile;
   readonly start: number;
   readonly end: number;
-  /** Whether this part of a file that holds values is known not to be secret. */
+  /** Whether this range of a variable file is known not to be secret, so that excerpts may show it. */
   readonly shown?: boolean;
 }

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { systemErrorSentence, systemErrorText } from "./system-error.ts";
 
-test("says what the system means, without the path", () => {
+test("describes a system error without repeating the path", () => {
   try {
     readFileSync("/nowhere/at/all");
     expect.unreachable();
@@ -14,7 +14,7 @@ test("says what the system means, without the path", () => {
 test.each([
   ["/dev/full", "no space left on device. Free some disk space and try again."],
   ["/proc/version", /(permission denied|operation not permitted|input\/output error)\. /],
-])("says what to do where that is not plain: %s", (path, text) => {
+])("appends advice to the error from writing to %s", (path, text) => {
   try {
     writeFileSync(path, "x");
     expect.unreachable();
@@ -23,7 +23,7 @@ test.each([
   }
 });
 
-test("names what has no words here as the system does, and an address with it", () => {
+test("falls back to the system's description for file errors and to the message for network errors", () => {
   const error = (more: object): Error => Object.assign(new Error("a message"), more);
   expect(systemErrorText(error({ code: "ESTALE", errno: -18, syscall: "open", path: "/x" }))).toBe(
     "cross-device link not permitted",
@@ -31,7 +31,7 @@ test("names what has no words here as the system does, and an address with it", 
   expect(systemErrorText(error({ code: "ECONNREFUSED", errno: -111, syscall: "connect" }))).toBe("a message");
 });
 
-test("quotes nothing of what the system did not say", () => {
+test("does not quote the message of an error that is not a system error", () => {
   expect(systemErrorText(new Error("odd"))).toMatch(/^Error at .*system-error\.test\.ts/);
   expect(systemErrorText("plain")).toBe("string");
 });

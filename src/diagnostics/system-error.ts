@@ -1,6 +1,7 @@
 /**
- * @module Errors of the operating system in words. Node's own messages repeat the path and name system calls.
- * Source for the meanings: errno(3).
+ * @module Describes operating system errors for users. Node's own messages are unsuitable because they repeat the path
+ * and name the system call.
+ * Source: errno(3).
  */
 import { getSystemErrorMap } from "node:util";
 import { unexpectedLocation } from "./defect.ts";
@@ -28,7 +29,7 @@ const words: Readonly<Record<string, string>> = {
   EROFS: "the file system is read-only",
 };
 
-/** What to do, where the meaning does not say it. */
+/** The suggested next step for each error code whose description does not imply one. */
 const advice: Readonly<Record<string, string>> = {
   EACCES: "Check the permissions of the user that runs Conn3x.",
   EAGAIN: "Stop some processes, or raise the process limit (ulimit -u).",
@@ -46,22 +47,22 @@ const advice: Readonly<Record<string, string>> = {
   EROFS: "Remount the file system read-write, or choose another directory.",
 };
 
-/** The meaning as the end of a sentence: `there is no such file or directory`. */
+/** Describes a system error as a lower-case phrase, such as `no such file or directory`. */
 export function systemErrorText(error: unknown): string {
   const { code, errno, syscall, message, path } = error as Partial<NodeJS.ErrnoException>;
   const known = code === undefined ? undefined : words[code];
-  // What is about an address has it in the message.
+  // Network errors keep Node's message, because it includes the address.
   const isOfFile = path !== undefined || syscall === "write" || syscall?.startsWith("f") === true;
   const named = errno === undefined || !isOfFile ? undefined : getSystemErrorMap().get(errno)?.[1];
   return known ?? named ?? (syscall !== undefined ? message : undefined) ?? unexpectedLocation(error);
 }
 
-/** What to do about it, as a whole sentence; empty where its meaning says that. */
+/** Returns the suggested next step for a system error as a sentence, or an empty string if there is no advice. */
 export function systemErrorAdvice(error: unknown): string {
   return advice[String((error as Partial<NodeJS.ErrnoException>).code)] ?? "";
 }
 
-/** The meaning with its full stop, and what to do. */
+/** Returns the description of a system error with a final period, followed by any advice. */
 export function systemErrorSentence(error: unknown): string {
   const text = `${systemErrorText(error)}.`;
   const todo = systemErrorAdvice(error);
@@ -69,8 +70,8 @@ export function systemErrorSentence(error: unknown): string {
 }
 
 /**
- * `no such file or directory` for `ENOENT: no such file or directory, open '/x'`. What the system did not say is not
- * shown: other errors may quote what they were given.
+ * Returns the system's own description of an error, such as `no such file or directory` for `ENOENT`. For other errors,
+ * only the name and location are returned, because their messages may quote sensitive input.
  */
 export function systemReason(error: unknown): string {
   const { errno, syscall, message } = error as Partial<NodeJS.ErrnoException>;
@@ -79,7 +80,7 @@ export function systemReason(error: unknown): string {
   return syscall !== undefined && message !== undefined ? message : unexpectedLocation(error);
 }
 
-/** Whether the system lacks something that others may give back: open files, processes, memory. */
+/** Checks whether an error means that the system has temporarily run out of file descriptors, processes or memory. */
 export function isShortage(error: unknown): boolean {
   const { code, info } = error as { readonly code?: unknown; readonly info?: { readonly code?: unknown } };
   return [code, info?.code].some((name) => ["EMFILE", "ENFILE", "EAGAIN", "ENOMEM"].includes(String(name)));

@@ -1,15 +1,16 @@
 /**
- * @module A rough scan of a configuration's words, for what must work on text that does not parse.
+ * @module Splits configuration text into approximate tokens, for features that must also work on files with syntax
+ * errors.
  */
 import { identifierPattern } from "../values/strings.ts";
 
 export interface Token {
   readonly kind: "word" | "string" | "number" | "heredoc" | "comment" | "newline" | "sign";
-  /** Offsets in UTF-16 code units, the second exclusive. */
+  /** The offset of the token in UTF-16 code units. `end` is exclusive. */
   readonly start: number;
   readonly end: number;
   readonly text: string;
-  /** A string that its line or the file ends, instead of a quote. */
+  /** Whether the token is a string without a closing quote, which ends at the end of the line or file. */
   readonly broken?: true;
 }
 
@@ -18,7 +19,11 @@ const pieces = new RegExp(
   "uy",
 );
 
-/** Without white space but for line ends. @param isJson whether `${` in a string begins no code of its own */
+/**
+ * Yields the tokens of a configuration file, skipping all whitespace except newlines.
+ *
+ * @param isJson whether the file is JSON, in which case `${` in a string does not start a nested expression
+ */
 export function* tokensOf(text: string, isJson: boolean): Generator<Token> {
   let at = 0;
   while (at < text.length) {
@@ -51,9 +56,9 @@ function heredocEnd(text: string, from: number, marker: string): number {
 
 const inString = /\\[^\n]|\$\$\{|%%\{|[$%]\{|["\n{}]/gu;
 
-/** @param from behind the opening quote */
+/** Finds the end of a quoted string. `from` is the offset after the opening quote. */
 function stringEnd(text: string, from: number, isJson: boolean): { end: number; broken: boolean } {
-  // What is open inside the string: code, braces in code, and strings in code.
+  // This stack tracks nested interpolations, and the braces and strings inside them.
   const open: ("code" | "quotes")[] = ["quotes"];
   inString.lastIndex = from;
   for (let found = inString.exec(text); found !== null; found = inString.exec(text)) {

@@ -5,8 +5,8 @@ import { touching } from "./touching.ts";
 const [one, other] = [new SourceFile("one", "x".repeat(100)), new SourceFile("other", "")];
 const at = (start: number, end: number, file = one): SourceRange => ({ file, start, end });
 
-describe("touching", () => {
-  // Unsorted, one inside another, two that overlap.
+describe("createOverlapTest", () => {
+  // The ranges are unsorted, and include nested and overlapping ones.
   const touches = touching([at(50, 60), at(10, 40), at(20, 30), at(38, 45), at(80, 80)]);
 
   it.each([
@@ -21,11 +21,11 @@ describe("touching", () => {
     [79, 81, true],
     [80, 80, true],
     [81, 90, false],
-  ])("%i–%i: %s", (start, end, expected) => {
+  ])("for the range from %i to %i, returns %s", (start, end, expected) => {
     expect(touches(at(start, end))).toBe(expected);
   });
 
-  it("is about the same file", () => {
+  it("returns false for a range in another file and for an empty list of ranges", () => {
     expect(touches(at(20, 30, other))).toBe(false);
     expect(touching([])(at(0, 1))).toBe(false);
   });

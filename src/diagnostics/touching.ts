@@ -1,10 +1,8 @@
-/**
- * @module Whether a range touches any of many others.
- */
+/** @module Checks efficiently whether a source range overlaps any range in a large set. */
 import { groupBy } from "../values/group-by.ts";
 import type { SourceRange } from "./source.ts";
 
-/** @returns a test for whether a range overlaps one of `ranges` or shares an end with it */
+/** Creates a function that checks whether a range overlaps or is adjacent to any of `ranges`. */
 export function touching(ranges: readonly SourceRange[]): (range: SourceRange) => boolean {
   const byFile = groupBy(ranges, ({ file }) => file);
   const merged = new Map([...byFile].map(([file, own]) => [file, withoutOverlaps(own)]));
@@ -20,7 +18,7 @@ export function touching(ranges: readonly SourceRange[]): (range: SourceRange) =
   };
 }
 
-/** The ranges merged where they overlap, in order. */
+/** Sorts ranges and merges those that overlap. */
 function withoutOverlaps(ranges: readonly SourceRange[]): readonly SourceRange[] {
   const found: SourceRange[] = [];
   for (const range of [...ranges].sort((a, b) => a.start - b.start)) {

@@ -1,19 +1,25 @@
 /**
- * @module Text that is safe to show: output of hosts and content of files must not control the terminal.
+ * @module Sanitizes, measures and wraps text for display. Output from hosts and file contents must not be able to
+ * control the terminal.
  */
 import { charactersOf } from "./characters.ts";
 
-/** C0 except tab and line feed, DEL, C1, and characters that reorder text, end lines or are invisible. */
+/**
+ * Matches control characters (except tab and line feed), and characters that reorder text, break lines or are
+ * invisible.
+ */
 const steering =
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what it looks for
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern is meant to match control characters
   /[\0-\x08\x0b-\x1f\x7f-\x9f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff\ufff9-\ufffb]/gu;
 
-/** More combining marks on one letter than any script has (the limit of Unicode Standard Annex 15's stream format). */
+/**
+ * Matches more than 30 consecutive combining marks, the limit of the stream-safe format in Unicode Standard Annex 15.
+ */
 const manyMarks = /(\p{M}{30})\p{M}+/gu;
 
 /**
- * Control characters become their pictures (`␛` for ESC), other unsafe characters `�`; carriage returns before a line
- * feed are dropped, and so are combining marks that would pile up over other lines.
+ * Makes text safe to print on a terminal. Control characters are replaced with their symbols (`␛` for ESC), and other
+ * unsafe characters with `�`. CRLF becomes LF, and excess combining marks, which would cover other lines, are removed.
  */
 export function visible(text: string): string {
   const shown = text.replaceAll("\r\n", "\n").replace(steering, (character) => {
@@ -24,27 +30,27 @@ export function visible(text: string): string {
   return shown.replace(manyMarks, "$1�");
 }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what it looks for
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern is meant to match control characters
 const binary = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 
-/** Whether showing it as text makes no sense. */
+/** Checks whether a string contains control characters that indicate binary data. */
 export const isBinary = (text: string): boolean => binary.test(text);
 
 /**
- * Characters that look like a space or like nothing, and that {@link visible} lets pass. Joiners count only after ASCII: in other
- * scripts and in emoji they are at home.
+ * Matches blank or invisible characters that {@link sanitizeText} does not replace. Joiners match only after ASCII
+ * characters, because they are legitimate in other scripts and in emoji.
  */
 const lookalike =
   /[\u00a0\u00ad\u115f\u1160\u1680\u180e\u2000-\u200a\u202f\u205f\u2800\u3000\u3164\uffa0\u{e0001}-\u{e007f}]|(?<!\P{ASCII})(?:\u034f|\u200c|\u200d)/gu;
 
-/** With `‹U+00A0›` for a no-break space and its like: for lines in which they may be all that differs. */
+/** Replaces invisible characters with labels such as `‹U+00A0›`, for diffs in which they may be the only difference. */
 export const withBlanksNamed = (text: string): string =>
   text.replace(
     lookalike,
     (character) => `‹U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0")}›`,
   );
 
-/** The text with the middle of very long words left out. */
+/** Elides the middle of each word that has more than `longest` characters. */
 export const shortWords = (text: string, longest: number): string =>
   text.length <= longest
     ? text
@@ -55,29 +61,31 @@ export const shortWords = (text: string, longest: number): string =>
         return `${characters.slice(0, longest - end - 1).join("")}…${characters.slice(-end).join("")}`;
       });
 
-/** Like {@link visible}, for text on one line: line feeds and tabs become pictures as well. */
+/** Sanitizes text like {@link sanitizeText}, and also replaces line feeds and tabs so that it stays on one line. */
 export const visibleLine = (text: string): string =>
   visible(text).replace(/[\t\n]/g, (character) => String.fromCharCode(0x2400 + character.charCodeAt(0)));
 
-/** Characters of two columns: Unicode's East Asian wide and fullwidth blocks. */
+/** Matches characters that occupy two columns: emoji and Unicode's East Asian wide and fullwidth blocks. */
 const wide =
   /^(?:\p{Emoji_Presentation}|[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\ua960-\ua97f\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]|[\u{20000}-\u{3fffd}])/u;
 
 /** Splits text into grapheme clusters. */
 export const graphemes = (text: string): string[] => [...charactersOf(text)];
 
-/** Number of terminal columns of a line without tabs and control characters. */
+/**
+ * Returns the number of terminal columns that a line occupies. The line must not contain tabs or control characters.
+ */
 export function displayWidth(text: string): number {
   if (/^[\x20-\x7e]*$/.test(text)) return text.length;
   return graphemes(text).reduce((columns, grapheme) => columns + (wide.test(grapheme) ? 2 : 1), 0);
 }
 
-/** Breaks paragraphs at spaces so that lines fit; lines that start with a space, or have no space to break at, stay whole. */
+/** Wraps text at spaces to fit `width` columns. Indented lines and single long words are not broken. */
 export function wrap(text: string, width: number): string[] {
   return text.split("\n").flatMap((line) => (/^\s/.test(line) ? [line] : wrapLine(line, width)));
 }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: a colour's sequence begins with one
+// biome-ignore lint/suspicious/noControlCharactersInRegex: colour sequences start with the ESC character
 const withoutColors = (text: string): string => text.replace(/\x1b\[[\d;]+m/g, "");
 
 function wrapLine(line: string, width: number): string[] {
@@ -94,13 +102,13 @@ function wrapLine(line: string, width: number): string[] {
   return [...lines, current];
 }
 
-/** Like {@link wrap}, as one text. */
+/** Wraps text like {@link wrap} and joins the lines into one string. */
 export const wrapped = (text: string, width: number): string => wrap(text, width).join("\n");
 
-/** The start of a line with a command. GitHub's runner ignores leading white space. */
+/** Matches the start of a line that contains a CI logging command. GitHub's runner ignores leading whitespace. */
 const commandLine = /^(?=[^\S\n]*(?:::[^\n]*::|##(?:vso|teamcity)?\[))/gim;
 
-/** The part of `##[`, `##vso[` and `##teamcity[` before the bracket. Runners recognize these anywhere in a line. */
+/** Matches `##[`, `##vso[` and `##teamcity[`, which CI runners recognize anywhere in a line. */
 const inlineCommand = /(##(?:vso|teamcity)?)\[/gi;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * @module The provider's functions, `provider::conn3x::NAME`: hosts from files that people have already. The embedded engine and
- * the plugin server both serve this table.
+ * @module Defines the provider functions (`provider::conn3x::NAME`), which read hosts from existing Ansible inventories
+ * and `ssh_config` files. Both the embedded engine and the plugin server use these definitions.
  */
 import { homedir } from "node:os";
 import { resolve } from "node:path";
@@ -16,26 +16,27 @@ import { InventoryError } from "./inventory-error.ts";
 export interface ProviderParameter {
   readonly name: string;
   readonly type: Type;
-  /** Parts of the argument that no error quotes, so that errors can be shown although they are sensitive. */
+  /** The paths within the argument that errors never quote. An error can be shown even if these parts are sensitive. */
   readonly neverQuoted?: readonly Path[];
-  /** Markdown. */
+  /** The description of the parameter, in Markdown. */
   readonly description: string;
 }
 
 export interface ProviderFunction {
   readonly name: string;
-  /** Markdown; the first sentence is the summary. */
+  /** The description of the function, in Markdown. Its first sentence is used as the summary. */
   readonly description: string;
-  /** HCL, for the reference. */
+  /** An HCL example for the reference documentation. */
   readonly example: string;
   readonly params: readonly ProviderParameter[];
-  /** A last parameter that may be left out. */
+  /** An optional final parameter. */
   readonly variadic?: ProviderParameter;
   /**
-   * @param args known, not null, of the parameters' types
-   * @param directory that relative paths start from
-   * @returns a value for a circuit's `hosts`
-   * @throws InventoryError, SshConfigError
+   * Evaluates the function and returns a value for the `hosts` argument of a circuit.
+   *
+   * @param args the arguments, which are known, not null and already converted to the parameter types
+   * @param directory the base directory for relative paths
+   * @throws InventoryError if an inventory is invalid, or SshConfigError if an `ssh_config` file is unusable
    */
   readonly hosts: (args: readonly Plain[], directory: string) => PlainObject;
 }
@@ -61,7 +62,7 @@ const ansibleInventory: ProviderFunction = {
   variadic: {
     name: "options",
     type: dynamicType,
-    // An object has attributes, a map keys.
+    // The options can be an object or a map, which need different path steps.
     neverQuoted: [at("vault_password"), at({ key: "vault_password" })],
     description:
       "An object with optional attributes. `ignore` lists the names of variables to skip, and supports the wildcards `*` and `?`. `playbook_dir` is the directory that contains the playbooks, and defaults to the root module's directory. If `skip_vaulted` is true, files and values that are encrypted with Ansible Vault are skipped. `vault_password` decrypts them instead. Pass the password in a sensitive variable, which makes the whole result sensitive. Because a circuit's `hosts` cannot be sensitive, call the function twice: once with `skip_vaulted` for the hosts, and once with the password for the secrets, which you can then reference as `local.vaulted[host.name].vars.NAME`.",
@@ -89,14 +90,14 @@ const sshConfigHosts: ProviderFunction = {
   hosts([path, pattern], directory) {
     const file = resolve(directory, expandHome(String(path)));
     const names = listConfiguredHosts(file, String(pattern).split(/[\s,]+/), homedir());
-    // The path as it was written: it is stored, and an absolute one would differ from checkout to checkout.
+    // The path is stored in the state, so it is kept as configured. An absolute path would differ between checkouts.
     return Object.fromEntries(names.map((name) => [name, { address: name, ssh_config_file: String(path) }]));
   },
 };
 
 export const providerFunctions: readonly ProviderFunction[] = [ansibleInventory, sshConfigHosts];
 
-/** @returns the result, or why there is none: a clause without a full stop */
+/** Calls a provider function. Returns its result, or an error message without a final period. */
 export function callProviderFunction(
   { hosts }: ProviderFunction,
   args: readonly Value[],

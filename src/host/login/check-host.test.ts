@@ -23,7 +23,7 @@ const asValue = (host: string) => {
   return found(givenValue(evaluate(expression, scope).value, expression));
 };
 
-/** Host, what is wrong with which of its settings, and what cannot be used. */
+/** The test cases. Each has a host expression, the expected problems with their settings, and the unusable settings. */
 const cases: readonly [string, readonly (readonly [string, string?])[], readonly string[]][] = [
   ['"10.0.0.1"', [], []],
   ["unknown", [], []],
@@ -68,11 +68,11 @@ const cases: readonly [string, readonly (readonly [string, string?])[], readonly
 
 describe.each(cases)("%s", (host, problems, unusable) => {
   const expected = { problems: problems.map(([summary, setting]) => [summary, setting]), unusable };
-  test("as it is written", () => expect(asText(host)).toEqual(expected));
-  test("as a value", () => expect(asValue(host)).toEqual(expected));
+  test("is validated as source text", () => expect(asText(host)).toEqual(expected));
+  test("is validated as an evaluated value", () => expect(asValue(host)).toEqual(expected));
 });
 
-describe("what only a text or only a value can tell", () => {
+describe("differences between validating source text and values", () => {
   test.each([
     ["{ address = null }", "Invalid host address", "Missing host address"],
     [
@@ -91,7 +91,7 @@ describe("what only a text or only a value can tell", () => {
     expect(asValue(host).problems.map(([summary]) => summary)).toEqual(value === undefined ? [] : [value]);
   });
 
-  test("what is sensitive is looked at all the same", () => {
+  test("validates a value that is marked as sensitive", () => {
     const value = evaluate(parseTestExpression('{ address = "" }'), scope).value;
     expect(found(givenValue(withMark(value, "sensitive"), parseTestExpression("null"))).unusable).toEqual([
       "address",

@@ -1,6 +1,4 @@
-/**
- * @module What is wrong with a circuit's host: its address and its settings.
- */
+/** @module Validates the address and settings of a host in a circuit. */
 import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
 import { nearest } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
@@ -18,12 +16,15 @@ import {
 import { checkJumpHosts, checkOneJumpPath, warnOfRepeatedJumpHosts } from "./jump-path.ts";
 import { checkSshSetting, hostSettings } from "./settings.ts";
 
-/** @param setting which it is about; undefined for the host as a whole */
+/** A callback that receives a problem with a host. `setting` is undefined if the problem concerns the whole host. */
 export type ReportOfHost = (problem: Diagnostic, setting?: string) => void;
 
 /**
- * @param ownName the host's name, where its value may hold it
- * @returns settings that cannot be used; what is there by a wrong name is not used anyway
+ * Validates one entry of a circuit's `hosts` and reports its problems.
+ *
+ * @param ownName the name of the host. If it is set, the host may have a `name` attribute with this value.
+ * @returns the names of the settings whose values are unusable. Unknown settings are not included, because they are
+ *   never used.
  */
 export function checkHost(host: Given, report: ReportOfHost, ownName?: string): ReadonlySet<string> {
   if (host.kind === "unknown") return new Set();
@@ -50,7 +51,7 @@ function checkHostObject(
   for (const { name, value } of entries) {
     if (name === "address") for (const setting of checkAddress(value, report)) unusable.add(setting);
     if (name === "groups") checkGroups(value, (problem) => wrong(problem, name));
-    // A name that means nothing does not keep a jump host from being used.
+    // An unknown setting is reported, but does not make the jump host unusable.
     if (name === "bastion")
       checkJumpHosts(
         value,
@@ -59,14 +60,14 @@ function checkHostObject(
       );
   }
   checkOneJumpPath(entries, wrong);
-  // Beside values there is their text, which has been looked at.
+  // A value comes from source text that has already been checked, so warning again would create duplicates.
   if (host.isWritten) warnOfRepeatedJumpHosts(entries, report);
   if (entries.some(({ name }) => name === "address")) return unusable;
   if (!misspelt) report(noAddress({ range: host.range }));
   return unusable.add("address");
 }
 
-/** @returns whether one was meant to be the address */
+/** Reports unknown setting names, and returns whether one of them looks like a misspelling of `address`. */
 function checkNames(
   entries: readonly GivenEntry[],
   report: ReportOfHost,
@@ -86,7 +87,7 @@ function checkNames(
   return misspelt;
 }
 
-/** The names of a host's groups: a list or a set. */
+/** Checks that a host's `groups` setting is a list or set of valid group names. */
 function checkGroups({ kind, items, called, range }: Given, report: Report): void {
   if (kind === "unknown" || kind === "null") return;
   if (items === undefined) report(notGroups(called, { range }));

@@ -27,7 +27,7 @@ const logins = mapValue(
   ]),
 );
 
-describe("the entry that an ssh block names", () => {
+describe("looking up the login entry of an ssh block", () => {
   it.each([
     ["web/web1/deploy", "of the step"],
     ["web/web1/other", "of the host"],
@@ -36,11 +36,11 @@ describe("the entry that an ssh block names", () => {
     ["web/web2/deploy", "of the circuit"],
     ["web/web2/backup", "of the step"],
     ["app/app1/backup", "of the step"],
-  ])("%s is the one %s", (name, expected) => {
+  ])("resolves %s to the entry %s", (name, expected) => {
     expect(circuitLogin(logins, named(name))).toEqual(entry(expected));
   });
 
-  it("is none where the block names none", () => {
+  it("returns undefined if the block does not refer to an entry", () => {
     expect(circuitLogin(logins, undefined)).toBeUndefined();
     expect(circuitLogin(logins, ssh(nullValue(stringType)))).toBeUndefined();
     expect(circuitLogin(logins, nullValue(objectOf({ login: stringType })))).toBeUndefined();
@@ -56,25 +56,27 @@ describe("the entry that an ssh block names", () => {
       '-circuit=app -limit=app1 -step=deploy"',
     ],
     ["a handler", "app/app1/handler.web", "app/app1 was removed from", '-step=web"'],
-    ["one whose name only starts the same", "webs/web1", "webs/web1 was removed from", "-circuit=webs"],
-  ])(
-    "is none where there is none of its circuit, and who is refused then is told how to remove %s",
-    (_, name, what, how) => {
-      for (const known of [logins, undefined, nullValue(mapOf(mapOf(stringType)))]) {
-        expect(circuitLogin(known, named(name))).toBeUndefined();
-        expect(missingEntryAdvice(known, named(name))).toContain(what);
-        expect(missingEntryAdvice(known, named(name))).toContain(how);
-      }
-    },
-  );
+    [
+      "a host of a circuit whose name starts with another circuit's name",
+      "webs/web1",
+      "webs/web1 was removed from",
+      "-circuit=webs",
+    ],
+  ])("returns no entry if the circuit has none, and explains how to destroy %s", (_, name, what, how) => {
+    for (const known of [logins, undefined, nullValue(mapOf(mapOf(stringType)))]) {
+      expect(circuitLogin(known, named(name))).toBeUndefined();
+      expect(missingEntryAdvice(known, named(name))).toContain(what);
+      expect(missingEntryAdvice(known, named(name))).toContain(how);
+    }
+  });
 
-  it("lacks nothing where there is one, where none is named, and while it is not known", () => {
+  it("gives no advice if the entry exists, is not needed or is still unknown", () => {
     expect(missingEntryAdvice(logins, named("web/web7"))).toBeUndefined();
     expect(missingEntryAdvice(undefined, ssh(nullValue(stringType)))).toBeUndefined();
     expect(missingEntryAdvice(unknownValue(mapOf(mapOf(stringType))), named("a/b"))).toBeUndefined();
   });
 
-  it("is not known where its secrets are not", () => {
+  it("reports a problem if the secrets are known only after apply", () => {
     const problem = { unknown: true, problem: expect.stringContaining("known only after apply") };
     expect(circuitLogin(logins, named("db/db1"))).toEqual(problem);
     expect(circuitLogin(unknownValue(mapOf(mapOf(stringType))), named("web/web1"))).toEqual(problem);

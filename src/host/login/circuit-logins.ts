@@ -1,8 +1,9 @@
 /**
- * @module The provider's `circuit_logins`: login secrets by `CIRCUIT/HOST/STEP`, which resources refer to by name.
+ * @module Looks up login secrets in the provider's `circuit_logins` map. Resources refer to an entry by a name of the
+ * form `CIRCUIT/HOST/STEP`.
  *
- * When a resource is read or removed, only its stored settings are known. So secrets, which must not be
- * stored, come from the provider's own configuration.
+ * When a resource is refreshed or destroyed, only its stored settings are available. Secrets must not be stored, so
+ * they are passed through the provider configuration instead.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -13,11 +14,14 @@ import { entriesFor, entryParts, memberOf } from "./entry-name.ts";
 import type { NoLogin } from "./login-settings.ts";
 
 /**
- * The entry that an `ssh` block names; otherwise the step's for any host, the host's, the circuit's, so that what is no
- * longer configured can still be cleaned up.
+ * Returns the login secrets that an `ssh` block refers to.
  *
- * @param ssh an `ssh` block; undefined or null without one
- * @returns a map of settings; undefined when the block names none, or one that is not there: the host has no secrets
+ * If the exact entry is missing, the lookup falls back to the entry for the step on any host, then the host, then the
+ * circuit. This allows resources to be destroyed after they were removed from the configuration.
+ *
+ * @param ssh the `ssh` block, or undefined or null if the resource has none
+ * @returns a map of settings, a problem if the secrets are known only after apply, or undefined if there is no matching
+ *   entry
  */
 export function circuitLogin(logins: Value | undefined, ssh: Value | undefined): Value | NoLogin | undefined {
   const name = nameIn(ssh);
@@ -28,8 +32,9 @@ export function circuitLogin(logins: Value | undefined, ssh: Value | undefined):
 }
 
 /**
- * What to say when a host refuses a login that lacks its entry: whole sentences. A host without secrets needs no entry, so
- * that only the host itself can report that one is missing.
+ * Returns advice for a failed login whose `circuit_logins` entry is missing, or undefined if no entry is missing.
+ *
+ * A host without secrets needs no entry, so a missing entry is a problem only after the host has rejected the login.
  */
 export function missingEntryAdvice(logins: Value | undefined, ssh: Value | undefined): string | undefined {
   const name = nameIn(ssh);
@@ -63,7 +68,9 @@ const notKnown: NoLogin = {
   unknown: true,
 };
 
-/** What a compiled `ssh` block has as its `login` where a module was given a secret. No circuit has such a name. */
+/**
+ * The `login` value that the compiler sets if a login secret is configured in a module. It is not a valid circuit name.
+ */
 export const refusedEntry = "(secret in a module)";
 
 /** Returns the error for a login secret in a module. Only the root module can configure the provider, so the secret would be stored. */

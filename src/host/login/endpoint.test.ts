@@ -21,24 +21,24 @@ const noAddress = nullValue(stringType);
 
 test.each<[string, Value | undefined, Value | undefined, string | undefined, boolean]>([
   ["the same address", ssh("a"), ssh("a"), undefined, false],
-  ["another address", ssh("a"), ssh("b"), undefined, true],
-  ["another port", ssh("a"), ssh("a", 2222), undefined, true],
-  ["the usual port, spelled out", ssh("a"), ssh("a", 22), undefined, false],
-  ["another address, where it was read", ssh("a"), ssh("b", 2222), "b:2222", false],
-  ["a third address, after it was read at another", ssh("a"), ssh("c"), "b:22", true],
+  ["a different address", ssh("a"), ssh("b"), undefined, true],
+  ["a different port", ssh("a"), ssh("a", 2222), undefined, true],
+  ["an explicit default port", ssh("a"), ssh("a", 22), undefined, false],
+  ["a new address at which the object was already read", ssh("a"), ssh("b", 2222), "b:2222", false],
+  ["a new address other than the one at which the object was read", ssh("a"), ssh("c"), "b:22", true],
   ["an address that is not known yet", ssh("a"), ssh(unknown), undefined, true],
   ["a port that is not known yet", ssh("a"), ssh("a", unknownValue(numberType)), undefined, true],
   ["a block that is not known yet", ssh("a"), unknownValue(ssh("a").type), undefined, true],
-  ["the provider's address", ssh("a"), ssh(noAddress), undefined, false],
-  ["from the provider's address", ssh(noAddress), ssh("a"), undefined, false],
-  ["no block at all", undefined, undefined, undefined, false],
-])("%s", (_, stored, wanted, readAt, expected) => {
+  ["a change to the provider's default address", ssh("a"), ssh(noAddress), undefined, false],
+  ["a change from the provider's default address", ssh(noAddress), ssh("a"), undefined, false],
+  ["a missing ssh block", undefined, undefined, undefined, false],
+])("determines whether the endpoint has changed for %s", (_, stored, wanted, readAt, expected) => {
   expect(isElsewhere(stored, wanted, readAt)).toBe(expected);
 });
 
 const of = (more: Parameters<typeof resolveLogin>[0]) => hostOf({ login: resolveLogin(more) });
 
-test("one address is one host, whoever logs in, unless the way there is another", () => {
+test("identifies a host by its address and jump path, regardless of the user", () => {
   expect(of({ address: "a", user: "x" })).toBe(of({ address: "a", user: "y", proxyJump: "none" }));
   const bastions = [{ address: "gate", user: "x" }];
   expect(of({ address: "a", bastions })).toBe("a:22 through gate:22");

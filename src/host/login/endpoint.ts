@@ -1,6 +1,9 @@
 /**
- * @module Where a login leads: address and port. And whether an instance is to be on another host than the one where it was
- * last seen: an address may be known only once the machine is there, so that nothing was read on it before.
+ * @module Determines the endpoint (address and port) of a login, and detects when an instance moves to a different
+ * endpoint.
+ *
+ * An address may be unknown until its machine is created. In that case, nothing was read from the new host during
+ * planning.
  */
 
 import { BigFloat } from "../../values/big-float.ts";
@@ -10,10 +13,10 @@ import { isUnknown, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 import type { Session } from "../ssh/index.ts";
 
-/** Address and port of a host: `10.0.1.5:22`. */
+/** The address and port of a host, such as `10.0.1.5:22`. */
 export type Endpoint = string;
 
-/** Undefined where a block does not say, or not yet. */
+/** Returns the endpoint of an `ssh` block, or undefined if the address is not set or the endpoint is not known yet. */
 export function endpointOf(ssh: Value | undefined): Endpoint | undefined {
   if (ssh === undefined) return undefined;
   const [address, port] = ["address", "port"].map((name) => getPath(ssh, at(name))?.data ?? null);
@@ -22,13 +25,16 @@ export function endpointOf(ssh: Value | undefined): Endpoint | undefined {
   return port instanceof BigFloat ? `${address}:${port.toNumber()}` : undefined;
 }
 
-/** Formats an endpoint for messages: without the usual port, and masked if the address is sensitive. */
+/** Formats an endpoint for messages. The default port is omitted, and a sensitive address is masked. */
 export const endpointText = (endpoint: Endpoint): string => maskIfSecret(endpoint.replace(/:22$/, ""));
 
 /**
- * @param stored `ssh` block of the object as it is stored
- * @param wanted as it is to be
- * @param readAt where it was read since, if that was not where it is stored to be
+ * Checks whether an instance may be moving to an endpoint at which it has not been read. An unknown endpoint counts as
+ * a change.
+ *
+ * @param stored the `ssh` block in the prior state
+ * @param desired the `ssh` block in the configuration
+ * @param readAt the endpoint at which the object was last read, if it differs from the stored one
  */
 export function isElsewhere(
   stored: Value | undefined,

@@ -1,17 +1,24 @@
 /**
- * @module Names of the entries of `circuit_logins`: `CIRCUIT` (for all hosts), `CIRCUIT/HOST`, `CIRCUIT/HOST/MEMBER` where a
- * step or handler logs in differently, and `CIRCUIT//MEMBER` for it on any host. No part has a slash in it.
+ * @module Builds and parses the keys of `circuit_logins`. No part of a key contains a slash. A key has one of these
+ * forms:
+ *
+ * - `CIRCUIT` applies to all hosts of a circuit.
+ * - `CIRCUIT/HOST` applies to one host.
+ * - `CIRCUIT/HOST/MEMBER` applies to a step or handler that has its own login, on one host.
+ * - `CIRCUIT//MEMBER` applies to such a step or handler on any host.
  */
 
-/** What an entry is for. Parts are texts, or whatever a text is made of later. */
+/**
+ * The parts of a `circuit_logins` key. `P` is the type of the host, which is a string or an expression that yields one.
+ */
 export interface EntryParts<P = string> {
   readonly circuit: string;
-  /** Undefined with a member: any host. */
+  /** The host that the entry applies to, or undefined if it applies to any host. */
   readonly host?: P | undefined;
   readonly member?: string | undefined;
 }
 
-/** The parts of the name, to be written one after the other. */
+/** Returns the segments that form the key of an entry when they are concatenated. */
 export function entryName<P>({ circuit, host, member }: EntryParts<P>): readonly (string | P)[] {
   if (member === undefined) return host === undefined ? [circuit] : [`${circuit}/`, host];
   return host === undefined ? [`${circuit}//${member}`] : [`${circuit}/`, host, `/${member}`];
@@ -19,20 +26,26 @@ export function entryName<P>({ circuit, host, member }: EntryParts<P>): readonly
 
 export const entryNameText = (parts: EntryParts): string => entryName(parts).join("");
 
-/** A step and a handler may have the same name; a step's name has no dot. */
+/** Returns the `MEMBER` part of a key. Handlers have a prefix, because a step and a handler may have the same name. */
 export const entryMember = (role: "step" | "handler", name: string): string =>
   role === "step" ? name : `handler.${name}`;
 
-/** The step or handler by its own name. */
+/** Returns the name of the step or handler in the `MEMBER` part of a key. */
 export const memberOf = (entryMember: string): string => entryMember.replace(/^handler\./, "");
 
-/** What a stored `ssh` block names: nothing else is left of what is not configured any more. */
+/**
+ * Splits the `login` key of a stored `ssh` block into its parts, which identify a step even after it is removed from
+ * the configuration.
+ */
 export function entryParts(name: string): EntryParts {
   const [circuit = "", host, member] = name.split("/");
   return { circuit, host, member };
 }
 
-/** The names that stand in for one another, the nearest first: the member's own, that for any host, the host's, the circuit's. */
+/**
+ * Returns the keys to try for a login, most specific first: the member on the host, the member on any host, the host,
+ * the circuit.
+ */
 export function entriesFor({ circuit, host, member }: EntryParts): readonly string[] {
   return [
     ...(member === undefined

@@ -1,6 +1,6 @@
 /**
- * @module Something given for a host or a login as far as it is known: by the text of an expression, or by its value. What is
- * wrong with it is the same, so that one function looks for it.
+ * @module Represents host and login settings in a form that can be built from either source text or an evaluated value,
+ * so that both can share the same validation code.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { unmark } from "../../values/marks.ts";
@@ -8,29 +8,34 @@ import { friendlyName } from "../../values/type-text.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 
+/** A host or login setting to validate, derived from source text or from an evaluated value. */
 export interface Given {
   readonly kind: "unknown" | "null" | "string" | "list" | "object" | "other";
-  /** What it is, for messages: `a number`. */
+  /** A description of the input's type for use in messages, such as `a number`. */
   readonly called: string;
-  /** Whether that is what the text says; otherwise it is a value. */
+  /** Whether the input was derived from source text rather than from an evaluated value. */
   readonly isWritten: boolean;
-  /** The text of a string, or of a number as it is written. */
+  /** The content of a string, or the source text of a number. */
   readonly text?: string;
-  /** The items of a list. */
+  /** The elements, if the input is a list. */
   readonly items?: readonly Given[];
-  /** The entries of an object. */
+  /** The attributes, if the input is an object. */
   readonly entries?: readonly GivenEntry[];
   readonly range: SourceRange;
 }
 
 export interface GivenEntry {
-  /** Undefined where the text does not show it. */
+  /** The name of the attribute, or undefined if the name is not a literal. */
   readonly name: string | undefined;
   readonly nameRange: SourceRange;
   readonly value: Given;
 }
 
-/** @param range of the whole: where its parts come from is not known */
+/**
+ * Converts an evaluated value to an input for validation.
+ *
+ * @param range the range of the whole expression. It is also used for nested values, whose locations are unknown.
+ */
 export function givenValue(given: Value, range: SourceRange): Given {
   const value = unmark(given);
   const { data, type } = value;

@@ -1,10 +1,11 @@
 /**
- * @module Errors about the hosts of a circuit, worded alike whether they are found in the text or in a value.
+ * @module Defines the errors for invalid hosts in a circuit. The same errors are used for source text and for evaluated
+ * values.
  */
 import { type Diagnostic, type DiagnosticLocation, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 
-/** Pattern of valid host names, in the common syntax of JavaScript and RE2. */
+/** The pattern for valid host names, in a syntax that both JavaScript and RE2 accept. */
 export const hostNamePattern = "^[A-Za-z0-9._-]+$";
 
 const hostName = new RegExp(hostNamePattern);
@@ -27,7 +28,7 @@ export const namelessHost = (location: DiagnosticLocation): Diagnostic =>
     location,
   );
 
-/** @param what it is: `null`, `a number` */
+/** Creates the error for a host of the wrong type. `actual` describes the value, such as `null` or `a number`. */
 export const notAHost = (what: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-host",
@@ -52,7 +53,7 @@ export const emptyAddress = (location: DiagnosticLocation): Diagnostic =>
     location,
   );
 
-/** @param what it is: `a number` */
+/** Creates the error for an address that is not a string. `actual` describes the value, such as `a number`. */
 export const notAnAddress = (what: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-host-address",
@@ -61,7 +62,7 @@ export const notAnAddress = (what: string, location: DiagnosticLocation): Diagno
     location,
   );
 
-/** A host's own name among its settings. */
+/** Creates the error for a host that has a `name` setting. */
 export const nameAsSetting = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "unsupported-argument",
@@ -70,7 +71,7 @@ export const nameAsSetting = (location: DiagnosticLocation): Diagnostic =>
     location,
   );
 
-/** @param what it is: `a string` */
+/** Creates the error for a `groups` setting that is not a list. `actual` describes the value, such as `a string`. */
 export const notGroups = (what: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-host-groups",
@@ -79,7 +80,7 @@ export const notGroups = (what: string, location: DiagnosticLocation): Diagnosti
     location,
   );
 
-/** @param what it is: a quoted name, `a number` */
+/** Creates the error for an invalid group name. `actual` is the quoted name, or a description such as `a number`. */
 export const badGroup = (what: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-group-name",

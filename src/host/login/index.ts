@@ -1,9 +1,10 @@
 /**
- * @module The front of logins: the schema and validation of a host's settings, jump path and secrets. The checks work on
- * source text (for the compiler) and on values (for the engine and the core). Connecting is the job of `ssh`.
+ * @module The public interface for logins, which provides the schema and validation of a host's settings, jump path and
+ * secrets. The checks accept source text (for the compiler) and values (for the engine and the core). Connections are
+ * made by `src/host/ssh`.
  */
 
-// The schema, and the groups of its settings.
+// The schema and the categories of settings.
 export { providerBlock, sshBlock } from "./schema.ts";
 export {
   adviceOf,
@@ -20,7 +21,7 @@ export { checkHost, type ReportOfHost } from "./check-host.ts";
 export { type Given, type GivenEntry, givenValue } from "./given.ts";
 export { badHostName, hostNamePattern, isHostName, namelessHost, sensitiveHosts } from "./host-problems.ts";
 
-// The jump path.
+// Jump hosts and proxy commands.
 export {
   checkJumpHosts,
   checkOneJumpPath,
@@ -35,12 +36,12 @@ export {
 } from "./jump-path.ts";
 export { jumpPathOf } from "./jump-path-of.ts";
 
-// Secrets: the entries of circuit_logins.
+// Login secrets, which are passed in circuit_logins.
 export { circuitLogin, missingEntryAdvice } from "./circuit-logins.ts";
 export { entryMember, entryName, entryNameText } from "./entry-name.ts";
 export { refusedEntry, secretInModule } from "./circuit-logins.ts";
 
-// The resolved login: its effective settings, and the host that it reaches.
+// The effective settings of a login and the host that it connects to.
 export { type Endpoint, endpointOf, endpointText, isElsewhere } from "./endpoint.ts";
 export { hostOf } from "./endpoint.ts";
 export { loginSettings, type NoLogin } from "./login-settings.ts";

@@ -1,16 +1,19 @@
 /**
- * @module A jump path as text: private networks share addresses, so one address behind two bastions is
- * two hosts.
+ * @module Serializes a login's jump path for comparison. Private networks reuse addresses, so the same address behind
+ * two different bastions belongs to two different hosts.
  */
 import { at } from "../../values/path.ts";
 import { isPlainObject, toPlain } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 
-/** Equal logins are one value for all instances of a host. */
+/** A cache of jump path keys. It is effective because all instances on a host share the same `ssh` value. */
 const jumpSettings = new WeakMap<Value, string>();
 
-/** @returns equal texts for equal jump paths, whoever logs in on them; empty for none */
+/**
+ * Returns a string that identifies the jump path of an `ssh` block, ignoring bastion credentials. It is empty if no
+ * jump path is set.
+ */
 export function jumpPathOf(ssh: Value | undefined): string {
   if (ssh === undefined) return "";
   const known = jumpSettings.get(ssh);

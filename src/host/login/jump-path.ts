@@ -1,7 +1,9 @@
 /**
- * @module The settings that define a login's jump path, and their validation.
+ * @module Defines and validates the settings of a login's jump path, which is the route to a host through jump hosts or
+ * a proxy command.
  *
- * All of it comes from the innermost block that sets any of it: settings further out are another path, not a part of it.
+ * The innermost block that has any of these settings defines the whole path. Settings from outer blocks are not merged
+ * into it.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -13,7 +15,7 @@ import type { Given, GivenEntry } from "./given.ts";
 import { sshBlock } from "./schema.ts";
 import { unknownSetting } from "./settings.ts";
 
-/** Settings of which each says how the host is reached. */
+/** The mutually exclusive settings that specify how to reach a host. */
 export const jumpPathSettings = ["proxy_jump", "proxy_command", "bastion"] as const;
 
 export type JumpPathSetting = (typeof jumpPathSettings)[number];
@@ -23,7 +25,7 @@ export const isJumpPathSetting = (name: string): name is JumpPathSetting =>
 
 const { attributes } = sshBlock.blocks.bastion!;
 
-/** The settings of a jump host in the schema's order, the address first. */
+/** The names of a jump host's settings in schema order, starting with `address`. */
 export const jumpHostSettingNames: readonly string[] = Object.keys(attributes);
 
 /** The settings of a jump host that must not be stored with a resource. */
@@ -32,22 +34,22 @@ export const jumpHostSecrets: readonly string[] = jumpHostSettingNames.filter(
 );
 
 /**
- * Name of a jump host's secret in an entry of `circuit_logins`, which is a map of strings: `bastion/0/password`.
+ * Returns the key of a jump host's secret within a `circuit_logins` entry, such as `bastion/0/password`.
  *
- * @param index of the jump host, from 0
+ * @param index the zero-based position of the jump host
  */
 export const jumpHostSecretName = (index: number, setting: string): string => `bastion/${index}/${setting}`;
 
 /**
- * Checks what is given as `bastion`.
+ * Validates the `bastion` setting of a login.
  *
- * @param reportName receives what is wrong with the names of settings alone
+ * @param reportName receives the errors for unknown setting names, while `report` receives all other errors
  */
 export function checkJumpHosts(given: Given, report: Report, reportName: Report = report): void {
   if (given.kind === "unknown" || given.kind === "null") return;
   if (given.items !== undefined)
     for (const jumpHost of given.items) checkJumpHost(jumpHost, report, reportName);
-  // A map's elements are as good as a list's.
+  // An evaluated map or object is accepted in place of a list.
   else if (given.isWritten || given.kind !== "object") {
     report(
       errorDiagnostic(
@@ -84,7 +86,7 @@ export const jumpHostWithoutAddress = (range: SourceRange): Diagnostic =>
     { range },
   );
 
-/** Reports settings of one login that say how the host is reached when there is more than one. */
+/** Reports an error if a login has more than one of `proxy_jump`, `proxy_command` and `bastion`. */
 export function checkOneJumpPath(
   settings: readonly GivenEntry[],
   report: (problem: Diagnostic, setting: JumpPathSetting) => void,
@@ -106,11 +108,14 @@ export function checkOneJumpPath(
   );
 }
 
-/** In a text whatever is not null counts; a value may turn out to be null, and an empty list is no jump host. */
+/**
+ * Checks whether a setting is set. In source text, anything but `null` counts. Unknown values and empty lists do not
+ * count.
+ */
 const isSet = ({ kind, isWritten, items }: Given): boolean =>
   isWritten ? kind !== "null" : kind !== "null" && kind !== "unknown" && items?.length !== 0;
 
-/** Warns about a login with the same jump host twice: that may be intended. @param settings of one login */
+/** Warns if the settings of a login list the same jump host twice. This is not an error, because it may be intended. */
 export function warnOfRepeatedJumpHosts(settings: readonly GivenEntry[], report: Report): void {
   const set = new Map(settings.map(({ name, value }) => [name, value]));
   for (const jumpHosts of [jumpsIn(set.get("proxy_jump")), bastionsIn(set.get("bastion"))]) {
@@ -131,7 +136,7 @@ const repeated = (name: string, range: SourceRange): Diagnostic =>
   );
 
 interface JumpHost {
-  /** Address and port. */
+  /** The address of the jump host, followed by its port if one is set. */
   readonly name: string;
   readonly range: SourceRange;
 }
@@ -141,7 +146,7 @@ function jumpsIn(jump: Given | undefined): readonly JumpHost[] {
   return words.map((word) => ({ name: word.trim().replace(/^(ssh:\/\/)?(.+@)?/, ""), range: jump!.range }));
 }
 
-/** The jump hosts whose addresses are known. */
+/** Returns the jump hosts in a `bastion` list whose address and port are known. */
 const bastionsIn = (list: Given | undefined): readonly JumpHost[] =>
   (list?.items ?? []).flatMap(({ entries = [] }) => {
     const [address, port] = ["address", "port"].map(

@@ -1,21 +1,21 @@
-/**
- * @module From `ssh` blocks to the settings of a login.
- */
+/** @module Merges `ssh` blocks into the settings of a login. */
 
 import { isPlainObject, type Plain, toPlain } from "../../values/plain.ts";
 import { Unknown, type Value } from "../../values/value.ts";
 import type { Bastion, Login, PartialLogin } from "../ssh/index.ts";
 import { isJumpPathSetting, jumpHostSecretName, jumpPathSettings } from "./jump-path.ts";
 
-/** Why there is no login: whole sentences. */
+/** The reason why a login cannot be determined. `problem` consists of complete sentences. */
 export interface NoLogin {
   readonly problem: string;
-  /** Whether it may be known after apply. */
+  /** Whether the cause is a value that is known only after apply. */
   readonly unknown: boolean;
 }
 
 /**
- * @param blocks `ssh` blocks and maps of their settings as values, null ones among them, the most general first: a later one's settings win
+ * Merges `ssh` blocks into one login, or returns a problem if the address is missing or a setting is still unknown.
+ *
+ * @param blocks `ssh` blocks or maps of their settings. Later ones override earlier ones, and null values are skipped.
  */
 export function loginSettings(...blocks: readonly (Value | undefined)[]): PartialLogin | NoLogin {
   const settings = new Map<string, Plain>();
@@ -23,7 +23,7 @@ export function loginSettings(...blocks: readonly (Value | undefined)[]): Partia
     const plain = block === undefined ? null : toPlain(block);
     if (!isPlainObject(plain)) continue;
     const set = Object.entries(plain).filter(([, value]) => isSet(value));
-    // The innermost that sets any of the jump path sets all of it.
+    // A block that has any jump path setting replaces the whole jump path of the outer blocks.
     if (set.some(([name]) => isJumpPathSetting(name)))
       for (const name of jumpPathSettings) settings.delete(name);
     for (const [name, value] of set) settings.set(name, value);
@@ -67,12 +67,12 @@ export function loginSettings(...blocks: readonly (Value | undefined)[]): Partia
   };
 }
 
-/** A block that is not there is an empty list. */
+/** Checks whether a setting has a value. An omitted nested block is represented as an empty list. */
 const isSet = (value: Plain): boolean => value !== null && !(Array.isArray(value) && value.length === 0);
 
 const isUnknownPlain = (value: Plain): boolean => value instanceof Unknown;
 
-/** Settings that jump hosts have as well as the host that is worked on. */
+/** Reads the settings that apply to both the target host and jump hosts. */
 const ofOneHost = (settings: Settings) => ({
   port: number(settings, "port"),
   user: text(settings, "user"),
@@ -94,7 +94,7 @@ const ofOneHost = (settings: Settings) => ({
   requiredRsaSize: number(settings, "required_rsa_size"),
 });
 
-/** The jump hosts' own settings, each with its secrets that stand apart: `bastion/0/password`. */
+/** Returns the settings of each jump host, merged with its secrets from keys such as `bastion/0/password`. */
 function bastionsIn(settings: Settings): readonly Settings[] {
   const blocks = settings.get("bastion");
   if (!Array.isArray(blocks)) return [];
@@ -111,7 +111,9 @@ function bastionOf(settings: Settings): Bastion {
   return Object.fromEntries(given.filter(([, value]) => value !== undefined)) as unknown as Bastion;
 }
 
-/** Hosts may share an address: their names in messages then differ by their ports. */
+/**
+ * Formats the name of a host for messages. A non-default port is included, because several hosts may share an address.
+ */
 const labelOf = (address: string, port = 22): string => {
   if (port === 22) return address;
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;

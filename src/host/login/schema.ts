@@ -1,6 +1,4 @@
-/**
- * @module The settings of a login, as schemas: of the host that is worked on, and of its jump hosts.
- */
+/** @module Defines the schemas of the login settings for target hosts and jump hosts. */
 import {
   type AttributeSchema,
   type BlockSchema,
@@ -14,10 +12,13 @@ import {
 import { mapOf, stringType } from "../../values/type.ts";
 import { badHostName, badUserName } from "../shell/login-names.ts";
 
-/** Seconds: not negative. */
+/** Validates a duration in seconds, which must not be negative. */
 const seconds = (value: number) => (value >= 0 ? undefined : "must be a non-negative number of seconds");
 
-/** What is no name of a host: an empty one would be this machine, and a user or port belongs into a setting of its own. */
+/**
+ * Validates a host address. It must not include a user or port, and must not be empty, which would connect to the
+ * controller.
+ */
 function badAddress(address: string, show: Show): string | undefined {
   const bad = badHostName(address);
   if (bad !== undefined) return bad;
@@ -29,7 +30,7 @@ function badAddress(address: string, show: Show): string | undefined {
     : `must not include a port. Use the port setting instead${show(`: port = ${port[2]} and address = "${port[1]}"`)}`;
 }
 
-/** Says what is wrong with the first jump host of `proxy_jump` that ssh(1) would not understand. */
+/** Validates `proxy_jump`, and returns the problem with the first entry that ssh(1) would reject. */
 function badJump(jump: string, show: Show): string | undefined {
   if (jump.toLowerCase() === "none") return undefined;
   const form = 'must be a comma-separated list of [user@]host[:port] entries, or "none"';
@@ -49,7 +50,12 @@ function badJump(jump: string, show: Show): string | undefined {
   return undefined;
 }
 
-/** A list of algorithms. @param keyword of ssh_config(5) @param purpose what they are for */
+/**
+ * Creates the schema of a setting that lists SSH algorithms.
+ *
+ * @param keyword the equivalent keyword in ssh_config(5)
+ * @param purpose the use of the algorithms, such as `key exchange`
+ */
 const algorithms = (keyword: string, purpose: string): AttributeSchema =>
   string({
     optional: true,
@@ -61,7 +67,7 @@ const algorithms = (keyword: string, purpose: string): AttributeSchema =>
         : "must be a comma-separated list of algorithm names",
   });
 
-/** Settings of a login on a host, whether it is the one that is worked on or a jump host. */
+/** The login settings that apply to both the target host and jump hosts. */
 const loginSettings: Readonly<Record<string, AttributeSchema>> = {
   port: number({
     optional: true,
@@ -156,7 +162,7 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
   }),
 };
 
-/** The settings that only a jump host has. */
+/** The schema of a `bastion` block, which configures one jump host. */
 const bastionBlock: BlockSchema = {
   description:
     "A jump host to connect through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file, and otherwise to 22 and the user of the `ssh` block. All other settings except `password`, `host_key` and the algorithms are inherited from the `ssh` block.",
@@ -175,7 +181,7 @@ const bastionBlock: BlockSchema = {
   blocks: {},
 };
 
-/** The `ssh` block of a resource, of a circuit, of a step, and of the provider (as defaults). */
+/** The schema of the `ssh` block in resources, circuits, steps and the provider configuration. */
 export const sshBlock: BlockSchema = {
   description:
     "The settings for connecting and logging in to the host. Settings that are omitted default to the values in the provider's `ssh` block. The controller is the machine that runs Conn3x.",
@@ -186,7 +192,7 @@ export const sshBlock: BlockSchema = {
       check: badAddress,
     }),
     ...loginSettings,
-    // With another one the same address may be another host.
+    // This setting affects the host, because a different file may map the same address to a different machine.
     ssh_config_file: string({
       optional: true,
       description:
@@ -275,7 +281,7 @@ export const sshBlock: BlockSchema = {
   blocks: { bastion: bastionBlock },
 };
 
-/** The `provider "conn3x"` block. */
+/** The schema of the `provider "conn3x"` block. */
 export const providerBlock: BlockSchema = {
   description: "The default settings for all resources.",
   attributes: {

@@ -1,6 +1,4 @@
-/**
- * @module The names of a login's settings, by what becomes of them.
- */
+/** @module Groups the names of login settings by where they are allowed and whether they may be stored. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, notYet } from "../../diagnostics/diagnostic.ts";
@@ -12,32 +10,36 @@ import { sshBlock } from "./schema.ts";
 const sshSettings: readonly string[] = [...Object.keys(sshBlock.attributes), ...Object.keys(sshBlock.blocks)];
 
 /**
- * The login settings of a circuit in the schema's order: `bastion`, which is written as blocks or as a
- * list, is the last. The address comes from `hosts`.
+ * The login settings that a circuit's `ssh` block accepts, in schema order with `bastion` last. `address` is excluded
+ * because it is set in `hosts`.
  */
 export const sharedSshSettings: readonly string[] = sshSettings.filter(
   (name) => name !== "address" && name !== "login",
 );
 
-/** Names that the object of a host may have. */
+/** The attribute names that are allowed in a host object. */
 export const hostSettings: readonly string[] = ["address", "vars", "groups", ...sharedSshSettings];
 
-/** The login settings that must not be stored with a resource, except for secrets of bastions. */
+/** The login settings that must not be stored with a resource. The secrets of bastions are listed separately. */
 export const secretSettings: readonly string[] = sharedSshSettings.filter(
   (name) => sshBlock.attributes[name]?.sensitive,
 );
 
-/** The login settings that may be stored. */
+/** The login settings that may be stored in the state. */
 export const plainSettings: readonly string[] = sharedSshSettings.filter(
   (name) => !secretSettings.includes(name),
 );
 
-/** Names that a later version may have. Each is an error where it is written: to ignore it would not be what is asked for. */
+/**
+ * The setting names that are reserved for a later version. Using one is an error, so that it is not silently ignored.
+ */
 export const laterSettings: readonly string[] = ["connect_wait"].filter(
   (name) => !sshSettings.includes(name),
 );
 
-/** What to do about a name that has a meaning elsewhere. */
+/**
+ * Returns advice for a setting that exists but is not allowed in a circuit's `ssh` block, or undefined for other names.
+ */
 export const adviceOf = (name: string): string | undefined =>
   name === "address"
     ? 'Set the address of each host in the circuit\'s "hosts" argument.'
@@ -46,9 +48,9 @@ export const adviceOf = (name: string): string | undefined =>
       : undefined;
 
 /**
- * Reports a name that is not among the allowed ones.
+ * Checks whether a setting name is allowed, and reports an error if it is not.
  *
- * @param of for messages: what has the settings
+ * @param blockDescription the enclosing block as it is named in the message, such as `a host`
  */
 export function checkSshSetting(
   name: string,
@@ -66,7 +68,7 @@ export function checkSshSetting(
   return false;
 }
 
-/** @param of for messages: what has the settings */
+/** Creates the error for an unknown setting. `blockDescription` names the enclosing block, such as `a bastion`. */
 export const unknownSetting = (name: string, of: string, advice: string, range: SourceRange): Diagnostic =>
   errorDiagnostic(
     "unsupported-argument",

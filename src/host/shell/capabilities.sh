@@ -5,8 +5,9 @@
 c3x_caps="" c3x_attributes=
 
 # c3x_save_caps FILE
-# Saves the capabilities of FILE in $c3x_caps, or in the temporary file $c3x_attributes. The exit status has no meaning.
-# It skips a file that is only reached through /proc/self/fd, because its directory is shared.
+# Saves the capabilities of FILE in $c3x_caps, or in the temporary file $c3x_attributes. The exit status has no
+# meaning.
+# Paths in /proc/self/fd are skipped. They are used for files in a directory that other users can modify.
 c3x_save_caps() {
   case $1 in /proc/self/fd/*) return ;; esac
   if command -v getcap >/dev/null 2>&1 && command -v setcap >/dev/null 2>&1; then
@@ -21,8 +22,8 @@ c3x_save_caps() {
 }
 
 # c3x_restore_caps FILE
-# Gives FILE the saved capabilities and removes the temporary file. It fails if one of the tools fails.
-# The cp of uutils also copies the ACL, and with it the old mode, so the mode is set again afterwards.
+# Restores the saved capabilities on FILE and removes the temporary file. It fails if one of the tools fails.
+# The uutils version of cp also copies the ACL, which includes the old mode, so the mode is set again afterwards.
 c3x_restore_caps() {
   [ -z "$c3x_caps" ] || setcap "$c3x_caps" "$1" || return
   [ -n "$c3x_attributes" ] || return 0

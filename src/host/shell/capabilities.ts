@@ -1,5 +1,6 @@
 /**
- * @module Capabilities of a file (capabilities(7)), which the kernel takes away when it is given to another user or written to.
+ * @module Preserves file capabilities (capabilities(7)), which the kernel clears when a file is written to or its owner
+ * changes.
  */
 import capabilitiesLibrary from "./capabilities.sh";
 import { lines, raw, type Script, script } from "./script.ts";
@@ -7,7 +8,11 @@ import { lines, raw, type Script, script } from "./script.ts";
 /** Defines `c3x_save_caps FILE` and `c3x_restore_caps FILE`. */
 export const capabilities: Script = raw(capabilitiesLibrary);
 
-/** @param change gives the file to another user: shell text of one command or list */
+/**
+ * Wraps a shell command so that the capabilities of a file are saved before it and restored afterwards.
+ *
+ * @param change a command or command list that changes the file's owner
+ */
 export const keepingCapabilities = (path: string | Script, change: Script): Script =>
   lines([
     capabilities,

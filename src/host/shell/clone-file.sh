@@ -1,4 +1,5 @@
-# Copies a file with all its attributes. It uses names, so it is only for directories of the system. Needs print-xattrs.sh.
+# Copies a file with all its attributes. Files are accessed by path, so this is safe only in system directories.
+# Needs print-xattrs.sh.
 
 # c3x_list_attributes FILE
 # Prints the mode, owner, group, ACL and extended attributes of FILE, as far as the host has the tools. Always succeeds.

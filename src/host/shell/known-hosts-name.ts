@@ -1,10 +1,10 @@
-/**
- * @module The canonical spelling of a host name in `known_hosts` files.
- */
+/** @module Converts host names to the canonical form that is used in `known_hosts` files. */
 import { isIPv4, isIPv6 } from "node:net";
 import { canonicalIPv6 } from "../../values/ip-address.ts";
 
-/** The forms that inet_aton(3) accepts: one to four decimal, octal or hexadecimal numbers. */
+/**
+ * Matches the IPv4 notations that inet_aton(3) accepts, which have one to four decimal, octal or hexadecimal numbers.
+ */
 const numericIPv4 = /^(?:0x[\da-f]+|\d+)(?:\.(?:0x[\da-f]+|\d+)){0,3}$/;
 
 /**
@@ -22,9 +22,10 @@ export function canonicalHostName(name: string): string {
 
 function canonicalAddress(name: string): string {
   const lowerCase = name.toLowerCase();
-  // A fleet's file has thousands of these, and is parsed again after each new key.
+  // This fast path matters because a large known_hosts file has thousands of addresses and is parsed after each new
+  // key.
   if (isIPv4(lowerCase)) return lowerCase;
-  // The host parser of URLs implements the rules of inet_aton(3).
+  // The URL parser implements the rules of inet_aton(3).
   if (numericIPv4.test(lowerCase) && URL.canParse(`http://${lowerCase}`))
     return new URL(`http://${lowerCase}`).hostname;
   if (!isIPv6(lowerCase)) return lowerCase;

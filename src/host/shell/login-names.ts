@@ -1,11 +1,12 @@
 /**
- * @module Which texts may stand for a host and for a user where commands are put together from them: the rules of OpenSSH
- * (ssh.c, `valid_hostname` and `valid_ruser`), which it has since `ssh` and its proxy commands expanded what others chose.
+ * @module Validates host and user names that are inserted into commands. The rules are those of `valid_hostname` and
+ * `valid_ruser` in OpenSSH's ssh.c, which prevent shell injection through proxy commands.
  */
 
 /**
- * What keeps a text from being the name or address of a host.
- * @returns what it must be; undefined when nothing does
+ * Validates a host name or address.
+ *
+ * @returns the violated rule, such as `must not be empty`, or undefined if the name is valid
  */
 export function badHostName(name: string): string | undefined {
   if (name === "") return "must not be empty";
@@ -16,9 +17,9 @@ export function badHostName(name: string): string | undefined {
 }
 
 /**
- * What keeps a text from being the name of a user to log in as. Names of domains have backslashes, those of machines a dollar
- * sign.
- * @returns as {@link badHostName}
+ * Validates a login user name. Backslashes and dollar signs are allowed, because domain and machine accounts use them.
+ *
+ * @returns the violated rule, such as `must not be empty`, or undefined if the name is valid
  */
 export function badUserName(name: string): string | undefined {
   if (name === "") return "must not be empty";

@@ -12,7 +12,7 @@
 c3x_refuse_loss() { refuse "its $1 cannot be preserved, so it was not changed. $2"; }
 
 # c3x_print_acl FILE...
-# Prints the ACLs of those files that have more than the entries of their mode. The exit status is that of getfacl(1).
+# Prints the ACL of each file that has entries beyond its mode bits. The exit status is that of getfacl(1).
 c3x_print_acl() { getfacl -cpnEs -- "$@" 2>/dev/null; }
 
 # c3x_has_acl FILE...
@@ -26,7 +26,8 @@ c3x_has_acl() {
 }
 
 # c3x_require_trusted_acl
-# Ends the script if the old file belongs to a trusted user and is in a shared directory, where it may have been moved to.
+# Exits if the old file belongs to a trusted user and is in a shared directory, because another user may have moved it
+# there.
 c3x_require_trusted_acl() {
   [ -z "$c3x_shared" ] || ! c3x_is_trusted "${old_owner%:*}" ||
     refuse 'it has an ACL and is in a directory that other users can modify, so one of them may have moved it there. Remove the ACL with setfacl -b'

@@ -7,7 +7,10 @@ import printXattrsLibrary from "./print-xattrs.sh";
 import type { PutRequest } from "./put-request.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 
-/** The definitions that the other exports need. They use `refuse` and the variables of `put-script.ts`. */
+/**
+ * Defines the shell functions that this module's scripts call. They depend on `refuse` and the variables of
+ * `put-script.ts`.
+ */
 export const preserveFunctions: Script = lines([raw(printXattrsLibrary), raw(preserveLibrary)]);
 
 /** Defines `c3x_clone_file FROM TO`, which copies a file with its ACL and extended attributes. It needs no other definitions. */
@@ -38,14 +41,18 @@ export function dropInheritedAcl({ mode, owner }: PutRequest): Script {
 }
 
 /**
- * Gives a backup the ACL of the original. Without it, the mask would become the permissions of the owning group.
+ * Copies the ACL of the original file to its backup. Otherwise, the ACL mask would become the permissions of the owning
+ * group.
  *
  * @param args the arguments of `c3x_copy_acl`
  */
 export const copyAclToBackup = (args: Script): Script =>
   script`( c3x_copy_acl ${args} || ${aclLost} ) || { status=$?; rm -f -- "$kept"; exit "$status"; }`;
 
-/** Fails unless the temporary file has the expected mode, and the old owner and group where the request sets none. */
+/**
+ * Returns a script that checks the temporary file's mode, and that the old owner and group were kept unless the request
+ * sets them.
+ */
 export function verifyModeAndOwner({ mode, owner, group }: PutRequest): Script {
   const expectSame = (what: string, actual: string, expected: string) =>
     raw(

@@ -1,9 +1,11 @@
 /**
- * @module The script that puts several new files in place: one process hashes all of them, one syncs them, and one sets each mode
- * or owner. They are renamed one by one, so that none is there unless all before it are.
+ * @module Builds the script that creates several new files with few processes. One process hashes all files, one syncs
+ * them, and one runs for each distinct mode or owner. The files are then renamed in order, so a file exists only if all
+ * earlier ones do.
  *
- * That holds only where nobody else can change their directories, and without SELinux. Anywhere else, and after any failure, the
- * files that are left are written by `put-script.ts`, which also finds the reason.
+ * This fast path is used only if no other user can modify the directories and SELinux is disabled. Otherwise, and after
+ * any failure, the remaining files are written individually by `put-script.ts`, which also reports the cause of a
+ * failure.
  */
 import { posix } from "node:path";
 import { groupBy } from "../../values/group-by.ts";
@@ -16,23 +18,24 @@ import { goTo } from "./walk/go.ts";
 
 export interface NewFile extends Omit<PutRequest, "validate"> {
   readonly content: Buffer;
-  /** Shell command that writes the content to its standard output. */
+  /** A shell command that writes the content to standard output. */
   readonly source: Script;
 }
 
-/** A file, and the names that the script has for its parts. */
+/** A new file together with the shell identifiers that the script uses for it. */
 interface Named extends NewFile {
-  /** A function that runs `source`. */
+  /** The name of the shell function that runs `source`. */
   readonly print: Script;
-  /** Variables, without `$`: the temporary file's path, and the final one. */
+  /** The name of the shell variable that holds the temporary path. `target` is the variable for the final path. */
   readonly temporary: Script;
   readonly target: Script;
 }
 
 /**
- * Prints a dot for each file that is in place. Status and standard error are those of `putScript` for the first that is not.
+ * Returns a script that creates the files in order and prints a dot for each completed file. If a file fails, the exit
+ * status and standard error are the same as for `putScript`.
  *
- * @param run names this process among those that write
+ * @param run the identifier of the current run, which is used in temporary file names
  */
 export function putNewScript(files: readonly NewFile[], run: string): Script {
   const named = files.map((file, i) => ({
@@ -55,12 +58,15 @@ ${lines(named.map(alone))}`;
 }
 
 /**
- * `sync -d` is refused by coreutils before 8.24, which would ignore the names and sync all file systems. It need not write modes
- * and owners; a journal has them before the rename, and without one a power failure leaves a private file, as drift. The shell
- * itself writes here, and must outlive a limit on the size of files.
+ * Returns the fast path that writes, verifies, syncs and renames all files together.
+ *
+ * Coreutils before 8.24 would ignore file names and sync all file systems, but it rejects `sync -d`. That option need
+ * not flush modes and owners. A journaling file system commits them before the rename, and on other file systems a
+ * power failure leaves a private file, which is detected as drift. The script traps SIGXFSZ because the shell itself
+ * writes the files.
  */
 function together(files: readonly Named[], run: string): Script {
-  // Without a colon, GNU chown may take `john.doe` for a user and a group.
+  // Without a colon, GNU chown may interpret `john.doe` as a user and a group.
   if (files.some(({ owner, group }) => owner?.includes(".") && group === undefined)) return raw(":");
   const directories = groupBy(files, ({ path }) => posix.dirname(plainPath(path)));
   const sums = files.map(({ content, temporary }) => `${hashOf(content)}  $${temporary.text}`);
@@ -85,14 +91,17 @@ trap - EXIT`;
 
 const isPrivate = ({ mode = newFileMode }: Named): boolean => (mode & 0o004) === 0;
 
-/** Creates empty temporary files, and gives up if a default ACL lets other users open them: see `private-file.sh`. */
+/** Creates empty temporary files, and exits if a default ACL lets other users open them. See `private-file.sh`. */
 const createPrivate = (files: readonly Named[]): Script =>
   files.length === 0
     ? raw("")
     : script`for file in ${temporaries(files)}; do true >"$file" || exit; done
 for bits in $(c3x_exec_stat "$c3x_f_perms" ${temporaries(files)} || echo failed); do [ "\${bits#0}" = 600 ] || exit; done`;
 
-/** Sets the variables of files in one directory. A path that only the trusted can change stays what it is. */
+/**
+ * Sets the path variables for files in one directory. Absolute paths are safe because only trusted users can modify
+ * them.
+ */
 function locate(files: readonly Named[], run: string): Script {
   const variables = ({ path, temporary, target }: Named) =>
     script`${temporary}=$c3x_reached/${temporaryName(path, run)} ${target}=$c3x_reached/${posix.basename(plainPath(path))}`;
@@ -107,7 +116,7 @@ const temporaries = (files: readonly Named[]): Script =>
 
 const ownerOf = ({ owner = "", group }: Named): string => (group === undefined ? owner : `${owner}:${group}`);
 
-/** Runs the tool once for each value that is not empty. */
+/** Runs `tool` once for each distinct non-empty value, on all temporary files that have this value. */
 const forEachValue = (tool: string, files: readonly Named[], valueFor: (file: Named) => string): Script =>
   lines(
     [...groupBy(files, valueFor)]

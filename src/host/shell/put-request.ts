@@ -1,37 +1,46 @@
 /**
- * @module How a whole file is put in place on a host: what an operation of a kind and the session that carries it out share.
+ * @module Defines the request to write a file on a host. A kind's operation creates the request, and the session
+ * executes it.
  */
 
-/** Everything but the content. */
+/** The options for writing a file on a host. The content is passed separately. */
 export interface PutRequest {
-  /** Absolute path on the host. */
+  /** The absolute path of the file on the host. */
   readonly path: string;
-  /** Permission bits; a new file without it gets 0644, an existing one keeps what it has. */
+  /** The permission bits. By default, an existing file keeps its mode and a new file has mode 0644. */
   readonly mode?: number;
-  /** User name or number; unset keeps it (a new file belongs to the acting user). */
+  /**
+   * The owner's name or UID. By default, an existing file keeps its owner and a new file belongs to the effective user.
+   */
   readonly owner?: string;
   readonly group?: string;
-  /** Name or uid of the user who may own a parent directory in a place such as `/tmp`. Default: `owner`. */
+  /**
+   * The name or UID of a user who is trusted to own a parent directory in a location such as `/tmp`. Defaults to
+   * `owner`.
+   */
   readonly directoryOwner?: string;
-  /** Whether a symbolic link at `path` is followed (its target is written) or replaced. */
+  /** Whether to write to the target of a symbolic link at `path`. If false, the link itself is replaced. */
   readonly follow: boolean;
   /**
-   * Whether missing directories above `path` are made: 0755, of the acting user, and gone again when the file cannot be
-   * put there. Default false: that is an error.
+   * Whether to create missing parent directories with mode 0755. They are removed again if the write fails. By default,
+   * a missing parent is an error.
    */
   readonly parents?: boolean;
   /**
-   * The user's command that checks the new file before it replaces the old one: `%s` stands for its path, quoted already,
-   * `%%` for a percent sign. Any status but 0 leaves the old file as it is.
+   * A command that validates the new file before it replaces the old one. `%s` expands to the quoted path of the new
+   * file, and `%%` to a percent sign. If the command exits with a non-zero status, the old file is left unchanged.
    */
   readonly validate?: string;
-  /** Whether `validate` comes from the kind and not from the user. It then runs in the open shell, and needs no new `sudo`. */
+  /**
+   * Whether the kind, not the user, supplied `validate`. A built-in command runs in the existing shell without another
+   * `sudo`.
+   */
   readonly isValidationBuiltIn?: boolean;
-  /** Whether a file that is replaced is kept beside it, as `PATH.YYYY-MM-DDTHHMMSSZ-RANDOM~`. */
+  /** Whether to keep a backup of the replaced file, named `PATH.YYYY-MM-DDTHHMMSSZ-RANDOM~`. */
   readonly backup?: boolean;
   /**
-   * Whether a file that is there is written over instead of replaced, once all of the content has arrived beside it: its
-   * other names, its mount and its access control list stay. Not atomic.
+   * Whether to overwrite an existing file instead of replacing it, after the content has been uploaded to a temporary
+   * file. This preserves hard links, bind mounts and the ACL, but is not atomic.
    */
   readonly inPlace?: boolean;
 }

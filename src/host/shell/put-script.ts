@@ -1,5 +1,6 @@
 /**
- * @module The script that puts a file in place on the host: temporary file beside the target, verified, then renamed.
+ * @module Builds the script that writes a file on a host. The script writes a temporary file next to the target,
+ * verifies it and renames it.
  */
 
 import { createHash, randomBytes } from "node:crypto";
@@ -24,30 +25,33 @@ import { goTo, walk } from "./walk/go.ts";
 import { held } from "./walk/held.ts";
 import { requireNoSquattedParent } from "./walk/squatted-test.ts";
 
-/** Exit status of the script where `stderr` holds the reason in our own words. */
+/** The exit status for a write that the script refused. Standard error contains the reason. */
 export const refusedStatus = 71;
-/** Exit status where the file that arrived is not the one that was sent. */
+/** The exit status for uploaded content that does not match the expected hash. */
 export const damagedStatus = 72;
-/** Exit status where the request's own check refused the file; `stderr` holds what it reported. */
+/** The exit status for a file that the `validate` command rejected. Standard error contains that command's output. */
 export const invalidStatus = 73;
 
-/** Permission bits of a new file for which none are asked; whatever the host's umask is. */
+/** The default permission bits of a new file, regardless of the host's umask. */
 export const newFileMode = 0o644;
 
-/** What must arrive: the bytes, or their SHA-256. */
+/** The content that the host must receive, as bytes or as their SHA-256 hash. */
 type Expected = Buffer | { readonly sha256: string };
 
 const writeFunctions = sentOnce(lines([preserveFunctions, renameOver, raw(privateFileLibrary)]));
 
-/** The definitions that {@link putCommands} needs. */
+/** Defines the shell functions that {@link putCommands} needs. */
 export const putFunctions = lines([walk, held, sweepFunction, writeFunctions]);
 
+/** Returns a self-contained script that writes a file. It consists of {@link putFunctions} and {@link putCommands}. */
 export const putScript: typeof putCommands = (request, source, run) =>
   lines([putFunctions, putCommands(request, source, run)]);
 
 /**
- * @param source shell command that writes the content to its standard output
- * @param run names this process among those that write
+ * Returns the commands that write a file and verify its hash. They must follow {@link putFunctions}.
+ *
+ * @param source a shell command that writes the content to standard output
+ * @param run the identifier of the current run, which is used in temporary file names
  */
 export function putCommands(
   request: PutRequest & { readonly content: Expected },
@@ -64,9 +68,10 @@ sum=$(c3x_sha256 exec <"$held") || refuse 'the host needs sha256sum, shasum or o
 }
 
 /**
- * Puts a file in place whose content the host produces itself: a download, a private key. One command, a subshell.
+ * Returns a subshell command that writes a file whose content is produced on the host, such as a download or a private
+ * key.
  *
- * @param produce writes the content to the path `$held`, which only the acting user can read. If it fails, the old file stays.
+ * @param produce a script that writes the content to the path `$held`. If it fails, the old file is left unchanged.
  */
 export const produceFile = (request: PutRequest, produce: Script): Script =>
   script`(${putFunctions}${replaceFile(
@@ -76,7 +81,11 @@ export const produceFile = (request: PutRequest, produce: Script): Script =>
 ) || exit`,
   )})`;
 
-/** @param fill creates the temporary file with its content, by {@link write} */
+/**
+ * Returns the commands that create or replace a file and set its owner, mode and attributes.
+ *
+ * @param fill a script that creates and fills the temporary file with {@link writeTemporary}
+ */
 function replaceFile(request: PutRequest, fill: Script): Script {
   const { path, mode, owner, group, follow, parents, validate, backup, inPlace = false } = request;
   return script`
@@ -125,9 +134,12 @@ const refuseInPlace = raw(
 );
 
 /**
- * From here on the new file is what is open as descriptor 3, by a name that no one else can turn to something else. (It is
- * not open for writing any more: a validation may run it.) Where there is no such name, nobody else may have the directory.
- * The check for a default ACL costs a process, so it is skipped for a world-readable file in a directory that is not shared.
+ * Writes the temporary file and sets `$held` to a path that no other user can redirect.
+ *
+ * The path refers to the read-only descriptor 3. The file is closed for writing because a validation command may
+ * execute it. If `/proc` is unavailable, the file's name is used instead, which is allowed only if other users cannot
+ * modify the directory. The check for a default ACL costs a process, so it is skipped for a world-readable file in such
+ * a directory.
  */
 const write = (source: Script, temporary: Script, { mode }: PutRequest): Script => script`temp=./${temporary}
 set -C
@@ -143,17 +155,25 @@ ${source} | cat >&4 || exit 1
 exec 3<"$held" 4>&- || exit 1
 [ "$held" = "$temp" ] || held=/proc/self/fd/3`;
 
-/** The user's command, in a subshell: what it says, it says to us; what it sets, it keeps. */
+/**
+ * Runs the `validate` command with its output on standard error. A subshell keeps it from changing the script's
+ * variables.
+ */
 const validation = (command: string, file: string): Script => {
   const text = command.replace(/%([%s])/g, (_, what) => (what === "%" ? "%" : file));
   return script`( eval ${text} ) </dev/null >&2 3<&- || { case $? in 126 | 127) printf '\036cause=not-started\n' >&2 ;; esac; exit ${invalidStatus}; }`;
 };
 
-/** Beside the file that it is to replace, as those programs want it that look for others there. */
+/**
+ * Validates the temporary file in the target directory, because some programs resolve includes relative to the file.
+ */
 const validateHere = (command: string): Script => script`file=$c3x_reached/\${temp#./}
 ${validation(command, '"$file"')}`;
 
-/** Where others can change names, a copy that nobody else can reach, made before anybody else can write to the file. */
+/**
+ * Validates a private copy of the file, for shared directories. It must run before other users gain write access to the
+ * file.
+ */
 const validateCopy = (command: string): Script => script`copy=$(mktemp -d) || exit 1
 trap 'rm -rf -- "$copy"; rm -f -- "$temp"; c3x_remove_created' EXIT
 cat <"$held" >"$copy/$c3x_name" || exit 1
@@ -161,10 +181,11 @@ ${validation(command, '"$copy/$c3x_name"')}
 rm -rf -- "$copy"`;
 
 /**
- * A second name for the old file, which the rename leaves alone; a copy where there can be none. The name is new: its end is
- * not to be predicted. Where others can change names, a copy into a file that nobody else has made: of what is open, which
- * must have owner, mode and names of what was looked at, since the copy gets those. Else the directory's owner could link to
- * a file of root's by then, and would be given what is in it.
+ * Backs up the old file under an unpredictable name, as a hard link if possible and otherwise as a copy.
+ *
+ * In a shared directory, the backup is copied from an open descriptor into a newly created file. The open file must
+ * still have the owner, mode and link count that were inspected earlier, because the backup receives that owner and
+ * mode. Otherwise, the directory's owner could substitute a link to one of root's files and obtain its content.
  */
 const keepOld = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
   kept=$name.$(date -u +%Y-%m-%dT%H%M%SZ)-${randomBytes(8).toString("hex")}~
@@ -192,10 +213,13 @@ const keepOld = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
   fi
 fi`;
 
-/** Owners and writers take them away: set again as they were. */
+/** Restores the setuid and setgid bits, which the kernel clears when a file is written to or its owner changes. */
 const keepSetId = raw('case $old_mode in [2467]???) chmod -- "$old_mode" "$name" || exit 1 ;; esac');
 
-/** Writes over a file that is there: by itself it has the owner and the mode that are not asked for. */
+/**
+ * Overwrites an existing file in place, or runs `rename` if it does not exist. The owner and mode change only if
+ * requested.
+ */
 function overwriteOr({ mode, owner, group }: PutRequest, rename: Script): Script {
   const chown =
     owner === undefined && group === undefined
@@ -215,15 +239,16 @@ ${rename}
 fi`;
 }
 
-/** A condition. */
+/** A shell condition that succeeds if SELinux is enabled. */
 export const hasSelinux = raw(
   "{ command -v selinuxenabled >/dev/null 2>&1 && selinuxenabled; } || [ -e /sys/fs/selinux/enforce ]",
 );
 
 /**
- * The label of the file it replaces, or what the policy has for a new one of that name: selinuxenabled(8), chcon(1),
- * matchpathcon(8). Some file systems have no labels; where there are some, one that cannot be kept would let nobody use
- * the file.
+ * Sets the SELinux label of the new file to that of the old file, or to the policy's default if there is no old file.
+ *
+ * File systems without label support are accepted. Any other failure aborts the write, because a wrong label could make
+ * the file unusable. Sources: selinuxenabled(8), chcon(1), matchpathcon(8).
  */
 const keepLabel = sentOnce(script`if ${hasSelinux}; then
   messages=
@@ -235,14 +260,19 @@ const keepLabel = sentOnce(script`if ${hasSelinux}; then
   esac
 fi`);
 
-/** A directory of somebody else that hands its group on does not decide who may read a new file. */
+/**
+ * Resets the group that a new file inherits from an untrusted user's setgid directory, so that user cannot choose its
+ * readers.
+ */
 const ownGroup = raw(`elif [ -g . ] && ! c3x_is_trusted "$c3x_owner"; then
   chgrp -- "$(id -g)" "$held" || exit 1`);
 
 /**
- * Where others can write, who put the old file there decides about its owner, group, mode and access control list, and gets
- * the new content by them. They are kept for the owner of the directory, who has all that is in it; from anybody else's only
- * for that user, who must be asked for.
+ * Prevents an untrusted user from obtaining the new content by planting the old file in a shared directory.
+ *
+ * The new file normally inherits the owner, group, mode and ACL of the old one. If the request sets no owner, the old
+ * file must belong to the owner of the directory. If the request sets an owner, the attributes are inherited only if
+ * the old file has that owner.
  */
 const strangers = (
   owner: string | undefined,
@@ -257,7 +287,10 @@ ${
 }
 fi`;
 
-/** What is asked for; else as the old file had it. Not called at all where it is so already, for users without the right. */
+/**
+ * Sets the requested owner and group, defaulting to those of the old file. An unneeded chown is skipped, as it may not
+ * be permitted.
+ */
 function ownership(owner: string | undefined, group: string | undefined): Script {
   const keep = script`if [ -n "$like_owner" ]; then
   [ -z "$c3x_shared" ] && [ -O "$name" ] && [ -G "$name" ] && [ -O "$held" ] && [ -G "$held" ] ||
@@ -265,7 +298,8 @@ function ownership(owner: string | undefined, group: string | undefined): Script
 ${group === undefined ? ownGroup : raw("")}
 fi`;
   if (owner === undefined && group === undefined) return keep;
-  // Always both: busybox's chown takes a missing half from the link in /proc, not from the file.
+  // Both parts are always passed, because BusyBox chown reads a missing part from the link in /proc instead of the
+  // file.
   const isHalf = owner === undefined || group === undefined;
   return script`${keep}
 ${isHalf ? script`has=\${like_owner:-$(c3x_exec_stat %u:%g -L "$held")} || exit 1` : raw("")}

@@ -1,14 +1,16 @@
 # Renames a file or link over another one without following a link to a directory.
 
 # c3x_rename FROM TO
-# Both names begin with "." or "/". $c3x_shared is not empty if other users can modify the directory. It fails with the message
-# of mv or Perl.
+# Renames FROM to TO. Both names must begin with "." or "/". $c3x_shared must be non-empty if other users can modify
+# the directory. On failure, it prints the error from mv or Perl.
 #
-# GNU and BusyBox have "mv -T", and BSD has "mv -h". For uutils, -h prints the help and succeeds, so Linux hosts never get it.
-# uutils has -T, but fails if either name is a link to a directory. In that case TO is removed first, so it is missing for a moment.
+# GNU and BusyBox have "mv -T", and BSD has "mv -h". In uutils, -h prints the help and succeeds, so it is never used on
+# Linux. uutils supports -T, but fails if either name is a link to a directory. In that case TO is removed first, so it
+# is briefly missing.
 #
-# After any failure of rename(2), uutils 0.0.17 copies by name and follows a link at TO. Another user can cause that failure, so
-# Perl is used in a shared directory, as in new-directory.sh. Only a move to another file system (EXDEV, 18) is left to mv.
+# After any failure of rename(2), uutils 0.0.17 copies by name and follows a link at TO. Another user can cause that
+# failure, so Perl is used in a shared directory, as in new-directory.sh. Only a move to another file system (EXDEV,
+# 18) is left to mv.
 c3x_rename() {
   [ -z "$c3x_shared" ] || case $(exec mv --version 2>/dev/null) in
     '' | *GNU*) ;;

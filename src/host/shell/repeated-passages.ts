@@ -1,14 +1,17 @@
 /**
- * @module Long passages of shell text that many scripts contain. A connection sends each of them only once, in a variable.
+ * @module Registers long shell fragments that many scripts contain. A connection sends each fragment only once and
+ * stores it in a variable.
  */
 import { quote, type Script } from "./script.ts";
 
 const passages: string[] = [];
 
-/** The registered passages, as they stand between single quotes. The list only grows, so an index identifies a passage. */
+/**
+ * The registered fragments, escaped for use in single quotes. The list only grows, so an index identifies a fragment.
+ */
 export const repeatedPassages: readonly string[] = passages;
 
-/** Registers a constant of a module as such a passage, and returns it unchanged. */
+/** Registers a module-level script as a fragment that is sent only once per connection, and returns it unchanged. */
 export function sentOnce(passage: Script): Script {
   passages.push(quote(passage.text).slice(1, -1));
   return passage;

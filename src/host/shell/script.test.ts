@@ -6,26 +6,26 @@ import { lines, quote, raw, script } from "./script.ts";
 const sh = (text: string): string => execFileSync("/bin/sh", { input: text, encoding: "utf8" });
 
 describe("script", () => {
-  it("quotes strings, spreads arrays, inserts numbers and scripts", () => {
+  it("quotes strings, expands arrays to words, and inserts numbers and scripts verbatim", () => {
     const test = raw("[ -e /x ]");
     expect(script`if ${test}; then rm -f -- ${["a b", "c"]} ${"it's"} ${3}; fi`.text).toBe(
       "if [ -e /x ]; then rm -f -- 'a b' c 'it'\\''s' 3; fi",
     );
   });
 
-  it("keeps backslashes for the shell, and takes away those that TypeScript needs", () => {
+  it("preserves backslashes, except those that escape template literal syntax", () => {
     expect(script`printf '%s\n' "\${x%/*}" \`date\` '\$'`.text).toBe(
       "printf '%s\\n' \"$" + "{x%/*}\" `date` '\\$'",
     );
   });
 
-  it("puts scripts on lines of their own", () => {
+  it("joins scripts with newlines", () => {
     expect(lines([raw("a"), raw("b # c"), raw("d")]).text).toBe("a\nb # c\nd");
   });
 });
 
 describe("quote", () => {
-  it("makes one word that the shell reads back as it was", () => {
+  it("produces a single word that the shell parses as the original string", () => {
     fc.assert(
       fc.property(
         fc.array(
@@ -43,11 +43,11 @@ describe("quote", () => {
     );
   });
 
-  it("refuses what no word can hold", () => {
+  it("rejects a string that contains a NUL character", () => {
     expect(() => quote("a\0b")).toThrow(RangeError);
   });
 
-  it("makes a word of nothing, too", () => {
+  it("quotes the empty string", () => {
     expect(quote("")).toBe("''");
   });
 });

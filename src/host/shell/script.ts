@@ -1,33 +1,38 @@
 /**
- * @module POSIX `sh` text with every interpolated value quoted.
+ * @module Builds POSIX `sh` scripts in which every interpolated value is quoted.
  *
  * ```ts
- * script`stat -c %a -- ${path}`            // a string becomes one single-quoted word
- * script`rm -f -- ${["a b", "c"]}`          // an array becomes several words
- * script`if ${test}; then echo yes; fi`     // a Script is inserted as it is
- * script`dir=\${path%/*}`                   // the shell's own ${…}: the backslash is TypeScript's and goes away
+ * script`stat -c %a -- ${path}`            // A string becomes one quoted word.
+ * script`rm -f -- ${["a b", "c"]}`          // An array becomes several words.
+ * script`if ${test}; then echo yes; fi`     // A Script is inserted verbatim.
+ * script`dir=\${path%/*}`                   // An escaped ${…} is passed to the shell without the backslash.
  * ```
  *
- * Any other backslash reaches the shell as it is written.
+ * All other backslashes are passed to the shell unchanged.
  */
 
-/** What distinguishes a script from any other object, also one that another copy of this module has made: a plug-in's. */
+/**
+ * The symbol that identifies a {@link Script}. It is global, so it also matches scripts from a plug-in's copy of this
+ * module.
+ */
 const isShellText: unique symbol = Symbol.for("conn3x.script") as never;
 
-/** Shell text that is safe to run: only {@link script} and {@link raw} make one. */
+/** Shell code that is safe to run. Create instances with {@link script} or {@link raw}. */
 export class Script {
   readonly [isShellText] = true;
-  /** @param isTidy see {@link tidy} */
+  /** @param isTidy whether the script may share a subshell with other queries. See {@link tidy}. */
   constructor(
     readonly text: string,
     readonly isTidy?: true,
   ) {}
 }
 
-/** What may stand in a `script` template. */
+/** A value that can be interpolated into a `script` template. */
 export type Interpolated = string | number | readonly string[] | Script;
 
-/** Builds a {@link Script}; see the module's description. */
+/**
+ * Builds a {@link Script} from a template literal. Interpolated strings are quoted, and scripts are inserted verbatim.
+ */
 export function script(strings: TemplateStringsArray, ...values: readonly Interpolated[]): Script {
   let text = literal(strings.raw[0]!);
   values.forEach((value, i) => {
@@ -36,25 +41,28 @@ export function script(strings: TemplateStringsArray, ...values: readonly Interp
   return new Script(text);
 }
 
-/** In a template `${` and a backquote can only be written with a backslash. */
+/** Removes the backslashes that a template literal requires before `${` and backquotes. */
 const literal = (raw: string): string => raw.replace(/\\(\$\{|`)/g, "$1");
 
-/** Shell text taken as it is. Never pass anything that a user or a host supplied. */
+/** Creates a script from shell code without quoting it. Never pass input from a user or a host. */
 export const raw = (text: string): Script => new Script(text);
 
 /**
- * Marks a whole query that may share a subshell with others, which saves the host a process. Outside subshells of its own it
- * neither exits nor changes options, traps, descriptors, `IFS` or the environment, and it sets each variable before reading it.
+ * Marks a complete query as safe to share a subshell with other queries, which saves a process on the host.
+ *
+ * Except in its own subshells, the query must not exit or change shell options, traps, descriptors, `IFS` or the
+ * environment. It must also set each variable before reading it.
  */
 export const tidy = ({ text }: Script): Script => new Script(text, true);
 
-/** Joins scripts, each on lines of its own. */
+/** Joins scripts with newlines. */
 export const lines = (scripts: readonly Script[]): Script =>
   new Script(scripts.map((s) => s.text).join("\n"));
 
 /**
- * One word of POSIX `sh`, whatever the characters of `text`.
- * @throws RangeError when `text` holds a NUL character, which no shell word can
+ * Quotes a string so that a POSIX shell parses it as a single word.
+ *
+ * @throws RangeError if `text` contains a NUL character, which a shell word cannot represent
  */
 export function quote(text: string): string {
   if (text.includes("\0")) throw new RangeError("a shell word cannot contain a NUL character");

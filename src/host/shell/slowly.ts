@@ -1,11 +1,11 @@
 /**
- * @module Lets a script announce that its next command may take long. Without that, a host that does not answer a query for
- * half a minute counts as stuck.
+ * @module Lets a script signal that its next command may be slow. Without this signal, a query times out if the host
+ * does not respond for 30 seconds.
  */
 import { raw, type Script } from "./script.ts";
 
-/** Name of the shell function. Only the shells that answer queries define it. */
+/** The name of the shell function that signals a slow read. It is defined only in the shells that run queries. */
 export const slowly = "conn3x_slow";
 
-/** Makes the announcement. It may run any number of times, but not where standard output is redirected. */
+/** Signals that the next command may be slow. It can run repeatedly, but not while standard output is redirected. */
 export const reportSlowRead: Script = raw(`! command -v ${slowly} >/dev/null || ${slowly}`);

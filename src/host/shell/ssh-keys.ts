@@ -1,14 +1,15 @@
 /**
- * @module OpenSSH's ways to write keys and host names, for both logging in and the kinds that edit its files.
+ * @module Implements OpenSSH's formats for keys and hashed host names. The SSH client and the kinds that edit SSH files
+ * both use it.
  */
 import { createHash, createHmac } from "node:crypto";
 
-/** `SHA256:…` without padding, as `ssh-keygen -l` prints it. */
+/** Returns the `SHA256:…` fingerprint of a key without base64 padding, as `ssh-keygen -l` prints it. */
 export function fingerprint(key: Buffer): string {
   return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
 }
 
-/** The type that a key in wire form names itself, or `""`. */
+/** Returns the key type that is encoded in a wire-format key, or an empty string if the key is malformed. */
 export function keyType(key: Buffer): string {
   if (key.length < 4) return "";
   const length = key.readUInt32BE(0);
@@ -22,10 +23,10 @@ export function keyType(key: Buffer): string {
 export const isTypeOfKey = (type: string, key: Buffer): boolean =>
   type !== "" && keyType(key) === type.replace(/^rsa-sha2-(?:256|512)/, "ssh-rsa");
 
-/** A name as `HashKnownHosts` writes it: `|1|SALT|HASH`. @param salt 20 bytes */
+/** Hashes a host name with a 20-byte salt, in the `|1|SALT|HASH` format of `HashKnownHosts`. */
 export const hashHostName = (name: string, salt: Buffer): string =>
   `|1|${salt.toString("base64")}|${createHmac("sha1", salt).update(name).digest("base64")}`;
 
-/** Whether a field of `known_hosts` is the hash of that name. */
+/** Checks whether the host field of a `known_hosts` line is a hash of `name`. */
 export const isHashOf = (field: string, name: string): boolean =>
   field.startsWith("|1|") && field === hashHostName(name, Buffer.from(field.split("|")[2]!, "base64"));

@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-/** A process id that nobody has any more. */
+/** Returns the ID of a process that has already exited. */
 const gone = (): string => execFileSync("/bin/sh", ["-c", "echo $$"], { encoding: "utf8" }).trim();
 const named = (path: string, pid: string | number) =>
   `.conn3x-${temporaryFamily(path)}-0123abcd-89abcdef-${pid}`;
@@ -32,21 +32,21 @@ describe.each(shells)("with %s", (program, ...args) => {
     return readdirSync(root).sort();
   };
 
-  test("a killed writer's file goes when its path is looked at", () => {
+  test("removes the temporary files that an exited process left for the same path", () => {
     make(named(join(root, "config"), gone()));
     symlinkSync("nowhere", join(root, named(join(root, "config"), gone())));
     make("config");
     expect(run(sweepBeside([join(root, "other"), join(root, "config")]).text)).toEqual(["config"]);
   });
 
-  test("another path's goes when it is a minute old", () => {
+  test("removes the temporary files of other paths only if they are older than a minute", () => {
     const [young, old] = [named("/elsewhere/young", gone()), named("/elsewhere/old", gone())];
     make(young);
     make(old, 130);
     expect(run(sweepIn(root).text)).toEqual([young]);
   });
 
-  test("what is being written stays, whoever looks", () => {
+  test("keeps a temporary file whose writer is still running", () => {
     const writer = spawn("sleep", ["20"], { stdio: "ignore" });
     try {
       const name = named(join(root, "config"), writer.pid!);
@@ -57,7 +57,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     }
   });
 
-  test("what only looks like ours stays", () => {
+  test("keeps entries that only resemble temporary files", () => {
     const family = temporaryFamily(join(root, "config"));
     const names = [
       `.conn3x-${family}`,
@@ -73,17 +73,20 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(run(sweepBeside([join(root, "config")]).text)).toEqual([...names, directory].sort());
   });
 
-  test.runIf(process.getuid?.() === 0)("another user's stays, unless root looks", () => {
-    const name = named(join(root, "config"), gone());
-    make(name, 3600);
-    execFileSync("chmod", ["777", root]);
-    const text = sweepBeside([join(root, "config")]).text;
-    spawnSync("setpriv", ["--reuid", "65534", "--clear-groups", program!, ...args], { input: text });
-    expect(readdirSync(root)).toEqual([name]);
-    expect(run(text)).toEqual([]);
-  });
+  test.runIf(process.getuid?.() === 0)(
+    "removes another user's temporary file only when running as root",
+    () => {
+      const name = named(join(root, "config"), gone());
+      make(name, 3600);
+      execFileSync("chmod", ["777", root]);
+      const text = sweepBeside([join(root, "config")]).text;
+      spawnSync("setpriv", ["--reuid", "65534", "--clear-groups", program!, ...args], { input: text });
+      expect(readdirSync(root)).toEqual([name]);
+      expect(run(text)).toEqual([]);
+    },
+  );
 
-  test("a path at the root and one with odd characters", () => {
+  test("handles paths in the root directory and paths with special characters", () => {
     const odd = join(root, 'it\'s "a" $(dir)\nof mine');
     mkdirSync(odd);
     writeFileSync(join(odd, named(join(odd, "x"), gone())), "");

@@ -1,9 +1,9 @@
 /**
- * @module Names of temporary files on hosts, and the removal of those left behind: `.conn3x-`, a hash of
- * the path they are for, a word for the run, a word for the file, and the process id of the shell that writes it.
+ * @module Names temporary files on hosts and removes abandoned ones. A name consists of `.conn3x-`, a hash of the
+ * target path, the run identifier, a random nonce and the process ID of the writing shell.
  *
- * After a killed shell or a power failure files are left behind. They are removed when the same path is read
- * again to be changed, or when something is written in the same directory.
+ * A killed shell or a power failure can leave temporary files behind. They are removed the next time that the same path
+ * is read before a change, or that a file is written in the same directory.
  */
 
 import { createHash, randomBytes } from "node:crypto";
@@ -13,14 +13,14 @@ import { lines, raw, type Script, script } from "./script.ts";
 import sweepLibrary from "./temporary-files.sh";
 import { walk } from "./walk/go.ts";
 
-/** The part of the name that all temporary files for one path share. */
+/** Returns the hash of a target path, which is part of the names of all its temporary files. */
 export const temporaryFamily = (path: string): string =>
   createHash("sha256").update(path).digest("hex").slice(0, 12);
 
 /**
- * Name of a temporary file for `path`, as text for the shell that writes it. Nobody on the host can predict it.
+ * Returns an unpredictable name for a temporary file of `path`. The name is shell code, because it includes `$$`.
  *
- * @param run identifies the run: 8 hexadecimal digits
+ * @param run the identifier of the current run, as 8 hexadecimal digits
  */
 export const temporaryName = (path: string, run = digits()): Script =>
   raw(`.conn3x-${temporaryFamily(path)}-${run}-${digits()}-$$`);
@@ -31,17 +31,21 @@ const digits = (): string => randomBytes(4).toString("hex");
 export const sweepFunction = sentOnce(raw(sweepLibrary));
 
 /**
- * Removes what earlier writes left behind in the working directory. After {@link walk} and {@link sweepFunction}.
+ * Removes abandoned temporary files from the working directory. It must follow {@link walkFunctions} and
+ * {@link sweepFunction}.
  *
- * @param paths whose temporary files are removed whatever their age
+ * @param paths the target paths whose abandoned temporary files are removed regardless of their age
  */
 export const sweep = (paths: readonly string[]): Script =>
   script`c3x_sweep ${paths.map(temporaryFamily).join(" ")}`;
 
-/** Removes what earlier writes left behind in a directory, for whatever path. Prints nothing and never fails. */
+/** Returns a script that removes abandoned temporary files from a directory. It prints nothing and never fails. */
 export const sweepIn = (directory: string): Script => sweepDirectories([[directory, ""]]);
 
-/** As {@link sweepIn}, in the directories of all these paths. Their own temporary files are removed whatever their age. */
+/**
+ * Runs {@link sweepDirectory} in the parent of each path. The abandoned files of these paths are removed regardless of
+ * their age.
+ */
 export function sweepBeside(paths: readonly string[]): Script {
   const beside = new Map<string, string[]>();
   for (const path of paths) {

@@ -1,28 +1,34 @@
 /**
- * @module The host's side of a change that is undone unless it is confirmed in time, like a router's `commit confirmed`.
+ * @module Builds the host scripts for an unconfirmed change, which is rolled back unless it is confirmed in time. This
+ * is similar to `commit confirmed` on a router.
  *
- * A host has one trial at a time: its directory is the lock. It holds the undo script and a token, `pending-ID`. Whoever removes
- * the token, which only one can, decides: the second login keeps the change; the first login, the timer or the next run undo it.
+ * A host can have only one unconfirmed change at a time, and its directory acts as the lock. The directory contains the
+ * rollback script and a token named `pending-ID`. Only one process can remove the token, and that process decides the
+ * outcome. The second login confirms the change, while the first login, the timer or the next run rolls it back.
  */
 import { type Script, script } from "./script.ts";
 
 const directory = "/run/conn3x-trial";
 
-/** A change may keep copies there for its undo. */
+/** The directory on the host in which a change can store the backups that its rollback needs. */
 export const trialDirectory = directory;
 
+/** A change that the host rolls back with `undo` unless it is confirmed in time. */
 export interface Trial {
-  /** Hexadecimal digits, unique to this trial. */
+  /** A unique identifier of the change, in hexadecimal digits. */
   readonly id: string;
   readonly change: Script;
   readonly undo: Script;
-  /** Whole seconds from the end of the change until the host undoes it. */
+  /** The number of whole seconds between the end of the change and the automatic rollback. */
   readonly seconds: number;
 }
 
 const tokenOf = (id: string): string => `${directory}/pending-${id}`;
 
-/** `c3x_undo TOKEN` undoes the change unless somebody has decided already. Losing the connection does not stop it. */
+/**
+ * Defines `c3x_undo TOKEN`, which rolls the change back if the token still exists. It continues if the connection is
+ * lost.
+ */
 const undoFunction = script`c3x_undo() (
   trap '' HUP PIPE
   rmdir "$1" 2>/dev/null || exit 0
@@ -32,10 +38,13 @@ const undoFunction = script`c3x_undo() (
   exit $c3x_status
 )`;
 
-/** Seconds after which a change that still runs counts as hung, and the countdown starts all the same. */
+/** The number of seconds after which a running change is considered hung and the rollback countdown starts anyway. */
 const longestChange = 120;
 
-/** Counts once the change has ended, or the shell that makes it (`$1`) has: an undo beside a running change would be overtaken. */
+/**
+ * Returns the rollback timer script. The countdown starts when the change finishes or its shell (`$1`) exits, because a
+ * change that is still running could overwrite the rollback.
+ */
 const timer = ({ id, seconds }: Trial): Script => script`${undoFunction}
 left=${seconds} patience=${longestChange}
 while [ -d ${tokenOf(id)} ] && [ $left -gt 0 ]; do
@@ -45,8 +54,10 @@ done
 c3x_undo ${tokenOf(id)}`;
 
 /**
- * Starts the timer and makes the change; a change that fails is undone at once. Under systemd the timer is a unit of its own,
- * since logind may kill what a session leaves behind (`KillUserProcesses` in logind.conf(5)).
+ * Returns a script that starts the rollback timer and makes the change. A failed change is rolled back immediately.
+ *
+ * With systemd, the timer runs as a separate unit, because logind may kill a session's remaining processes
+ * (`KillUserProcesses` in logind.conf(5)).
  */
 export const beginTrial = (trial: Trial): Script => script`${undoFunction}
 if [ -d ${directory} ]; then
@@ -71,16 +82,18 @@ if [ $c3x_changed -eq 0 ]; then : >${directory}/made
 elif c3x_undo ${tokenOf(trial.id)}; then echo 'The change was rolled back.' >&2; fi
 exit $c3x_changed`;
 
-/** Keeps the change. Fails when it has been undone. */
+/** Returns a script that confirms a change. The script fails if the change has already been rolled back. */
 export const confirmTrial = (id: string): Script => script`rmdir ${tokenOf(id)} && rm -rf ${directory}`;
 
-/** Undoes the change, unless the timer has. */
+/** Returns a script that rolls back a change, unless the timer has already done so. */
 export const abortTrial = (id: string): Script => script`${undoFunction}
 c3x_undo ${tokenOf(id)}`;
 
-/** Undoes what a killed run left on trial, so that a read does not take it for done. Prints nothing. */
+/**
+ * Silently rolls back an unconfirmed change from a killed run, so that a read does not report the change as applied.
+ */
 export const abortLeftTrial: Script = script`${undoFunction}
 for c3x_token in ${directory}/pending-*; do [ ! -d "$c3x_token" ] || c3x_undo "$c3x_token" 2>/dev/null; done`;
 
-/** Succeeds from before a change is made until it is confirmed or wholly undone. */
+/** A shell condition that succeeds from the start of a change until it is confirmed or completely rolled back. */
 export const isOnTrial: Script = script`[ -d ${directory} ]`;

@@ -1,9 +1,10 @@
 /**
- * @module The rules that keep a checkout from reaching other files on the controller. `write.ts` applies them to every write
- * and `read-regular.ts` to reads. Nothing is restricted until {@link confineFiles} is called.
+ * @module Prevents a checkout from accessing files outside its directory on the controller. `write.ts` applies these
+ * rules to every write, and `read-regular.ts` applies them to reads. Nothing is restricted until {@link confineFiles}
+ * is called.
  *
- * A path is checked before it is used, in a separate system call. That is sufficient because the attacker only supplies files
- * and has no process on the controller.
+ * Checking a path and using it are separate system calls. This race is acceptable because the attacker only supplies
+ * files and has no process on the controller.
  */
 import { basename, dirname } from "node:path";
 import { findWorkingTree, isProtected } from "./checkout.ts";
@@ -12,21 +13,23 @@ import { isInside, type ResolvedPath, resolvePath, systemError } from "./resolve
 export type Access = "read" | "write";
 
 export interface Confinement {
-  /** Whether reads are confined as well, to the checkout: `-untrusted`. */
+  /** Whether reads are also restricted to the checkout, which the `-untrusted` flag enables. */
   readonly isUntrusted: boolean;
   /** Whether writes may reach the whole checkout instead of only the configuration directory. */
   readonly writesInCheckout: boolean;
 }
 
 interface Boundary {
-  /** The Git working tree around the configuration directory, or else that directory. */
+  /**
+   * The Git working tree that contains the configuration directory, or the configuration directory if there is none.
+   */
   readonly checkout: string;
-  /** The directory to which each access is confined; undefined if it is unrestricted. */
+  /** The directory to which each type of access is restricted, or undefined if it is unrestricted. */
   readonly roots: Readonly<Record<Access, string | undefined>>;
   readonly grants: Map<string, Grant>;
 }
 
-/** A path that the operator or Conn3x chose. */
+/** A permission to access a path that the operator or Conn3x chose, even if it is outside the boundary. */
 interface Grant {
   readonly path: ResolvedPath;
   readonly access: Access;
@@ -47,9 +50,11 @@ export function confineFiles({ isUntrusted, writesInCheckout }: Confinement): vo
 export const isCheckoutUntrusted = (): boolean => boundary?.roots.read !== undefined;
 
 /**
- * Permits access to a path that the checkout did not choose, wherever it is. Write access includes read access.
+ * Permits access to a path outside the boundary. The path must not come from the checkout. Write access includes read
+ * access.
  *
- * @param extent a `file` includes its backup, lock, journal and temporary files; a `directory` includes its contents
+ * @param extent `file` also covers the file's backup, lock, journal and temporary files, and `directory` covers the
+ *   contents
  * @throws an error with the code `ERR_CHECKOUT_LINK` if the path follows a symbolic link in a checkout
  */
 export function grantAccess(path: string, access: Access, extent: Grant["extent"]): void {
@@ -76,7 +81,7 @@ export function checkAccess(path: string, access: Access, subject: "entry" | "ta
   if (!isGranted || followsCheckoutLink(resolved, boundary)) throw refusal(resolved[subject], access, root);
 }
 
-/** Like {@link checkAccess}, for a path that the configuration chose. Grants do not apply to it. */
+/** Checks a path from the configuration like {@link checkAccess}, but ignores grants. */
 export function checkConfiguredPath(path: string, access: Access): void {
   const root = boundary?.roots[access];
   if (root === undefined) return;
@@ -84,11 +89,14 @@ export function checkConfiguredPath(path: string, access: Access): void {
   if (!isWithin(resolved, resolved.target, root)) throw refusal(resolved.target, access, root);
 }
 
-/** Returns whether an error is a refusal by this module. */
+/** Checks whether an error was thrown because a path violates the file access boundary. */
 export const isBoundaryError = (error: unknown): boolean =>
   String((error as NodeJS.ErrnoException).code).startsWith("ERR_CHECKOUT_");
 
-/** Links in `/proc` are excluded because the kernel does not follow their text: proc(5), `/proc/pid/root`. */
+/**
+ * Checks whether a path is allowed below `root`. Links in `/proc` are rejected, because they may not lead where they
+ * appear to (proc(5), `/proc/pid/root`).
+ */
 const isWithin = ({ links }: ResolvedPath, path: string, root: string): boolean =>
   isInside(path, root) && !isProtected(path, root) && !links.some((link) => isInside(link, "/proc"));
 

@@ -7,8 +7,8 @@ import { dirname, join, relative } from "node:path";
 import { isInside, resolvePath } from "./resolve-path.ts";
 
 /**
- * Returns the top of the Git working tree that contains a resolved directory, if there is one. A working tree that contains the
- * home directory is ignored: it holds the operator's dotfiles.
+ * Returns the root of the Git working tree that contains a resolved directory, or undefined if there is none. A working
+ * tree that contains the home directory is ignored, because it holds the operator's dotfiles.
  */
 export function findWorkingTree(directory: string): string | undefined {
   if (existsSync(join(directory, ".git")))
@@ -17,8 +17,8 @@ export function findWorkingTree(directory: string): string | undefined {
 }
 
 /**
- * Returns whether a resolved path below `root` is in `.git` or `~/.ssh`. These belong to the operator even inside a checkout:
- * they hold credentials, and settings that start programs.
+ * Checks whether a resolved path below `root` is in `.git` or `~/.ssh`. These directories are protected even inside a
+ * checkout, because they contain credentials and settings that start programs.
  */
 export const isProtected = (path: string, root: string): boolean =>
   /(?:^|\/)\.git(?:\/|$)/i.test(relative(root, path)) ||
@@ -26,7 +26,7 @@ export const isProtected = (path: string, root: string): boolean =>
 
 const resolvedInHomes = new Map<string, readonly string[]>();
 
-/** Resolves a name in both home directories: `HOME`, and the one in passwd, which OpenSSH uses. */
+/** Resolves a name relative to both `$HOME` and the home directory in the passwd database, which OpenSSH uses. */
 function inHomes(name: string): readonly string[] {
   const paths =
     resolvedInHomes.get(name) ??

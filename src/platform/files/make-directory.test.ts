@@ -7,7 +7,7 @@ import { makeDirectory } from "./make-directory.ts";
 const root = mkdtempSync(join(tmpdir(), "conn3x-make-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-test("makes what is missing on the way, and takes what is there", () => {
+test("creates missing parents and accepts an existing directory", () => {
   const path = join(root, "a/b/c");
   makeDirectory(path, 0o700);
   makeDirectory(path);
@@ -15,14 +15,14 @@ test("makes what is missing on the way, and takes what is there", () => {
   expect(statSync(join(root, "a")).mode & 0o777).toBe(0o700);
 });
 
-test("a link to a directory is one", () => {
+test("treats a symbolic link to a directory as a directory", () => {
   symlinkSync(root, join(root, "link"));
   makeDirectory(join(root, "link"));
   makeDirectory(join(root, "link/below"));
   expect(existsSync(join(root, "below"))).toBe(true);
 });
 
-test("what cannot be made is an error", () => {
+test("throws if a file or a dangling link is in the way", () => {
   writeFileSync(join(root, "file"), "");
   expect(() => makeDirectory(join(root, "file"))).toThrow("EEXIST");
   expect(() => makeDirectory(join(root, "file/below"))).toThrow("ENOTDIR");
@@ -30,7 +30,10 @@ test("what cannot be made is an error", () => {
   expect(() => makeDirectory(join(root, "dangling"))).toThrow();
 });
 
-// Two parents are there, the last is not and cannot be: Node 20's own function does not come back from this.
-test.skipIf(!existsSync("/proc/self"))("ends where nothing can be made", () => {
-  expect(() => makeDirectory("/proc/no-such-process/below")).toThrow("ENOENT");
-});
+// The recursive mkdir of Node.js 20 never returns for this path.
+test.skipIf(!existsSync("/proc/self"))(
+  "throws instead of looping if an existing parent does not allow new directories",
+  () => {
+    expect(() => makeDirectory("/proc/no-such-process/below")).toThrow("ENOENT");
+  },
+);

@@ -1,14 +1,16 @@
 /**
- * @module Makes a directory and its missing parents. Node's own `recursive` never returns where an existing parent
- * accepts no directories (`/proc/x`).
+ * @module Creates directories recursively. Node's own `recursive` option loops forever if an existing parent does not
+ * allow new directories, as with `/proc/x`.
  */
 import { existsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { mkdirSync } from "./write.ts";
 
 /**
- * @param mode permission bits of new directories, less the umask
- * @throws the file system's error; parents that were made remain
+ * Creates a directory and its missing parents.
+ *
+ * @param mode the permission bits of new directories, before the umask is applied
+ * @throws the file system's error. Parents that were already created are not removed.
  */
 export function makeDirectory(path: string, mode = 0o777): void {
   if (isDirectory(path)) return;

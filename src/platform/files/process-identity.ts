@@ -1,23 +1,23 @@
 /**
- * @module Distinguishes a process from a later one with the same number, and whether it is gone.
+ * @module Determines whether a process has exited, even if its process ID has been reused.
  *
- * Source for the files in /proc: proc(5), pid_namespaces(7); for /etc/machine-id: machine-id(5).
+ * Sources: proc(5) and pid_namespaces(7) for the files in /proc, and machine-id(5) for /etc/machine-id.
  */
 import { readFile, readlink } from "node:fs/promises";
 import { hostname } from "node:os";
 
-/** Everything but the number may be empty: where the system does not say it. */
+/** The data that uniquely identifies a process. Every field except `pid` is empty if the system does not provide it. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** Name of the machine or container, for systems without the following. */
+  /** The host name of the machine or container. It is the fallback for systems that have no boot ID. */
   readonly machine: string;
-  /** Stays the same when the machine is started again. */
+  /** The content of `/etc/machine-id`, which persists across reboots. */
   readonly machineId: string;
-  /** Identifies the machine's present uptime; containers share it with their machine. */
+  /** The kernel's boot ID, which changes at each reboot. Containers share it with their host. */
   readonly boot: string;
-  /** In which the number counts: that of a container or of the machine. */
+  /** The PID namespace in which `pid` is valid. */
   readonly namespace: string;
-  /** When the process started, in clock ticks since the machine did. */
+  /** The start time of the process, in clock ticks since boot. */
   readonly started: string;
 }
 
@@ -38,15 +38,15 @@ export async function processIdentity(pid: number): Promise<ProcessIdentity> {
 }
 
 /**
- * Whether that process certainly runs no more. False when that cannot be known from here: on another machine, or in
- * another container of this one.
+ * Checks whether a process has definitely exited. Returns false if this cannot be determined, because the process ran
+ * on another machine or in another container.
  */
 export async function processIsGone(identity: ProcessIdentity): Promise<boolean> {
   const here = await processIdentity(identity.pid);
   if (identity.boot === "" && here.boot !== "") return false;
   if (identity.boot !== here.boot) return identity.machineId !== "" && identity.machineId === here.machineId;
   if (identity.namespace !== here.namespace) return false;
-  // Without a boot's name only the machine's own says that the number means the same here.
+  // Without a boot ID, only the host name shows whether the process ID belongs to this machine.
   if (here.boot === "" && identity.machine !== here.machine) return false;
   if (!exists(identity.pid)) return true;
   return identity.started !== "" && here.started !== "" && identity.started !== here.started;
@@ -61,7 +61,9 @@ function exists(pid: number): boolean {
   }
 }
 
-/** Field 22 of /proc/PID/stat. The command in field 2 may hold spaces and parentheses. */
+/**
+ * Extracts the start time (field 22) from /proc/PID/stat. The command in field 2 may contain spaces and parentheses.
+ */
 function startTime(stat: string): string {
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return fields[19] ?? "";

@@ -1,6 +1,6 @@
 /**
- * @module Reads regular files only: a pipe or a device could block for ever, or never end. A checkout can have a link to one
- * under the name of any file that is looked for. The null device holds nothing, and is read.
+ * @module Reads only regular files, because a pipe or device could block forever or return endless data. Any file in a
+ * checkout could be a link to one. The null device is allowed and is read as an empty file.
  */
 import {
   closeSync,
@@ -17,21 +17,28 @@ import { open, stat } from "node:fs/promises";
 import { devNull } from "node:os";
 import { checkAccess } from "./boundary.ts";
 
-/** Opening waits for nobody at the other end of a pipe. */
+/** The flags for opening a file. `O_NONBLOCK` prevents `open` from waiting for a writer if the path is a pipe. */
 const flags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
 
 export interface ReadRegularOptions {
-  /** Whether a pipe is read as well: for what the user names on the command line, as `<(program)`. */
+  /** Whether to accept pipes. This is intended for command-line arguments such as `<(program)`. */
   readonly pipes?: boolean;
 }
 
-/** @throws the file system's error, and an error for anything but a regular file or for a path outside the boundary */
+/**
+ * Reads the content of a regular file.
+ *
+ * @throws the file system's error, or an error if the path is not a regular file or is outside the boundary
+ */
 export async function readRegular(path: string): Promise<Buffer> {
   checkAccess(path, "read");
   return readLoginFile(path);
 }
 
-/** Like {@link readRegular}, without the boundary: `src/host/ssh` checks the paths of a login, which may be the operator's own. */
+/**
+ * Reads a file like {@link readRegular}, but without the boundary check. `src/host/ssh` checks the paths of login files
+ * itself.
+ */
 export async function readLoginFile(path: string): Promise<Buffer> {
   const file = await open(path, flags);
   try {
@@ -41,7 +48,7 @@ export async function readLoginFile(path: string): Promise<Buffer> {
   }
 }
 
-/** Bytes. @throws as {@link readRegular} */
+/** Returns the size of a regular file in bytes. It throws the same errors as {@link readRegular}. */
 export async function sizeOfRegular(path: string): Promise<number> {
   checkAccess(path, "read");
   const found = await stat(path);
@@ -72,11 +79,16 @@ export function readLoginFileSync(path: string, { pipes = false }: ReadRegularOp
   }
 }
 
-/** @throws for what is neither a regular file nor the null device; a directory has the file system's own error */
+/**
+ * Checks whether a file is the null device. Returns false for regular files, and for directories, which fail when they
+ * are read.
+ *
+ * @throws an error for any other type of file
+ */
 function holdsNothing(found: Stats): boolean {
   if (found.isFile() || found.isDirectory()) return false;
   const nothing = statSync(devNull, { throwIfNoEntry: false });
   if (found.isCharacterDevice() && found.rdev === nothing?.rdev) return true;
-  // As an error of the system: its words are shown.
+  // The error imitates a system error, so that diagnostics show its message.
   throw Object.assign(new Error("the path is not a regular file"), { code: "EINVAL", syscall: "read" });
 }

@@ -25,7 +25,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const modeOf = (name: string) => statSync(name).mode & 0o777;
 
-test("a file keeps its mode, gets that of another, or the one that is given", async () => {
+test("keeps the existing mode unless the like or mode option is set", async () => {
   writeFileSync(path, "old");
   chmodSync(path, 0o640);
   await replaceFile(path, "new");
@@ -41,7 +41,7 @@ test("a file keeps its mode, gets that of another, or the one that is given", as
   expect(readdirSync(folder)).toEqual(["a", "b"]);
 });
 
-test("a link stays one, and what is no file is not replaced", async () => {
+test("writes through a symbolic link and does not replace a device or directory", async () => {
   writeFileSync(join(folder, "b"), "old");
   symlinkSync("b", path);
   await replaceFile(path, "new");
@@ -52,7 +52,7 @@ test("a link stays one, and what is no file is not replaced", async () => {
   await expect(replaceFile(join(folder, "c"), "x")).rejects.toMatchObject({ code: "EISDIR" });
 });
 
-test("when it cannot be written the old one stays, and nothing is left beside it", async () => {
+test("keeps the old file and leaves no temporary file if the write fails", async () => {
   writeFileSync(path, "old");
   const parts = [Buffer.from("new"), 7 as unknown as Uint8Array];
   await expect(replaceFile(path, parts)).rejects.toThrow();
@@ -62,7 +62,7 @@ test("when it cannot be written the old one stays, and nothing is left beside it
   expect(existsSync(join(folder, "none"))).toBe(false);
 });
 
-test("what is left by one that was killed is known by its name", () => {
+test("recognizes the temporary files of a given file by their names", () => {
   expect(temporaryNamesOf("a").test(".a.0b0ee9ea-12f6-4ac9-9f4b-0f1a6a0f2c11.tmp")).toBe(true);
   expect(temporaryNamesOf("a").test(".b.0b0ee9ea-12f6-4ac9-9f4b-0f1a6a0f2c11.tmp")).toBe(false);
   expect(temporaryNamesOf("a").test(".a.notes.tmp")).toBe(false);

@@ -1,5 +1,6 @@
 /**
- * @module Replaces a file atomically: readers, also after a power failure, find either the old or the new content.
+ * @module Replaces a file atomically, so that readers see either the old or the new content, even after a power
+ * failure.
  */
 import { randomUUID } from "node:crypto";
 import { realpath, stat } from "node:fs/promises";
@@ -8,20 +9,22 @@ import { checkAccess } from "./boundary.ts";
 import { open, openDirectory, rename, rm, writeFile } from "./write.ts";
 
 export interface Replacing {
-  /** A file whose mode and owner are used instead, if it exists. */
+  /** The path of another file whose mode and owner are copied, if it exists. */
   readonly like?: string;
-  /** Permission bits, whatever the file had before. */
+  /** The permission bits to use, regardless of the file's previous mode. */
   readonly mode?: number;
-  /** Permission bits of a file that is new: 0666 less the umask, if they are not given. */
+  /** The permission bits to use if the file does not exist yet, before the umask is applied. Defaults to 0666. */
   readonly fresh?: number;
 }
 
 /**
- * Writes a file next to it, syncs that and renames it. Without `mode` an existing file's mode and, where allowed,
- * owner are kept. A symbolic link is followed; anything but a regular file (a device, a pipe) is written to directly.
+ * Replaces a file atomically by writing, syncing and renaming a temporary file in the same directory.
  *
- * @param content all of it, or its parts in order
- * @throws the file system's error; the file is then unchanged
+ * Unless `mode` is set, an existing file keeps its mode and, if permitted, its owner. Symbolic links are followed.
+ * Devices and pipes are written to directly.
+ *
+ * @param content the complete content, or its chunks in order
+ * @throws the file system's error, in which case the file is unchanged
  */
 export async function replaceFile(
   path: string,
@@ -55,24 +58,25 @@ export async function replaceFile(
   await syncDirectory(dirname(target));
 }
 
-/** A random name, so that nobody can have put anything there before. */
+/** Returns a random temporary file name, so that an attacker cannot create the file in advance. */
 const temporaryName = (name: string): string => `.${name}.${randomUUID()}.tmp`;
 
 /**
- * What {@link replaceFile} leaves beside a file when it is killed.
+ * Returns a pattern for the names of the temporary files that {@link replaceFile} leaves behind if the process is
+ * killed.
  *
- * @param name of the file, as a part of a regular expression
+ * @param name a regular expression fragment that matches the name of the target file
  */
 export const temporaryNamesOf = (name: string): RegExp =>
   new RegExp(`^\\.${name}\\.[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\\.tmp$`);
 
-/** Syncs a directory, so that a file made, renamed or removed in it stays so after a power failure. */
+/** Syncs a directory, so that created, renamed and removed entries survive a power failure. */
 export async function syncDirectory(path: string): Promise<void> {
   const directory = await openDirectory(path);
   try {
     await directory.sync();
   } catch (error) {
-    // Some network file systems cannot do this: there, renames are as durable as they get.
+    // Some network file systems cannot sync directories, and offer no other way to make a rename durable.
     if (!["EINVAL", "ENOTSUP", "EPERM"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
   } finally {
     await directory.close();

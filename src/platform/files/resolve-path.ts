@@ -5,17 +5,17 @@
 import { lstatSync, readlinkSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 
-/** All paths in it are absolute, and their parent directories contain no symbolic links. */
+/** The result of resolving a path. All paths are absolute, and their parent directories contain no symbolic links. */
 export interface ResolvedPath {
   /** The directory entry that the path names, which may be a link. `unlink` and `rename` act on it. */
   readonly entry: string;
-  /** The file that `open` reaches. */
+  /** The path of the file that `open` would access, after following all links. */
   readonly target: string;
   /** The links that were followed to reach the target. */
   readonly links: readonly string[];
 }
 
-/** Linux follows at most this many links in one path. */
+/** The maximum number of symbolic links that Linux follows in one path. */
 const maxLinks = 40;
 
 /**
@@ -49,7 +49,7 @@ export function resolvePath(path: string): ResolvedPath {
 export const isInside = (path: string, directory: string): boolean =>
   path === directory || path.startsWith(directory === "/" ? "/" : `${directory}/`);
 
-/** Creates an error that diagnostics present like a failed system call: its message is shown. */
+/** Creates an error that imitates a failed system call, so that diagnostics show its message. */
 export const systemError = (code: string, message: string): Error =>
   Object.assign(new Error(message), { code, syscall: "open" });
 

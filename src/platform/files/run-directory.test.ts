@@ -29,7 +29,7 @@ const left = (name: string, owner?: object): string => {
   return directory;
 };
 
-test("it is for this user alone, and can be removed twice", async () => {
+test("creates a private directory that can safely be removed twice", async () => {
   const { path, remove } = await makeRunDirectory([parent]);
   expect(statSync(path).mode & 0o777).toBe(0o700);
   remove();
@@ -37,7 +37,7 @@ test("it is for this user alone, and can be removed twice", async () => {
   expect(existsSync(path)).toBe(false);
 });
 
-test("what a killed command has left goes, and what others have stays", async () => {
+test("removes the directories of exited processes and keeps all others", async () => {
   const here = await processIdentity(process.pid);
   const { pid } = spawnSync("true");
   const killed = left("conn3x-run-killed", { ...here, pid });
@@ -54,7 +54,7 @@ test("what a killed command has left goes, and what others have stays", async ()
   expect([...others, running.path].filter(existsSync)).toEqual([...others, running.path]);
 });
 
-test("one that was never wholly made goes after a while", async () => {
+test("removes a directory without an owner file only after an hour", async () => {
   const now = Date.now() / 1000;
   const [making, old] = [left("conn3x-run-making"), left("conn3x-run-old")];
   utimesSync(making, now, now - 60);
@@ -63,7 +63,7 @@ test("one that was never wholly made goes after a while", async () => {
   expect([making, old].map(existsSync)).toEqual([true, false]);
 });
 
-test("the first place that takes it is used", async () => {
+test("uses the first parent in which the directory can be created", async () => {
   const file = join(parent, "file");
   writeFileSync(file, "");
   const { path } = await makeRunDirectory([join(parent, "missing"), file, parent]);
@@ -71,9 +71,9 @@ test("the first place that takes it is used", async () => {
   await expect(makeRunDirectory([join(parent, "missing"), file])).rejects.toThrow(/ENOENT/);
 });
 
-// Only root can give a directory away.
+// Only root can change the owner of a directory.
 test.skipIf(process.getuid?.() !== 0)(
-  "what another user made stays, whatever it says of itself",
+  "keeps another user's directory even if its owner file names an exited process",
   async () => {
     const { pid } = spawnSync("true");
     const theirs = left("conn3x-run-theirs", { ...(await processIdentity(process.pid)), pid });
@@ -97,7 +97,7 @@ const parentWith = async (runtimeDirectory: string): Promise<string> => {
   return dirname(path);
 };
 
-test("it is in the user's directory for such, where there is one and its path is short", async () => {
+test("uses XDG_RUNTIME_DIR if it exists and its path is short enough", async () => {
   const runtime = mkdtempSync("/tmp/c-");
   made.push(runtime);
   expect(await parentWith(runtime)).toBe(runtime);

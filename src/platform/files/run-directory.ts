@@ -1,6 +1,6 @@
 /**
- * @module A private temporary directory for a process's socket and plan files, which hold values in clear. It is removed at
- * exit, or by the next process after a kill.
+ * @module Creates a private temporary directory for a process's sockets and plan files, which contain unencrypted
+ * values. The directory is removed when the process exits, or by a later process if this one is killed.
  */
 import { lstatSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
@@ -12,22 +12,24 @@ import { mkdtempSync, rmSync, writeFileSync } from "./write.ts";
 
 export interface RunDirectory {
   readonly path: string;
-  /** May be called twice, and while the process ends. */
+  /** Removes the directory. It is safe to call repeatedly and during process exit. */
   remove(): void;
 }
 
 const beginning = "conn3x-run-";
-/** Whose directory it is: a {@link ProcessIdentity} as JSON. */
+/** The name of the file that records the owning process as a {@link ProcessIdentity} in JSON. */
 const ownerFile = "owner.json";
-/** Milliseconds after which a directory without an owner is not one that is just being made. */
+/** The age in milliseconds after which a directory without an owner file is considered abandoned. */
 const longestMaking = 3_600_000;
 
-/** A path as long as that of a run directory in `parent`. */
+/** Returns a placeholder path that has the same length as the path of a run directory in `parent`. */
 export const runDirectoryLike = (parent: string): string => join(parent, `${beginning}XXXXXX`);
 
 /**
- * @param parents where it may be made, and where others' are looked for: the first one that takes it
- * @throws the file system's error of the first one, when none does
+ * Creates a private run directory, after removing abandoned run directories from the same parent.
+ *
+ * @param parents the candidate parent directories, which are tried in order
+ * @throws the file system's error for the first parent if all of them fail
  */
 export async function makeRunDirectory(
   parents: readonly string[] = temporaryDirectories(),
@@ -45,11 +47,14 @@ export async function makeRunDirectory(
   throw failure;
 }
 
-/** What the environment says, and what is there on every Unix (hier(7)), where that is missing, full or read-only. */
+/**
+ * Returns the configured temporary directory, followed by standard fallbacks (hier(7)) in case it is missing, full or
+ * read-only.
+ */
 export const temporaryDirectories = (): readonly string[] => [resolve(tmpdir()), "/tmp", "/dev/shm"];
 
 function makeIn(parent: string, owner: string): RunDirectory {
-  // mkdtemp makes directories with mode 0700.
+  // mkdtemp creates the directory with mode 0700.
   const path = mkdtempSync(join(parent, beginning));
   const remove = (): void => rmSync(path, { recursive: true, force: true });
   try {
@@ -70,13 +75,14 @@ async function removeAbandoned(parent: string): Promise<void> {
       grantAccess(directory, "write", "directory");
       rmSync(directory, { recursive: true, force: true });
     } catch {
-      // Gone meanwhile, or another user's.
+      // The directory was removed concurrently or belongs to another user.
     }
   }
 }
 
 /**
- * Only what this user has made counts: what another user says about its owner could be made up, and names something of ours.
+ * Checks whether a run directory was left behind by a process that has exited. Directories of other users are never
+ * considered abandoned, because their owner files could be forged.
  *
  * @throws the file system's error
  */
@@ -84,7 +90,7 @@ async function isAbandoned(directory: string): Promise<boolean> {
   const status = lstatSync(directory);
   if (!status.isDirectory() || status.uid !== process.getuid?.()) return false;
   const owner = await readOwner(directory);
-  // Killed between the two steps of making it, or damaged.
+  // The process was killed before it wrote the owner file, or the file is corrupt.
   if (owner === undefined) return Date.now() - status.mtimeMs > longestMaking;
   return processIsGone(owner);
 }
@@ -101,13 +107,16 @@ async function readOwner(directory: string): Promise<ProcessIdentity | undefined
 const isIdentity = (value: unknown): value is ProcessIdentity =>
   typeof value === "object" && value !== null && "pid" in value && typeof value.pid === "number";
 
-/** A control socket's path has at most 104 bytes (macOS; 108 on Linux), and `ssh` adds 17 while it binds. */
+/**
+ * The maximum length of the parent directory in bytes. Socket paths are limited to 104 bytes on macOS (108 on Linux),
+ * and `ssh` adds 17 while binding.
+ */
 const longestSocketDirectory = 60;
 
 /**
- * Creates a private directory whose path is short enough for OpenSSH's sockets. It is removed when this process ends at the latest.
+ * Creates a run directory whose path is short enough for OpenSSH's control sockets.
  *
- * @throws the file system's error if it cannot be created anywhere
+ * @throws the file system's error if the directory cannot be created in any location
  */
 export function makeShortDirectory(): Promise<RunDirectory> {
   const { XDG_RUNTIME_DIR: ofUser } = process.env;

@@ -1,12 +1,16 @@
 /**
- * @module The only module that creates, changes or removes files on the controller. Each function behaves like Node's function
- * of the same name, after checking its paths against the boundary (`boundary.ts`). A refusal is thrown, or rejected, like an
- * error of the file system.
+ * @module Wraps Node's functions for creating, changing and removing files. No other module writes files on the
+ * controller.
+ *
+ * Each wrapper first checks its paths against the boundary in `boundary.ts`, and reports a violation like a file system
+ * error.
  */
 import * as fs from "node:fs";
 import { checkAccess, grantAccess } from "./boundary.ts";
 
-/** For each leading path argument: whether the operation follows a symbolic link in the last component. */
+/**
+ * The check for each leading path argument: `target` if the operation follows a final symbolic link, otherwise `entry`.
+ */
 type Subjects = readonly ("entry" | "target")[];
 type Operation = (...args: never[]) => unknown;
 
@@ -41,11 +45,13 @@ export const renameSync = checked(fs.renameSync, "entry", "entry");
 export const rmSync = checked(fs.rmSync, "entry");
 export const writeFileSync = checked(fs.writeFileSync, "target");
 
-/** Opens a directory read-only, to sync it. That changes no file, so it is not checked. */
+/** Opens a directory read-only so that it can be synced. This modifies no file, so the boundary is not checked. */
 export const openDirectory = (path: string): Promise<fs.promises.FileHandle> =>
   fs.promises.open(path === "" ? "." : path, fs.constants.O_RDONLY);
 
-/** Creates a private directory and grants access to it. @param prefix must not come from the configuration */
+/**
+ * Creates a private temporary directory and grants write access to it. `prefix` must not come from the configuration.
+ */
 export function mkdtempSync(prefix: string): string {
   grantAccess(prefix, "write", "file");
   const path = fs.mkdtempSync(prefix);

@@ -7,7 +7,7 @@ describe("the certificate of a provider process", () => {
   const made = selfSignedCertificate(new Date("2030-06-15T12:00:00Z"));
   const parsed = new X509Certificate(made.der);
 
-  it("is for localhost, signed by its own key", () => {
+  it("is issued for localhost and signed with its own key", () => {
     expect(parsed.subject).toBe("O=Conn3x\nCN=localhost");
     expect(parsed.issuer).toBe(parsed.subject);
     expect(parsed.subjectAltName).toBe("DNS:localhost");
@@ -15,28 +15,28 @@ describe("the certificate of a provider process", () => {
     expect(parsed.checkPrivateKey(createPrivateKey(made.privateKeyPem))).toBe(true);
   });
 
-  it("may be used as an authority, by both sides", () => {
+  it("is a CA certificate that is valid for both servers and clients", () => {
     expect(parsed.ca).toBe(true);
-    // Server and client authentication.
+    // These are the OIDs for server and client authentication.
     expect(parsed.keyUsage).toEqual(["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"]);
   });
 
-  it("is valid from a day before to a year after", () => {
+  it("is valid from one day before its creation until one year after it", () => {
     expect(new Date(parsed.validFrom).toISOString()).toBe("2030-06-14T12:00:00.000Z");
     expect(new Date(parsed.validTo).toISOString()).toBe("2031-06-15T12:00:00.000Z");
   });
 
-  it("writes years from 2050 in the long form", () => {
+  it("encodes dates in 2050 and later correctly", () => {
     const late = new X509Certificate(selfSignedCertificate(new Date("2049-12-31T12:00:00Z")).der);
     expect(new Date(late.validFrom).toISOString()).toBe("2049-12-30T12:00:00.000Z");
     expect(new Date(late.validTo).toISOString()).toBe("2050-12-31T12:00:00.000Z");
   });
 
-  it("is another one every time", () => {
+  it("has a different serial number each time", () => {
     expect(new X509Certificate(selfSignedCertificate().der).serialNumber).not.toBe(parsed.serialNumber);
   });
 
-  it("lets two sides trust each other, and nobody else", async () => {
+  it("allows mutual TLS with the trusted peer and rejects other clients", async () => {
     const ours = selfSignedCertificate();
     const theirs = selfSignedCertificate();
     expect(await handshake(ours, theirs, theirs)).toBe("authorized");
@@ -46,7 +46,7 @@ describe("the certificate of a provider process", () => {
 
 type Made = ReturnType<typeof selfSignedCertificate>;
 
-/** Whether a server that trusts `trusted` lets in a client with the certificate `client`. */
+/** Connects `client` to a server that trusts only `trusted`, and returns `authorized` if the server accepts it. */
 async function handshake(server: Made, client: Made, trusted: Made): Promise<string> {
   const listener = createServer({
     cert: server.certificatePem,

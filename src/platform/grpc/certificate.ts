@@ -1,8 +1,8 @@
 /**
- * @module A self-signed certificate for the connection with OpenTofu or a plug-in, made anew by every process.
+ * @module Creates the self-signed certificate that each process uses for its connection to OpenTofu or a plug-in.
  *
- * Node generates the ECDSA P-256 key and signs, but cannot build a certificate. `@peculiar/asn1-x509` builds and encodes the
- * X.509 version 3 structure (RFC 5280).
+ * Node generates the ECDSA P-256 key and the signature, but cannot build a certificate. `@peculiar/asn1-x509` builds
+ * and encodes the X.509 version 3 structure (RFC 5280).
  */
 import { generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { AsnConvert, OctetString } from "@peculiar/asn1-schema";
@@ -33,7 +33,7 @@ import {
   Version,
 } from "@peculiar/asn1-x509";
 
-/** A certificate and its private key in the form that TLS takes. */
+/** A certificate and its private key in PEM format, as Node's TLS functions expect them. */
 export interface PemCertificate {
   readonly certificatePem: string;
   readonly privateKeyPem: string;
@@ -51,10 +51,10 @@ const commonName = "2.5.4.3";
 const day = 24 * 60 * 60 * 1000;
 
 /**
- * A certificate for `localhost`, which is the name that go-plugin's client asks for, whatever the socket. It stands for
- * itself as its own authority, and serves both sides, because go-plugin's client uses it as both.
+ * Creates a self-signed certificate for `localhost`, the server name that go-plugin's client expects for every socket.
+ * The certificate is its own CA and is valid for both servers and clients, as go-plugin requires.
  *
- * @param now start of its validity is a day before, so that a clock set back meanwhile does no harm
+ * @param now the current time. The validity starts one day earlier, in case the clock is set back.
  */
 export function selfSignedCertificate(now = new Date()): Certificate {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });

@@ -1,19 +1,24 @@
 /**
- * @module Unary gRPC calls to a program on this machine, over one HTTP/2 connection.
+ * @module Makes unary gRPC calls to a local program over a single HTTP/2 connection.
  *
- * Not `@grpc/grpc-js`: this is bundled a second time for a worker thread, and must never reconnect, retry or use a proxy.
+ * It does not use `@grpc/grpc-js`, because the client is bundled a second time for a worker thread and must never
+ * reconnect, retry or use a proxy.
  * Source: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md.
  */
 import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders } from "node:http2";
 import { unescape as percentDecoded } from "node:querystring";
 import type { Duplex } from "node:stream";
 
+/** The outcome of a unary gRPC call, which is either the response message or the type of failure. */
 export type CallResult =
   | { readonly is: "answer"; readonly message: Buffer }
-  /** A status other than OK, by its name: `UNIMPLEMENTED`. */
+  /** The server returned a status other than OK. `status` is its name, such as `UNIMPLEMENTED`. */
   | { readonly is: "status"; readonly status: string; readonly details: string }
   | { readonly is: "too_large"; readonly bytes: number }
-  /** `malformed`: not exactly one uncompressed message. `broken`: the connection ended, or is not gRPC. */
+  /**
+   * The response was not exactly one uncompressed message (`malformed`), or the connection ended or is not gRPC
+   * (`broken`).
+   */
   | { readonly is: "malformed" | "broken" };
 
 const statusNames =
@@ -21,22 +26,22 @@ const statusNames =
     " ",
   );
 
-/** Before each message: a byte that says whether it is compressed, and four with its length. */
+/** The length of the prefix of each gRPC message, which is a one-byte compression flag and a four-byte length. */
 const prefixLength = 5;
 
-/** Errors of the connection show in the calls. */
+/** Starts an HTTP/2 session on an existing socket. Connection errors are reported through the results of its calls. */
 export const connectOver = (socket: Duplex): ClientHttp2Session =>
-  // Megabytes: Node resets streams once more than this waits to be sent, 10 by default.
+  // Node resets streams if the pending data exceeds maxSessionMemory, which is in megabytes and defaults to 10.
   connect("http://localhost", { createConnection: () => socket, maxSessionMemory: 4096 }).on(
     "error",
     () => undefined,
   );
 
 /**
- * Never rejects. It waits until the session is destroyed.
+ * Makes a unary gRPC call. The promise never rejects. There is no timeout, so destroy the session to abort the call.
  *
- * @param path `/package.Service/Method`
- * @param most bytes that the answer may have: a larger one is not read
+ * @param path the method path, in the form `/package.Service/Method`
+ * @param maxResponseBytes the size limit of the response. A larger response is cancelled without being read.
  */
 export function unaryCall(
   session: ClientHttp2Session,

@@ -15,20 +15,23 @@ import {
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 import { PlainError } from "../../diagnostics/defect.ts";
 
-/** The bytes are not a valid message of the expected type. The error message never quotes a value. */
+/** An error for bytes that are not a valid message of the expected type. The error message never quotes a value. */
 export class ProtobufError extends PlainError {
   override readonly name = "ProtobufError";
 }
 
 /** Converts messages of one type to and from the binary format. */
 export interface Codec<Schema extends DescMessage> {
-  /** Omitted fields have their default values. */
+  /** Encodes a message, using default values for omitted fields. */
   encode(message: MessageInitShape<Schema>): Buffer;
-  /** @throws ProtobufError */
+  /** Decodes a message, and throws {@link ProtobufError} if the bytes are invalid. */
   decode(bytes: Uint8Array): MessageShape<Schema>;
 }
 
-/** Use `"refuse"` for instructions, of which no part may be dropped silently. */
+/**
+ * The handling of unknown fields when decoding. Use `"refuse"` for instructions, where dropping a field would be
+ * unsafe.
+ */
 export type UnknownFields = "skip" | "refuse";
 
 /** Creates the codec for a generated message schema. */
@@ -56,9 +59,9 @@ export function createCodec<Schema extends DescMessage>(
 
 /** A unary gRPC method with the codecs of its messages. */
 export interface Method<Request extends DescMessage, Response extends DescMessage> {
-  /** For example `Plan`. */
+  /** The name of the method, such as `Plan`. */
   readonly name: string;
-  /** For example `/conn3x.resource.v1.Resource/Plan`. */
+  /** The HTTP/2 path of the method, such as `/conn3x.resource.v1.Resource/Plan`. */
   readonly path: string;
   readonly request: Codec<Request>;
   readonly response: Codec<Response>;
@@ -108,7 +111,10 @@ function checkFields(schema: DescMessage, bytes: Uint8Array, unknownFields: Unkn
   }
 }
 
-/** None of our `.proto` files has a floating-point, fixed-width or packed field. */
+/**
+ * Returns the expected wire type of a field. Conn3x's `.proto` files have no floating-point, fixed-width or packed
+ * fields.
+ */
 function declaredWireType({ fieldKind, scalar }: DescField): WireType {
   const isText = scalar === ScalarType.STRING || scalar === ScalarType.BYTES;
   const isVarint = fieldKind === "enum" || (fieldKind === "scalar" && !isText);

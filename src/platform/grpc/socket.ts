@@ -1,24 +1,26 @@
-/**
- * @module Where the unix socket of a provider or plug-in is: a directory that only this user may enter.
- */
+/** @module Creates a private directory for the Unix socket of a provider or plug-in. */
 import { join } from "node:path";
 import { makeRunDirectory, runDirectoryLike, temporaryDirectories } from "../files/run-directory.ts";
 
 export interface SocketDirectory {
   readonly path: string;
-  /** Removes the directory with all in it. May be called twice, and from a signal handler. */
+  /** Removes the directory and its contents. It is safe to call repeatedly and from a signal handler. */
   remove(): void;
 }
 
-/** What the kernel takes as the name of a unix socket, without the ending zero byte: 107 on Linux (unix(7)), 103 on macOS. */
+/**
+ * The maximum length of a socket path in bytes, without the final NUL. It is 103 on macOS and 107 on Linux (unix(7)).
+ */
 const longestPath = 103;
 
 const socketIn = (directory: string): string => join(directory, "provider.sock");
 
 /**
- * @param preferred where the directory is made; among the directories for temporary files when it cannot be made there, or
- *   the path would get too long for a socket
- * @throws the file system's error when it can be made nowhere
+ * Creates a private directory and returns the path for a socket inside it.
+ *
+ * @param preferred the preferred parent directory. If it is unusable or too long for a socket path, a temporary
+ *   directory is used.
+ * @throws the file system's error if the directory cannot be created in any location
  */
 export async function createSocketDirectory(preferred?: string): Promise<SocketDirectory> {
   const parents = [...(preferred === undefined ? [] : [preferred]), ...temporaryDirectories()];

@@ -17,7 +17,7 @@ afterEach(() => {
 
 const failure = (code: string) => Object.assign(new Error(code), { code });
 
-test("what an unreadable directory on the PATH hides is nowhere, and what may not be run is there", () => {
+test("distinguishes a missing program from one that exists but is not executable", () => {
   expect(isNowhere("tofu", failure("ENOENT"))).toBe(true);
   expect(isNowhere("tofu", failure("EACCES"))).toBe(true);
   writeFileSync(join(directory, "tofu"), "");

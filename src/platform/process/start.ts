@@ -1,6 +1,6 @@
 /**
- * @module The only module that starts programs on this machine. `-no-exec`, and commands that must run nothing, disable it, so
- * that an untrusted configuration cannot start proxy commands, transports or engines.
+ * @module Starts programs on the controller. No other module may do so. The `-no-exec` flag and commands that must not
+ * run programs disable it, so that an untrusted configuration cannot start proxy commands, transports or engines.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { accessSync, constants } from "node:fs";
@@ -9,15 +9,15 @@ import { PlainError } from "../../diagnostics/defect.ts";
 
 let isClosed = false;
 
-/** From now on this process starts no program. */
+/** Prevents this process from starting programs for the rest of its lifetime. */
 export function startNoPrograms(): void {
   isClosed = true;
 }
 
-/** Whether programs may be started: asked by whoever can say better what was refused. */
+/** Checks whether programs may be started, for callers that want to report a more specific error. */
 export const mayStartPrograms = (): boolean => !isClosed;
 
-/** Thrown instead of starting a program. */
+/** The error that is thrown when a program is started while execution is disabled. */
 class ProgramRefused extends PlainError {
   override readonly name = "ProgramRefused";
 
@@ -30,27 +30,29 @@ function open(program: string): void {
   if (isClosed) throw new ProgramRefused(program);
 }
 
-/** Like Node's `spawn`. @throws ProgramRefused */
+/** Starts a program like Node's `spawn`, but throws {@link ProgramRefused} if execution is disabled. */
 export const startProgram = ((program: string, ...rest: []) => {
   open(program);
   return spawn(program, ...rest);
 }) as typeof spawn;
 
 /**
- * Like Node's `spawn`, also in commands that start nothing else: `validate` needs a plug-in's schema. Plug-ins have a permission
- * of their own (`src/plugins/permission.ts`).
+ * Starts a plug-in like Node's `spawn`, even if execution is disabled, because commands such as `validate` need its
+ * schema. Plug-ins are authorized separately in `src/plugins/permission.ts`.
  */
 export const startPermittedPlugin = spawn;
 
-/** Like Node's `spawnSync`. @throws ProgramRefused */
+/** Runs a program like Node's `spawnSync`, but throws {@link ProgramRefused} if execution is disabled. */
 export const askProgram = ((program: string, ...rest: []) => {
   open(program);
   return spawnSync(program, ...rest);
 }) as typeof spawnSync;
 
 /**
- * Whether a program could not be started because it is nowhere. A directory on the PATH that may not be read makes that
- * "permission denied": who became an ordinary user from root has root's.
+ * Checks whether a spawn error means that the program is not installed.
+ *
+ * An inaccessible directory on the PATH turns "not found" into "permission denied". This is common after root switches
+ * to an ordinary user and keeps its own PATH.
  */
 export function isNowhere(program: string, { code }: NodeJS.ErrnoException): boolean {
   if (code === "ENOENT") return true;
@@ -58,7 +60,7 @@ export function isNowhere(program: string, { code }: NodeJS.ErrnoException): boo
   return !(process.env.PATH ?? "").split(":").some((directory) => isThere(join(directory || ".", program)));
 }
 
-/** Also one that may not be run. */
+/** Checks whether a file exists, even if it is not executable. */
 function isThere(path: string): boolean {
   try {
     accessSync(path, constants.F_OK);

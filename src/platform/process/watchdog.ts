@@ -1,16 +1,20 @@
 /**
- * @module Ends a plug-in's process group with Conn3x, however that ends. Nothing depends on the plug-in's good will.
+ * @module Kills a plug-in's process group when Conn3x exits for any reason, without relying on the plug-in to
+ * cooperate.
  */
 import { once } from "node:events";
 import { startPermittedPlugin } from "./start.ts";
 
-/** Waits for the end of its input, which also comes when Conn3x is killed. */
+/** The watchdog's shell script. It waits until standard input is closed, which also happens if Conn3x is killed. */
 const script = 'read -r _; kill -s KILL -- "-$1" || kill -KILL "-$1"; [ -z "$2" ] || rm -rf -- "$2"';
 
 /**
- * @param pid of a process that was started `detached`, and so leads a group
- * @param directory is removed afterwards
- * @returns kills the group now. Call it when the process exits, too: its number may be given to another.
+ * Starts a watchdog that kills a process group when Conn3x exits.
+ *
+ * @param pid the ID of a process that was started with `detached`, which makes it a group leader
+ * @param directory a directory to remove after the group has been killed
+ * @returns a function that kills the group immediately. Also call it when the process exits, because its ID may be
+ *   reused.
  */
 export function watchGroup(pid: number, directory = ""): () => Promise<void> {
   const watchdog = startPermittedPlugin(

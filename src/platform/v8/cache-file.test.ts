@@ -13,7 +13,7 @@ const cache = (identity: string) => cacheOfUser(identity, { HOME: home })!;
 const path = (name = "") => join(home, ".cache/conn3x/code", name);
 const content = () => Buffer.from("bytecode");
 
-test("a cache is read until others can write it", () => {
+test("reads a cache only if its identity matches and other users cannot write to it", () => {
   cache("a").write(content);
   expect(cache("a").read()).toEqual(content());
   expect(cache("b").read()).toBeUndefined();
@@ -21,7 +21,7 @@ test("a cache is read until others can write it", () => {
   expect(cache("a").read()).toBeUndefined();
 });
 
-test("the newest eight are kept", () => {
+test("keeps only the eight newest caches", () => {
   for (let day = 0; day < 10; day++) {
     cache(`${day}`).write(content);
     utimesSync(path(`${day}.cache`), 0, day * 86_400);
@@ -29,7 +29,7 @@ test("the newest eight are kept", () => {
   expect(readdirSync(path()).map((name) => name[0])).toEqual([..."23456789"]);
 });
 
-test("nothing is written into a home that is shared or missing", () => {
+test("writes no cache if the home directory is shared or missing", () => {
   cacheOfUser("a", { HOME: join(home, "missing") })!.write(content);
   chmodSync(home, 0o1777);
   cache("a").write(content);

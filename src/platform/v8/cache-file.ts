@@ -1,5 +1,6 @@
 /**
- * @module Where code caches are kept. They are executable, so only a file that nobody but this user can write is read.
+ * @module Stores V8 code caches on disk. A cache is executable code, so it is read only if no other user can write to
+ * it.
  */
 import {
   closeSync,
@@ -16,27 +17,35 @@ import {
 import { dirname, isAbsolute, join } from "node:path";
 import { mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "../files/write.ts";
 
-/** Neither function throws. */
+/** A file that stores a V8 code cache. Its methods never throw. */
 export interface CacheFile {
   read(): Buffer | undefined;
-  /** @param content not called where nothing can be written */
+  /** Writes the cache. The `content` callback is not called if the location is not writable. */
   write(content: () => Buffer): void;
 }
 
-/** Caches in a user's directory, of a few megabytes each: older ones are of programs that were upgraded. */
+/** The maximum number of caches per user. Each takes a few megabytes, and older ones belong to previous versions. */
 const keptCaches = 8;
 
-/** @param identity changes whenever the bundle does: V8 compares only its own version, its flags and the source's length */
+/**
+ * Returns the cache file that is stored next to a bundle.
+ *
+ * @param identity a string that changes whenever the bundle changes. V8 itself checks only its version, its flags and
+ *   the source length.
+ */
 export const cacheBeside = (bundle: string, identity: string): CacheFile =>
   cacheFile(`${bundle}.cache`, identity, () => true);
 
-/** In `$XDG_CACHE_HOME/conn3x/code`, by default under `~/.cache`; undefined for a user without either. */
+/**
+ * Returns a cache file in `$XDG_CACHE_HOME/conn3x/code` (by default in `~/.cache`), or undefined if the user has no
+ * such directory.
+ */
 export function cacheOfUser(identity: string, environment = process.env): CacheFile | undefined {
   const base = environment.XDG_CACHE_HOME || join(environment.HOME ?? "", ".cache");
   if (!isAbsolute(base)) return undefined;
   const directory = join(base, "conn3x", "code");
   return cacheFile(join(directory, `${identity}.cache`), identity, () => {
-    // Under `sudo -E` the home is somebody else's; and a home that is missing is not made.
+    // Under `sudo -E`, the home directory belongs to another user. A missing home directory must not be created either.
     if (!isPrivate(statSync(existsSync(base) ? base : dirname(base)))) return false;
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     removeOldest(directory);
@@ -54,9 +63,9 @@ function removeOldest(directory: string): void {
   for (const path of newestFirst.slice(keptCaches - 1)) rmSync(path, { force: true });
 }
 
-/** @param prepare returns whether the file may be written */
+/** Creates the accessor for a cache file. `prepare` runs before each write and returns whether writing is allowed. */
 function cacheFile(path: string, identity: string, prepare: () => boolean): CacheFile {
-  // V8 copies a cache that does not begin at a multiple of eight bytes.
+  // The header is padded because V8 copies cache data that is not aligned to eight bytes.
   const line = `${process.version} ${process.arch} ${identity}\n`;
   const stamp = Buffer.from(line.padEnd(8 * Math.ceil(line.length / 8)));
   return {
@@ -68,7 +77,7 @@ function cacheFile(path: string, identity: string, prepare: () => boolean): Cach
       try {
         if (prepare()) writeAtomically(path, () => Buffer.concat([stamp, content()]));
       } catch {
-        // A read-only directory, or a full disk.
+        // The cache is optional, so errors such as a read-only directory or a full disk are ignored.
       }
     },
   };
@@ -87,7 +96,10 @@ function readPrivate(path: string): Buffer | undefined {
   }
 }
 
-/** Flushed, because V8 does not notice damaged bytecode; synchronous, because the process may be exiting. */
+/**
+ * Writes a file atomically. It is flushed because V8 does not detect corrupt bytecode, and synchronous because the
+ * process may be exiting.
+ */
 function writeAtomically(path: string, content: () => Buffer): void {
   const temporary = `${path}.${process.pid}`;
   const descriptor = openSync(temporary, "wx", 0o600);

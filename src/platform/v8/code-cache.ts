@@ -1,7 +1,9 @@
 /**
- * @module Runs a bundle with V8's code cache, which saves parsing megabytes and compiling the functions that every run calls.
+ * @module Runs a bundle with V8's code cache, which avoids parsing megabytes of source and recompiling common
+ * functions.
  *
- * A cache holds bytecode and no value of any run. Where it cannot be read or written the program only starts more slowly.
+ * A cache contains only bytecode, and no data from any run. If it cannot be read or written, the program just starts
+ * more slowly.
  */
 import { isAscii } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
@@ -13,35 +15,40 @@ import { keepBytecode, restoreFlags } from "./flags.ts";
 
 export interface CachedModule<Exports> {
   readonly exports: Exports;
-  /** Whether V8 accepted a cache. */
+  /** Whether V8 accepted an existing code cache for this module. */
   readonly wasCached: boolean;
   /**
-   * Adds the functions that have run to the cache, unless that is complete. For the end of the process: it restores V8's flags.
+   * Adds the functions that have run to the cache, unless it is complete. Call it only at exit, because it resets V8's
+   * flags.
    */
   save(): void;
 }
 
 /**
- * Runs that add to a cache; their number so far is its last byte. One is not enough: a first apply reads no state, and the first
- * start of a provider is only asked for its schema.
+ * The number of runs that contribute to a cache before it is complete. The last byte of the cache stores the current
+ * count.
+ *
+ * A single run does not cover enough code. For example, a first apply reads no state, and a provider's first start only
+ * returns its schema.
  */
 const contributingRuns = 4;
 
 /**
- * The cache lies beside the module if that belongs to this user, else in the user's cache directory.
+ * Loads a module with a code cache. The cache is stored next to the module if the current user owns the module, and
+ * otherwise in the user's cache directory.
  *
- * @param file absolute path of a CommonJS module
+ * @param file the absolute path of a CommonJS module
  */
 export function requireCached<Exports>(file: string): CachedModule<Exports> {
   const { ino, size, ctimeMs, uid } = statSync(file);
   const identity = `${ino}-${size}-${ctimeMs}`;
   const cache = uid === process.getuid?.() ? cacheBeside(file, identity) : cacheOfUser(identity);
   const bytes = readFileSync(file);
-  // Decoding UTF-8 takes ten times as long.
+  // ASCII is decoded as Latin-1, which is ten times faster than UTF-8.
   return runCached(file, bytes.toString(isAscii(bytes) ? "latin1" : "utf8"), cache);
 }
 
-/** @param source of a CommonJS module, which takes `file` for its location */
+/** Runs the source code of a CommonJS module as if it had been loaded from `file`, using the cache if one is given. */
 export function runCached<Exports>(file: string, source: string, cache?: CacheFile): CachedModule<Exports> {
   const wrapped = `(function (module, exports, require, __filename, __dirname) {${source}\n})`;
   const cached = cache?.read();

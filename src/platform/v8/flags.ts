@@ -3,34 +3,47 @@
  */
 import { setFlagsFromString } from "node:v8";
 
-/** The V8 of Node.js 20. Another version may not know the flag, and would print that. */
+/**
+ * Whether this is the V8 version of Node.js 20. Other versions may not support `--interrupt-budget` and would print an
+ * error.
+ */
 const hasInterruptBudget = process.versions.v8.startsWith("11.3.");
 
-/** By default, optimizing takes a quarter of the processor time of a plan for eight hosts, which ends before it gains by that. */
+/**
+ * Delays V8's optimizing compiler. By default, it uses a quarter of the CPU time of an eight-host plan, which is too
+ * short to benefit.
+ */
 export function optimizeLater(): void {
   if (hasInterruptBudget) setFlagsFromString("--interrupt-budget=1000000");
 }
 
-/** V8 discards the bytecode of what has not run for some collections: the cache of a long run would lack all of the start. */
+/**
+ * Stops V8 from discarding unused bytecode. Otherwise, a cache that is saved after a long run would lack the startup
+ * code.
+ */
 export const keepBytecode = (): void => setFlagsFromString("--no-flush-bytecode");
 
 /**
- * V8 lets garbage grow to several times the memory in use before it collects: measured with 20,000 instances, 130 MB
- * in use and 540 MB taken. With this it collects after a growth by so many percent; each time takes some 30 ms, mostly
- * on another thread. It is as large as the budget of 10 KB for each instance allows (`npm run bench`).
+ * The percentage by which the heap may grow before V8 collects garbage.
+ *
+ * By default, the heap grows to several times the live data (540 MB for 130 MB, measured with 20,000 instances). A
+ * collection takes about 30 ms, mostly on another thread. This is the largest value that meets the budget of 10 KB per
+ * instance (`npm run bench`).
  */
 const growth = 50;
 
-/** Call once, when the process starts. */
+/** Limits heap growth by making V8 collect garbage more often. Call it once, when the process starts. */
 export const keepHeapSmall = (): void => setFlagsFromString(`--heap-growing-percent=${growth}`);
 
-/** {@link growth} of a process that mostly waits for another program. */
+/** The equivalent of {@link heapGrowthPercent} for a process that mostly waits for another program. */
 const growthWhileWaiting = 30;
 
 /**
- * For a process that mostly waits for another program: it collects twice as often, and the heap for new objects stays as
- * small as it is, while it could grow to 48 MB. Measured with a plan of 2,000 instances, in the same time: 139 MB instead
- * of 147 by the former, and before that 126 MB instead of 154 by the latter.
+ * Limits heap growth further, for a process that mostly waits for another program.
+ *
+ * V8 collects garbage about twice as often, and the young generation keeps its current size instead of growing to 48
+ * MB. In separate measurements with a plan of 2,000 instances, the first setting reduced memory use from 147 to 139 MB
+ * and the second from 154 to 126 MB, without slowing the plan.
  */
 export function keepHeapSmallWhileWaiting(): void {
   setFlagsFromString(`--heap-growing-percent=${growthWhileWaiting}`);
@@ -38,8 +51,8 @@ export function keepHeapSmallWhileWaiting(): void {
 }
 
 /**
- * A code cache is accepted only by a process with the flags that it was made with. All are named here, since it is another
- * bundle that has changed them.
+ * Restores the default V8 flags, because V8 accepts a code cache only if it was created with the same flags. Every flag
+ * is reset unconditionally, since a different bundle may have changed it.
  */
 export function restoreFlags(): void {
   setFlagsFromString("--heap-growing-percent=0");

@@ -1,10 +1,11 @@
 /**
- * @module Ansible's connection variables as login settings, after the documentation of its `ssh` and `sudo` plug-ins.
+ * @module Converts Ansible's connection variables to login settings, based on the documentation of its `ssh` and `sudo`
+ * plug-ins.
  */
 import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { shellWords } from "./ini.ts";
 
-/** @returns the settings, or why there are none: a predicate whose subject is the variable */
+/** Converts the value of a variable to login settings, or returns an error phrase such as `must be a string`. */
 type Translate = (value: Plain, location: string) => PlainObject | string;
 
 const text =
@@ -31,7 +32,7 @@ const plugin =
     return Object.hasOwn(known, name) ? known[name]! : `must be one of ${Object.keys(known).join(", ")}`;
   };
 
-/** The plugin protocol cannot mark a part of a function's result as sensitive. */
+/** Rejects a secret variable, because the plugin protocol cannot mark part of a function's result as sensitive. */
 const secret =
   (setting: string): Translate =>
   () =>
@@ -40,7 +41,7 @@ const secret =
 const unneeded: Translate = () => ({});
 const hostKeyChecking = flag("host_key_checking", "strict", "off");
 
-/** Flags of ssh(1), and keywords of ssh_config(5) in lower case. */
+/** The supported SSH options, keyed by ssh(1) flag or lower-case ssh_config(5) keyword. */
 const sshOptions = byName([
   ["-J proxyjump", text("proxy_jump")],
   ["proxycommand", text("proxy_command")],
@@ -70,13 +71,16 @@ const sshArguments: Translate = (value, location) => {
     const translated = sshOptions.get(name)?.(option?.[2] ?? given, location);
     if (typeof translated !== "object")
       return `contains the unsupported option ${option?.[1] ?? name}. Move that option to an ssh_config file`;
-    // As with ssh, the first value counts.
+    // As in ssh, the first value of an option takes precedence.
     settings = { ...translated, ...settings };
   }
   return settings;
 };
 
-/** By name of the variable. Of several for one setting the later one counts, as in Ansible. */
+/**
+ * The converter for each connection variable. If several variables map to one setting, the later one wins, as in
+ * Ansible.
+ */
 export const connectionVariables = byName([
   ["ansible_ssh_extra_args ansible_ssh_common_args ansible_ssh_args", sshArguments],
   ["ansible_host ansible_ssh_host", text("address")],
@@ -105,7 +109,7 @@ export const connectionVariables = byName([
   ["ansible_private_key_passphrase ansible_ssh_private_key_passphrase", secret("passphrase")],
 ]);
 
-/** @param rows each with names that are separated by spaces */
+/** Builds a map from rows whose first element is a space-separated list of names. */
 function byName(rows: readonly (readonly [string, Translate])[]): ReadonlyMap<string, Translate> {
   return new Map(
     rows.flatMap(([names, translate]) => names.split(" ").map((name) => [name, translate] as const)),

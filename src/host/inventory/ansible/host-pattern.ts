@@ -1,17 +1,21 @@
 /**
- * @module Names of hosts with ranges and a port, as Ansible's guide "How to build your inventory" defines them.
+ * @module Expands host names that contain ranges or a port, as defined in Ansible's guide "How to build your
+ * inventory".
  */
 import { errorAt } from "../inventory-error.ts";
 
 const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-/** A mistyped range must end in an error, not in a process without memory. */
+/**
+ * The maximum number of hosts in one pattern, so that a mistyped range causes an error instead of exhausting memory.
+ */
 const mostHosts = 100_000;
 
 /**
- * `db-[a:b][1:3:2]:2222` is `db-a1`, `db-a3`, `db-b1` and `db-b3` on port 2222.
+ * Expands a host pattern to host names and an optional port. For example, `db-[a:b][1:3:2]:2222` expands to `db-a1`,
+ * `db-a3`, `db-b1` and `db-b3` on port 2222.
  *
- * @throws InventoryError for an invalid range
+ * @throws InventoryError if a range is invalid
  */
 export function expandHostPattern(
   pattern: string,

@@ -8,7 +8,7 @@ import { ansibleHosts, type HostOptions } from "./hosts.ts";
 const root = mkdtempSync(join(tmpdir(), "conn3x-inventory-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
-/** The first file is the inventory. */
+/** Writes the files to a new directory and reads the first one as the inventory. */
 function read(files: Readonly<Record<string, string>>, options?: HostOptions) {
   const directory = join(root, String(readdirSync(root).length));
   for (const [name, text] of Object.entries(files)) {
@@ -19,13 +19,13 @@ function read(files: Readonly<Record<string, string>>, options?: HostOptions) {
 }
 
 test.each(capturedInventories())(
-  "$name is read as by ansible-inventory",
+  "reads $name in the same way as ansible-inventory",
   ({ path, playbookDirectory, hosts }) => {
     expect(ansibleHosts(path, root, { playbookDirectory, vaultPassword: "fixture\n" })).toEqual(hosts);
   },
 );
 
-test("the playbooks are where the configuration is, unless another directory is named", () => {
+test("uses the configuration directory as the default playbook directory", () => {
   const files = { "production/hosts": "a", "group_vars/all": "x: 1", "plays/group_vars/all": "x: 2" };
   expect(read(files).a).toHaveProperty("vars", { x: 1 });
   expect(read(files, { playbookDirectory: "plays" }).a).toHaveProperty("vars", { x: 2 });
@@ -33,7 +33,7 @@ test("the playbooks are where the configuration is, unless another directory is 
 });
 
 test.each(["0400", "02750", "027", "000", "1.10", "8.0", "22:22"])(
-  "keeps %s as written, because a number would become another string",
+  "keeps %s as a string, because converting it to a number would change its digits",
   (text) => {
     const inventories = [
       { "h.yml": `all:\n  hosts:\n    a:\n      x: ${text}` },
@@ -45,12 +45,12 @@ test.each(["0400", "02750", "027", "000", "1.10", "8.0", "22:22"])(
   },
 );
 
-test("an explicit tag still makes a number", () => {
+test("converts a value with an explicit !!int or !!float tag to a number", () => {
   const files = { hosts: "a", "host_vars/a": "x: [!!int 0400, !!float 1.10, !!int 1:30]" };
   expect(read(files).a).toHaveProperty("vars", { x: [256, 1.1, 90] });
 });
 
-test("a file from Windows", () => {
+test("reads a file with a byte order mark and CRLF line endings", () => {
   expect(read({ hosts: "\uFEFF[web]\r\na x=1\r\n" })).toEqual({
     a: { address: "a", groups: ["web"], vars: { x: 1 } },
   });
@@ -76,7 +76,7 @@ test.each([
     `ansible_ssh_common_args='-o ProxyCommand="ssh -W %h:%p -q gate"'`,
     { proxy_command: "ssh -W %h:%p -q gate" },
   ],
-])("%s is a login", (variables, login) => {
+])("converts %s to login settings", (variables, login) => {
   expect(read({ hosts: `a ${variables}` }).a).toEqual({
     address: "a",
     groups: ["ungrouped"],
@@ -113,12 +113,12 @@ test.each<[Record<string, string>, string]>([
   [{ "cloud.py": "#!/usr/bin/python3" }, "cloud.py:1: inventory scripts are not supported"],
   [{ "h.yml": "web:\n  host:\n    a:" }, 'h.yml:2: unsupported key "host"'],
   [{ "h.yml": "web:\n  hosts: [a]" }, "h.yml:2: expected a mapping"],
-])("%j is refused with its location and without its values", (files, message) => {
+])("rejects %j with an error that does not reveal variable values", (files, message) => {
   expect(() => read(files)).toThrow(message);
   expect(() => read(files)).not.toThrow("hunter2");
 });
 
-test("ignored variables are no problem", () => {
+test("skips ignored variables even if they cannot be converted", () => {
   const hosts = read(
     { hosts: "a ansible_password=x url_a={{b}} kept=1" },
     { ignore: ["ansible_password", "url_*"] },
@@ -126,17 +126,21 @@ test("ignored variables are no problem", () => {
   expect(hosts.a).toEqual({ address: "a", groups: ["ungrouped"], vars: { kept: 1 } });
 });
 
-describe.each(["vault/group_vars/all/vault.yml", "vaulted-value.yml"])("%s, from ansible-vault", (name) => {
-  const files = { hosts: "a", "host_vars/a": readFileSync(join(inventoriesFolder, name), "utf8") };
+describe.each(["vault/group_vars/all/vault.yml", "vaulted-value.yml"])(
+  "%s, encrypted with ansible-vault",
+  (name) => {
+    const files = { hosts: "a", "host_vars/a": readFileSync(join(inventoriesFolder, name), "utf8") };
 
-  test("needs its password", () => {
-    expect(() => read(files)).toThrow(/host_vars\/a:1: .* is encrypted with Ansible Vault/);
-    expect(() => read(files, { vaultPassword: "wrong" })).toThrow("Either vault_password is wrong");
-    expect(read(files, { vaultPassword: "fixture" }).a).toHaveProperty(
-      "vars.token",
-      expect.stringMatching(/^from-a-(file|value)$/),
-    );
-  });
+    test("is decrypted only with the correct password", () => {
+      expect(() => read(files)).toThrow(/host_vars\/a:1: .* is encrypted with Ansible Vault/);
+      expect(() => read(files, { vaultPassword: "wrong" })).toThrow("Either vault_password is wrong");
+      expect(read(files, { vaultPassword: "fixture" }).a).toHaveProperty(
+        "vars.token",
+        expect.stringMatching(/^from-a-(file|value)$/),
+      );
+    });
 
-  test("can be left out", () => expect(read(files, { skipVaulted: true }).a).toHaveProperty("vars", {}));
-});
+    test("is skipped if skip_vaulted is set", () =>
+      expect(read(files, { skipVaulted: true }).a).toHaveProperty("vars", {}));
+  },
+);

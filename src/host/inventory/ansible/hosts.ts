@@ -1,6 +1,4 @@
-/**
- * @module An Ansible inventory as the `hosts` of a circuit.
- */
+/** @module Converts an Ansible inventory to a value for the `hosts` argument of a circuit. */
 
 import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { isHostName } from "../../login/index.ts";
@@ -12,20 +10,26 @@ import { type FileOptions, InventoryFiles } from "./inventory-files.ts";
 import { vaultedProblem } from "./vault.ts";
 
 export interface HostOptions extends FileOptions {
-  /** Patterns of the names of variables that are left out. */
+  /** The wildcard patterns for the names of variables to skip. */
   readonly ignore?: readonly string[];
 }
 
-/** Variables that cannot be taken over, `FILE:LINE: NAME why`: each once, however many hosts have it. */
+/**
+ * The errors for variables that cannot be converted, as `FILE:LINE: NAME reason`. The set removes duplicates across
+ * hosts.
+ */
 type Problems = Set<string>;
 
 const mostProblems = 20;
 
 /**
- * @param path a file, or a directory of them
- * @param directory that a relative path starts from
- * @returns by name `{ address, groups, vars }`, with the login settings that the inventory gives
- * @throws InventoryError also when there is no host: a wrong path must not plan the removal of everything
+ * Reads the hosts of an Ansible inventory.
+ *
+ * @param path an inventory file, or a directory of inventory files
+ * @param directory the base directory for relative paths
+ * @returns an object that maps each host name to its `address`, `groups`, `vars` and login settings
+ * @throws InventoryError if the inventory is invalid or empty. An empty inventory is rejected so that a wrong path does
+ *   not plan the removal of everything.
  */
 export function ansibleHosts(path: string, directory: string, options: HostOptions = {}): PlainObject {
   const files = new InventoryFiles(path, directory, options);
@@ -57,13 +61,16 @@ export function ansibleHosts(path: string, directory: string, options: HostOptio
   return Object.fromEntries(hosts);
 }
 
-/** Ansible's precedence: groups in the inventory, `group_vars`, the host in the inventory, `host_vars`. A value replaces whole. */
+/**
+ * Merges the variables of a host in Ansible's order of increasing precedence: inventory groups, `group_vars`, the
+ * inventory host and `host_vars`. Values are replaced, not deep-merged.
+ */
 function merged(files: InventoryFiles, host: Member, groups: readonly Member[]): Variables {
   return new Map([
     ...groups
       .flatMap(({ variables }) => [...variables])
       .filter(([name]) => name !== "ansible_group_priority"),
-    // "all" is the first group. What the playbooks have for it comes before what the inventory has for any other.
+    // The first group is "all". Its variables from the playbook directory rank below those of every other group.
     ...files.variables("group_vars", groups.slice(0, 1)),
     ...files.variables("group_vars", groups.slice(1)),
     ...host.variables,

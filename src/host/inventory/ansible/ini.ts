@@ -1,11 +1,13 @@
-/**
- * @module Inventories in the format of Ansible's `ini` plug-in.
- */
+/** @module Parses inventories in the format of Ansible's `ini` plug-in. */
 import { errorAt } from "../inventory-error.ts";
 import { hasJinja, type Inventory, type Variable } from "./inventory.ts";
 import { pythonLiteral } from "./python-literal.ts";
 
-/** @throws InventoryError */
+/**
+ * Parses an INI inventory file and adds its hosts and groups to `inventory`.
+ *
+ * @throws InventoryError if the file is invalid
+ */
 export function addIniInventory(inventory: Inventory, text: string, file: string): void {
   const declared = new Set(inventory.groups.keys());
   let group = inventory.group("ungrouped", file);

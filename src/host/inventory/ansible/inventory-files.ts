@@ -1,5 +1,6 @@
 /**
- * @module Finds and reads the files of an inventory, its `group_vars` and its `host_vars`. The only module here that does I/O.
+ * @module Finds and reads the files of an inventory, including `group_vars` and `host_vars`. No other module in this
+ * folder performs I/O.
  */
 import { readdirSync, statSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
@@ -13,29 +14,35 @@ import { decryptVault, isVaulted, type VaultOptions, vaultedProblem } from "./va
 import { addYamlInventory, exportAdvice } from "./yaml.ts";
 import { YamlFile } from "./yaml-file.ts";
 
-/** In the order in which Ansible looks for a file of variables; the first that exists is the only one read. */
+/** The extensions of variable files in Ansible's search order. Only the first file that exists is read. */
 const yamlExtensions = ["", ".yml", ".yaml", ".json"];
 
-/** The default of Ansible's `INVENTORY_IGNORE_EXTS`, and what is never an inventory. */
+/**
+ * Matches the entries to skip in an inventory directory: hidden files, variable folders and Ansible's default
+ * `INVENTORY_IGNORE_EXTS`.
+ */
 const ignored =
   /^\.|^(group_vars|host_vars|vars_plugins)$|(~|\.(pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry))$/;
 
 export interface FileOptions extends VaultOptions {
-  /** Where the playbooks are, which have `group_vars` and `host_vars` of their own beside them. Default `.`. */
+  /** The directory of the playbooks, which may have its own `group_vars` and `host_vars`. Defaults to `.`. */
   readonly playbookDirectory?: string | undefined;
 }
 
-/** Paths are kept as they were written, for messages. All methods throw `InventoryError`. */
+/**
+ * The files of one inventory. Paths are not made absolute, so messages show them as configured. All methods throw
+ * `InventoryError`.
+ */
 export class InventoryFiles {
   readonly inventory = new Inventory();
   readonly #directory: string;
   readonly #vault: VaultOptions;
-  /** Where `group_vars` and `host_vars` are: beside the inventory, then beside the playbooks. */
+  /** The directories that are searched for `group_vars` and `host_vars`: the inventory's first, then the playbooks'. */
   readonly #bases: readonly string[];
-  /** By path without extension. */
+  /** A cache of parsed variable files, keyed by path without the extension. */
   readonly #variables = new Map<string, Variables>();
 
-  /** @param directory that a relative path starts from */
+  /** Reads the inventory at `path`. Relative paths are resolved against `directory`. */
   constructor(path: string, directory: string, { playbookDirectory = ".", ...vault }: FileOptions) {
     this.#directory = directory;
     this.#vault = vault;
@@ -47,7 +54,10 @@ export class InventoryFiles {
     for (const file of this.#files(path, (name) => !ignored.test(name))) this.#addSource(file);
   }
 
-  /** Lowest precedence first: those of all members beside the inventory, then those beside the playbooks. */
+  /**
+   * Returns the variables of hosts or groups in order of increasing precedence. The playbook directory overrides the
+   * inventory's.
+   */
   variables(folder: "group_vars" | "host_vars", members: readonly Member[]): readonly [string, Variable][] {
     const stems = this.#bases.flatMap((base) => members.map(({ name }) => join(base, folder, name)));
     return stems.flatMap((stem) => {
@@ -66,7 +76,7 @@ export class InventoryFiles {
     const yaml = yamlExtensions.includes(extension)
       ? new YamlFile(text, file, this.#vault.vaultPassword)
       : undefined;
-    // Without an extension the content decides.
+    // The format of a file without an extension is detected from its content.
     if (extension !== "" && yaml?.syntaxError) throw yaml.syntaxError;
     if (yaml !== undefined && !yaml.syntaxError && (extension !== "" || yaml.isMapping(yaml.root)))
       addYamlInventory(this.inventory, yaml);
@@ -88,7 +98,10 @@ export class InventoryFiles {
     );
   }
 
-  /** The file itself, or all that are below a directory, in the order of their names. */
+  /**
+   * Lists the accepted files below a directory recursively, sorted by name. If `path` is a file, only that file is
+   * returned.
+   */
   #files(path: string, accepts: (name: string) => boolean): readonly string[] {
     if (!this.#stat(path)?.isDirectory()) return [path];
     const names = this.#access(path, (absolute) => readdirSync(absolute));

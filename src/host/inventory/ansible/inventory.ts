@@ -1,27 +1,28 @@
-/**
- * @module Hosts and groups as inventory files declare them. Parsers add to one `Inventory`, file after file.
- */
+/** @module Models the hosts and groups of an Ansible inventory. The parsers add each file to a shared `Inventory`. */
 import type { Plain } from "../../../values/plain.ts";
 import { errorAt } from "../inventory-error.ts";
 import { expandHostPattern } from "./host-pattern.ts";
 
 export interface Variable {
   readonly value: Plain;
-  /** `FILE:LINE`. */
+  /** The location of the definition, as `FILE:LINE`. */
   readonly location: string;
-  /** Why the value, or a part of it, is not what a playbook would see. It only matters where no other value overrides it. */
+  /**
+   * The reason why the value could not be fully evaluated. It causes an error only if no other value overrides this
+   * one.
+   */
   readonly unresolved?: "jinja" | "vault" | undefined;
 }
 
 export type Variables = Map<string, Variable>;
 
-/** A host or a group. */
+/** A host or group in an Ansible inventory. */
 export interface Member {
   readonly name: string;
-  /** `FILE:LINE` of its first mention. */
+  /** The location where the name first appears, as `FILE:LINE`. */
   readonly location: string;
   readonly variables: Variables;
-  /** The groups that it is directly in. */
+  /** The groups that directly contain this host or group. */
   readonly parents: Set<Member>;
 }
 
@@ -34,25 +35,29 @@ export class Inventory {
   readonly #ungrouped = this.group("ungrouped", "");
   readonly #depths = new Map([[this.#all, 0]]);
 
-  /** Finds or declares a group. */
+  /** Returns the group with this name, creating it if necessary. */
   group(name: string, location: string): Member {
     return this.groups.get(name) ?? declare(this.groups, name, location);
   }
 
-  /** @throws InventoryError when a group would contain itself */
+  /**
+   * Makes `child` a subgroup of `parent`.
+   *
+   * @throws InventoryError if a group would contain itself
+   */
   addChild(parent: Member, child: Member, location: string): void {
     if (child === parent || child === this.#all || ancestors(parent).has(child))
       throw errorAt(location, `the group "${child.name}" would contain itself`);
     child.parents.add(parent);
   }
 
-  /** @param pattern a name, with ranges and a port: `web[01:20]:2222` */
+  /** Adds hosts to a group. `pattern` is a host name with optional ranges and a port, such as `web[01:20]:2222`. */
   addHosts(pattern: string, group: Member, variables: Variables, location: string): void {
     const { names, port } = expandHostPattern(pattern, location);
     for (const name of names) {
       const known = this.hosts.get(name);
       const host = known ?? declare(this.hosts, name, location);
-      // Ansible reads a port only where a host is first mentioned.
+      // Ansible uses the port only from the first occurrence of a host.
       if (known === undefined && port !== undefined)
         host.variables.set("ansible_port", { value: port, location });
       if (group !== this.#ungrouped) host.parents.add(group);
@@ -60,7 +65,10 @@ export class Inventory {
     }
   }
 
-  /** All groups of a host, once every file is read, lowest precedence first: by depth, `ansible_group_priority` and name. */
+  /**
+   * Returns all groups of a host in order of increasing precedence: by depth, then `ansible_group_priority`, then name.
+   * Call it only after all files have been read.
+   */
   groupsOf(host: Member): readonly Member[] {
     const groups = ancestors(host).add(this.#all);
     if (groups.size === 1) groups.add(this.#ungrouped);
@@ -69,7 +77,7 @@ export class Inventory {
     );
   }
 
-  /** The length of the longest path from `all`. */
+  /** Returns the length of the longest path from the group `all` to this group. */
   #depth(group: Member): number {
     const depth =
       this.#depths.get(group) ?? 1 + Math.max(0, ...[...group.parents].map((parent) => this.#depth(parent)));

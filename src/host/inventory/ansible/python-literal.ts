@@ -1,5 +1,6 @@
 /**
- * @module Values in INI inventories: Ansible passes each to Python's `ast.literal_eval`, and keeps the text where that fails.
+ * @module Parses values in INI inventories. Ansible passes each value to Python's `ast.literal_eval`, and treats it as
+ * a string if that fails.
  */
 import type { Plain } from "../../../values/plain.ts";
 import { hasRedundantZeros } from "../../../values/strings.ts";
@@ -21,8 +22,10 @@ const escapes: Readonly<Record<string, string>> = {
 };
 
 /**
- * `8080` is a number, `True` a boolean and `['a', 1]` a list; `true`, `0644` and `1.2.3` are strings. Unlike in Ansible,
- * `1.10` and `000` are strings too, so that they keep their digits.
+ * Parses a Python literal, or returns the text unchanged if it is not one.
+ *
+ * For example, `8080` is a number, `True` is a boolean and `['a', 1]` is a list, while `true`, `0644` and `1.2.3` are
+ * strings. Unlike in Ansible, `1.10` and `000` also remain strings, so that their digits are preserved.
  */
 export function pythonLiteral(text: string): Plain {
   const tokens = (text.match(/'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|#.*|[\w.+-]+|\S/g) ?? []).filter(
@@ -30,7 +33,7 @@ export function pythonLiteral(text: string): Plain {
   );
   if (tokens.length === 0) return text;
   try {
-    // Outside of brackets a comma makes a tuple, as it does in parentheses.
+    // The input is wrapped in parentheses because a top-level comma creates a tuple in Python.
     const stack = [")", ...tokens.reverse(), "("];
     const value = literal(stack);
     return stack.length === 0 ? value : text;
@@ -40,7 +43,7 @@ export function pythonLiteral(text: string): Plain {
   }
 }
 
-/** @param stack tokens, the next one last */
+/** Parses one literal from `stack`, which holds the remaining tokens in reverse order. */
 function literal(stack: string[]): Plain {
   const token = stack.pop() ?? "";
   if (token === "[") return sequence(stack, "]", literal).items;
@@ -84,7 +87,7 @@ function scalar(token: string): Plain {
 const unescaped = (whole: string, code: string): string =>
   code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (escapes[code] ?? whole);
 
-/** An integer of any size, with a sign, underscores, and `0x`, `0o` or `0b`. */
+/** Parses an integer of any size, with an optional sign, underscores and a `0x`, `0o` or `0b` prefix. */
 export function integer(text: string): number | bigint {
   const value = BigInt(text.replace(/[-+_]/g, "")) * (text.startsWith("-") ? -1n : 1n);
   return Number.isSafeInteger(Number(value)) ? Number(value) : value;

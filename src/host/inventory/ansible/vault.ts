@@ -7,7 +7,7 @@ import { errorAt } from "../inventory-error.ts";
 
 export interface VaultOptions {
   readonly vaultPassword?: string | undefined;
-  /** Without a password: whether what is vaulted is left out. Otherwise it is an error. */
+  /** Whether to skip encrypted files and values if no password is set, instead of reporting an error. */
   readonly skipVaulted?: boolean;
 }
 
@@ -16,13 +16,17 @@ export const vaultedProblem =
 
 export const isVaulted = (text: string): boolean => text.startsWith("$ANSIBLE_VAULT;");
 
-/** @throws InventoryError for a wrong password, a damaged payload or another format */
+/**
+ * Decrypts a file or value that was encrypted with Ansible Vault.
+ *
+ * @throws InventoryError if the password is wrong, the payload is corrupt or the format is unsupported
+ */
 export function decryptVault(text: string, password: string, location: string): string {
   const [header = "", ...lines] = text.trim().split(/\s*\n\s*/);
   if (!/^\$ANSIBLE_VAULT;1\.[12];AES256(;|$)/.test(header))
     throw errorAt(location, "unsupported Ansible Vault format. Only formats 1.1 and 1.2 can be decrypted");
   const [salt = "", mac, payload = ""] = Buffer.from(lines.join(""), "hex").toString().split("\n");
-  // Ansible strips a password, so that a file with it may end with a newline.
+  // Ansible trims the password, so that a password file may end with a newline.
   const keys = pbkdf2Sync(password.trim(), Buffer.from(salt, "hex"), 10_000, 80, "sha256");
   const encrypted = Buffer.from(payload, "hex");
   if (createHmac("sha256", keys.subarray(32, 64)).update(encrypted).digest("hex") !== mac)

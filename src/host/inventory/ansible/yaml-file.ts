@@ -1,7 +1,9 @@
 /**
- * @module A YAML or JSON file as Ansible reads it: PyYAML's scalars (`yes` is true, `y` is a string), merge keys,
- * `!vault` and `!unsafe`. These differ from `yamldecode`, which follows OpenTofu. Unlike in Ansible, `0644`, `1.10` and
- * `22:22` stay strings: as numbers they would reach a host as "420", "1.1" and "1342".
+ * @module Reads a YAML or JSON file as Ansible does, with PyYAML's scalar rules (`yes` is true, `y` is a string), merge
+ * keys, `!vault` and `!unsafe`. These rules differ from those of `yamldecode`, which follows OpenTofu.
+ *
+ * Unlike in Ansible, `0644`, `1.10` and `22:22` remain strings. As numbers, they would reach a host as "420", "1.1" and
+ * "1342".
  */
 import type { Document, LineCounter, Scalar } from "yaml";
 import type { Plain } from "../../../values/plain.ts";
@@ -11,27 +13,30 @@ import { hasJinja, type Variable, type Variables } from "./inventory.ts";
 import { integer } from "./python-literal.ts";
 import { decryptVault } from "./vault.ts";
 
-/** Not imported, so that a plan without YAML does not load the library. */
+/** Loads the `yaml` library lazily, so that plans without YAML files do not pay for loading it. */
 const yaml = (): typeof import("yaml") => require("yaml");
 
-/** Bounds what aliases expand to: they may refer to themselves, or multiply level by level. */
+/** The limits for alias expansion, which protect against recursive and exponentially growing aliases. */
 const limits = { depth: 100, nodes: 2_000_000 };
 
-/** A value of the file that is not converted yet. */
+/** A YAML node that has not been converted to a value yet. */
 export interface YamlEntry {
   readonly node: unknown;
-  /** `FILE:LINE` of its key. */
+  /** The location of the entry's key, as `FILE:LINE`. */
   readonly location: string;
   readonly depth: number;
 }
 
-/** All methods throw `InventoryError`. */
+/** A parsed YAML or JSON file of an inventory. All methods throw `InventoryError` for invalid content. */
 export class YamlFile {
   readonly root: YamlEntry;
   readonly #lines: LineCounter = new (yaml().LineCounter)();
   readonly #document: Document;
   readonly #vaultPassword: string | undefined;
-  /** The target of each alias. The library would search the whole document for each. */
+  /**
+   * The target node of each alias. It is precomputed because the library would search the whole document for every
+   * alias.
+   */
   readonly #targets = new Map<unknown, unknown>();
   #nodes = 0;
 
@@ -50,7 +55,10 @@ export class YamlFile {
     });
   }
 
-  /** By its code: the library's message quotes the line, which may hold a secret. */
+  /**
+   * The first syntax error, if any. Only its code is reported, because the library's message quotes a line that may
+   * contain a secret.
+   */
   get syntaxError(): InventoryError | undefined {
     const [error] = this.#document.errors;
     return (
@@ -63,7 +71,7 @@ export class YamlFile {
     return yaml().isMap(this.#resolve(entry));
   }
 
-  /** The entries of a mapping, merged ones included; none of null. */
+  /** Returns the entries of a mapping, including those from merge keys. A null value is treated as an empty mapping. */
   entries(entry: YamlEntry): ReadonlyMap<string, YamlEntry> {
     const node = this.#resolve(entry);
     if (!yaml().isMap(node)) {
@@ -96,7 +104,10 @@ export class YamlFile {
     return { value, location: entry.location, unresolved: reasons.has("vault") ? "vault" : [...reasons][0] };
   }
 
-  /** @param inUnsafe whether an outer value has the tag `!unsafe`, below which braces are text */
+  /**
+   * Converts a node to a value. `inUnsafe` is true below a node with the tag `!unsafe`, where Jinja syntax is plain
+   * text.
+   */
   #value(entry: YamlEntry, unresolved: Set<Variable["unresolved"]>, inUnsafe: boolean): Plain {
     const node = this.#resolve(entry);
     if (!yaml().isNode(node)) return null;
@@ -141,7 +152,10 @@ export class YamlFile {
   }
 }
 
-/** The types of yaml.org/type, as far as PyYAML resolves them. Dates and infinities, which HCL cannot store, stay strings. */
+/**
+ * Converts a scalar according to PyYAML's rules for yaml.org/type. Dates and infinities remain strings, because HCL
+ * cannot store them.
+ */
 function scalarValue({ value, type, tag }: Scalar): Plain {
   const text = String(value ?? "");
   if (tag === undefined || tag === "!unsafe" ? type !== "PLAIN" : !/:(int|float|bool|null)$/.test(tag))

@@ -1,6 +1,4 @@
-/**
- * @module Inventories in the format of Ansible's `yaml` plug-in.
- */
+/** @module Parses inventories in the format of Ansible's `yaml` plug-in. */
 import { errorAt } from "../inventory-error.ts";
 import type { Inventory, Member } from "./inventory.ts";
 import type { YamlEntry, YamlFile } from "./yaml-file.ts";
@@ -8,7 +6,11 @@ import type { YamlEntry, YamlFile } from "./yaml-file.ts";
 export const exportAdvice =
   "Export the hosts to a file with `ansible-inventory --list --yaml` and use that file instead";
 
-/** @throws InventoryError */
+/**
+ * Adds the hosts and groups of a YAML inventory file to `inventory`.
+ *
+ * @throws InventoryError if the file is invalid or configures an inventory plug-in
+ */
 export function addYamlInventory(inventory: Inventory, file: YamlFile): void {
   const groups = file.entries(file.root);
   const plugin = groups.get("plugin");
@@ -36,7 +38,10 @@ function addGroup(inventory: Inventory, file: YamlFile, name: string, entry: Yam
   return group;
 }
 
-/** `hosts: web1` is short for a mapping with that one key. */
+/**
+ * Returns the entries of a `hosts` or `children` section. A string, as in `hosts: web1`, is shorthand for a single
+ * entry.
+ */
 function members(file: YamlFile, section: YamlEntry): ReadonlyMap<string, YamlEntry> {
   const only = file.isMapping(section) ? undefined : file.variable(section).value;
   return typeof only === "string" ? new Map([[only, { ...section, node: null }]]) : file.entries(section);

@@ -1,12 +1,14 @@
 /**
- * @module The inventories of `test/fixtures/inventories`, each with the hosts that Ansible found in it.
+ * @module Loads the inventories in `test/fixtures/inventories`, together with the hosts that Ansible reported for them.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 export const inventoriesFolder = join(import.meta.dirname, "../../../../test/fixtures/inventories");
 
-/** By inventory and host, the variables that Ansible converts to numbers and Conn3x deliberately keeps as strings. */
+/**
+ * The variables that Ansible converts to numbers but Conn3x deliberately keeps as strings, keyed by inventory and host.
+ */
 const keptAsWritten: Readonly<Record<string, Record<string, object>>> = {
   "ini-host-values": { a: { float: "1.50", zero: "00" } },
   "yaml-scalars": {
@@ -32,7 +34,7 @@ export const capturedInventories = () =>
       };
     });
 
-/** @param list the output of `ansible-inventory --list` */
+/** Converts the output of `ansible-inventory --list` to the hosts that Conn3x is expected to return. */
 function hostsIn(list: string, differences: Record<string, object> = {}): Record<string, unknown> {
   const { _meta, all: _, ...rest } = JSON.parse(list, (_key, value) => value?.__ansible_unsafe ?? value);
   const groups: Record<string, { hosts?: string[]; children?: string[] }> = rest;

@@ -25,7 +25,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-/** A directory that everybody can write to stands for that of another user. */
+/** Creates a world-writable directory, which simulates a directory that another user controls. */
 const open = (...parts: string[]): string => {
   const path = directory(...parts);
   chmodSync(path, 0o777);
@@ -56,24 +56,24 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
     return stdout;
   };
 
-  test("goes to where a path leads, whatever its characters", () => {
+  test("enters a directory whose path contains special characters", () => {
     const odd = directory("a (1)", "it's\n", "-n");
     expect(run(goTo(`${odd}/x\ny`, false))).toBe(`${odd}|x\ny|`);
     expect(run(goInto(`${odd}//`))).toBe(`${odd}||`);
     expect(run(goTo("/x", false))).toMatch(/^\/\|x\|y?$/);
   });
 
-  test("knows what somebody else can change, above as well", () => {
+  test("detects that other users can modify a directory or one of its ancestors", () => {
     expect(run(goInto(open("open")))).toBe(`${root}/open||y`);
     expect(run(goInto(directory("open", "in")))).toBe(`${root}/open/in||y`);
     const sticky = open("sticky");
     chmodSync(sticky, 0o1777);
     expect(run(goTo(`${sticky}/x`, false))).toBe(`${sticky}|x|y`);
-    // Nobody but its owner can rename a directory there.
+    // In a sticky directory, only the owner of a subdirectory can rename it.
     expect(run(goInto(directory("sticky", "in")))).toBe(`${sticky}/in||`);
   });
 
-  test("follows links where nobody else can make them, and only there", () => {
+  test("follows symbolic links only in directories that other users cannot modify", () => {
     const real = directory("real", "in");
     link("real", "also");
     expect(run(goTo(`${root}/also/in/x`, false))).toBe(`${real}|x|`);
@@ -90,7 +90,7 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
     expect(run(goTo(`${root}/round/x`, true))).toBe("no: has too many levels of symbolic links");
   });
 
-  test("follows a last link only when asked to", () => {
+  test("follows a link in the last path component only if follow is set", () => {
     const real = directory("real");
     const last = link("real/file", "last");
     expect(run(goTo(last, false))).toBe(`${root}|last|`);
@@ -103,20 +103,23 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
     expect(run(goTo(inside, true))).toContain("no: resolves through the symbolic link");
   });
 
-  test.runIf(process.getuid?.() === 0)("what root makes in a user's directory is that user's", () => {
-    const home = directory("home");
-    chmodSync(root, 0o755);
-    chownSync(home, 65533, 65532);
-    expect(run(goTo(`${home}/.config/app/x`, false, true))).toBe(`${home}/.config/app|x|y`);
-    for (const made of [".config", ".config/app"]) {
-      const { uid, gid, mode } = statSync(join(home, made));
-      expect([made, uid, gid, mode & 0o7777]).toEqual([made, 65533, 65532, 0o755]);
-    }
-    run(goTo(join(root, "own/in/x"), false, true));
-    expect(statSync(join(root, "own/in")).uid).toBe(0);
-  });
+  test.runIf(process.getuid?.() === 0)(
+    "assigns directories that root creates inside a user's directory to that user",
+    () => {
+      const home = directory("home");
+      chmodSync(root, 0o755);
+      chownSync(home, 65533, 65532);
+      expect(run(goTo(`${home}/.config/app/x`, false, true))).toBe(`${home}/.config/app|x|y`);
+      for (const made of [".config", ".config/app"]) {
+        const { uid, gid, mode } = statSync(join(home, made));
+        expect([made, uid, gid, mode & 0o7777]).toEqual([made, 65533, 65532, 0o755]);
+      }
+      run(goTo(join(root, "own/in/x"), false, true));
+      expect(statSync(join(root, "own/in")).uid).toBe(0);
+    },
+  );
 
-  test("makes what is missing, and takes it away again", () => {
+  test("creates missing parent directories and removes only those during cleanup", () => {
     const make = (then: Script | string) =>
       run(script`umask 077
 ${goTo(`${root}/a/b/c`, false, true)}

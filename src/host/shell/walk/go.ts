@@ -25,15 +25,20 @@ export const walk: Script = sentOnce(
 );
 
 /**
- * Goes to the directory that holds the path, whose name there is `./$c3x_name`. Where that must not be, `c3x_refuse` is called:
- * a function of the script's own, with the reason, that ends it.
+ * Returns a script that enters the parent directory of `path`, where the object is then available as `./$c3x_name`.
  *
- * @param follow whether a symbolic link at the path is followed, where it counts
- * @param parents whether missing directories are made
+ * If the path is unsafe or inaccessible, the script calls `c3x_refuse` with the reason. The caller must define that
+ * function, and the function must exit.
+ *
+ * @param follow whether to follow a trusted symbolic link in the last component
+ * @param parents whether to create missing parent directories
  */
 export const goTo = (path: string, follow: boolean, parents = false): Script =>
   script`c3x_cd_parent ${plainPath(path)} ${follow ? "y" : "n"} ${parents ? "c3x_cd_create" : "c3x_cd"} || c3x_refuse "$c3x_reason"`;
 
-/** Defines the `c3x_refuse` that {@link goTo} calls. It prints the reason as an error about `subject` and exits with status 1. */
+/**
+ * Defines the `c3x_refuse` that {@link enterParentDirectory} calls. It prints an error about `subject` and exits with
+ * status 1.
+ */
 export const exitOnRefusal = (subject: string): Script =>
   script`c3x_refuse() { c3x_print_error ${subject} "$1"; exit 1; }`;

@@ -5,5 +5,7 @@ import { sentOnce } from "../repeated-passages.ts";
 import { raw, type Script } from "../script.ts";
 import heldLibrary from "./held.sh";
 
-/** Defines `c3x_is_safe_to`, `c3x_with_open_file` and the other functions of `held.sh`. It must follow `walk`. */
+/**
+ * Defines `c3x_is_safe_to`, `c3x_with_open_file` and the other functions of `held.sh`. It must follow `walkFunctions`.
+ */
 export const held: Script = sentOnce(raw(heldLibrary));
