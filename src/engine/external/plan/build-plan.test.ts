@@ -20,7 +20,7 @@ const kept = 'conn3x_directory.web__kept["web1"]';
 const note = 'conn3x_file.web__note["web1"]';
 const page = (key: string) => `conn3x_link.web__page["web1/${key}"]`;
 
-/** Address, action, the kinds of reasons. */
+/** Summarises a change as its address, its action and the kinds of its reasons. */
 const shown = ({ address, decision: { action, reasons } }: PlannedChange) => [
   address,
   action,
@@ -29,7 +29,7 @@ const shown = ({ address, decision: { action, reasons } }: PlannedChange) => [
 const plain = (value: Value | undefined) => value && toPlain(unmarkDeep(value).value);
 
 describe.each(capturedEngines)("%s", (engine) => {
-  test("what ends comes first, the rest as it is configured, each with its reason", () => {
+  test("lists deletions first and other changes in configuration order, each with its reason", () => {
     const { changes, mode, outputs, stateChanged } = capturedPlan(engine, "replace");
     expect(changes.map(shown)).toEqual([
       [kept, "delete", "removed"],
@@ -48,7 +48,7 @@ describe.each(capturedEngines)("%s", (engine) => {
     expect(isUnknown(outputs[1]!.after!)).toBe(true);
   });
 
-  test("circuit, member, role and host of each, and what is imported, forgotten and replaced", () => {
+  test("reports the circuit, member, role and host of each change, and marks imports, forgotten objects and replacements", () => {
     const { changes } = capturedPlan(engine, "replace");
     const by = new Map(changes.map((change) => [change.address, change]));
     expect(by.get(page("b"))).toMatchObject({
@@ -70,7 +70,7 @@ describe.each(capturedEngines)("%s", (engine) => {
     expect(by.get(note)?.prior).toMatchObject({ schemaVersion: 0, tainted: false });
   });
 
-  test("objects have their schema's types, unknowns and marks", () => {
+  test("gives objects the types from their schema, and preserves unknown values and sensitivity marks", () => {
     const change = capturedPlan(engine, "replace").changes.find(({ address }) => address === note)!;
     expect(toPlain(unmarkDeep(change.before).value)).toMatchObject({
       path: "/srv/note",
@@ -80,17 +80,17 @@ describe.each(capturedEngines)("%s", (engine) => {
     const after = unmarkDeep(change.after);
     expect(toPlain(after.value)).toMatchObject({ path: "/srv/note2", content: "edited" });
     expect(after.paths.map(({ path }) => formatPath(path))).toEqual(
-      // The digest of what is sensitive is so, too.
+      // The digest of sensitive content is also sensitive.
       expect.arrayContaining(["content", "sha256"]),
     );
     const revision = (after.value.data as ReadonlyMap<string, Value>).get("revision")!;
     expect(isUnknown(revision)).toBe(true);
-    // A decision shows no sensitive value.
+    // A decision must not reveal a sensitive value.
     for (const { path, after: shownAfter } of change.decision.edits)
       if (formatPath(path) === "content") expect(shownAfter && unmarkDeep(shownAfter).paths).not.toEqual([]);
   });
 
-  test("a refresh has what it found: drift, what is gone, and the rest as stored", () => {
+  test("a refresh-only plan lists drifted, missing and unchanged instances", () => {
     const { changes, stateChanged } = capturedPlan(engine, "drift");
     expect(changes.map(shown)).toEqual([
       [kept, "none"],
@@ -103,7 +103,7 @@ describe.each(capturedEngines)("%s", (engine) => {
     expect(plain(changes[0]?.after)).toMatchObject({ path: "/srv/kept", on_remove: "keep" });
   });
 
-  test("what is only to be destroyed goes last step first, because of that", () => {
+  test("a destroy plan deletes the steps in reverse order with the reason destroy", () => {
     expect(capturedPlan(engine, "destroy").changes.map(shown)).toEqual(
       ["terraform_data.seen", restart, page("b"), note, kept].map((address) => [
         address,
@@ -114,7 +114,7 @@ describe.each(capturedEngines)("%s", (engine) => {
   });
 });
 
-test("what is gone because its host is elsewhere now says so", () => {
+test("reports a changed host address as the reason why an object is missing", () => {
   const object = (address: string) => ({ path: "/srv/a", ssh: { address, bastion: [] } });
   const reasonAt = (address: string) => {
     const parts = { address: "conn3x_file.a", mode: "managed", type: "conn3x_file", name: "a" };

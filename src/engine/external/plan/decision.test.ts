@@ -33,7 +33,7 @@ const explained = (change: Partial<ChangeToExplain>, circumstances: Partial<Circ
   );
 const kinds = ({ reasons }: Decision) => reasons.map(({ kind }) => kind);
 
-/** The provider's log of one decision; says what was looked for. */
+/** Creates a provider log that always returns the given decision and records each lookup. */
 function logWith(decision: Decision) {
   const asked: (readonly [Value, Value])[] = [];
   const log = {
@@ -46,52 +46,72 @@ function logWith(decision: Decision) {
   return { log, asked };
 }
 
-describe("the attached provider's decision", () => {
-  test("is given as it was, with the engine's action", () => {
+describe("with a decision from the attached provider", () => {
+  test("returns the provider's decision with the engine's action", () => {
     expect(explained({}, logWith(decided))).toEqual(decided);
   });
 
-  test("of what is replaced whatever it is like is one about a creation, and no reason for it", () => {
+  test("looks up a forced replacement as a creation, but reports the engine's reason", () => {
     const made = logWith({ ...decided, reasons: [{ kind: "create" }] });
     const decision = explained({ action: "replace", reason: "replace_because_tainted" }, made);
     expect(kinds(decision)).toEqual(["last_apply_failed"]);
     expect(made.asked.map(([prior, planned]) => [isNull(prior), planned])).toEqual([[true, after]]);
   });
 
-  test("does not make anything of what is not to be changed", () => {
+  test("ignores the decision if the engine plans no change", () => {
     expect(explained({ action: "none" }, logWith(decided))).toMatchObject({ action: "none", reasons: [] });
   });
 });
 
-describe("without one, as far as the engine tells", () => {
+describe("without a provider decision, derives the reason from the engine's plan", () => {
   test.each<[string, Partial<ChangeToExplain>, Partial<Circumstances>, readonly string[]]>([
     ["an update", {}, {}, ["config"]],
     ["a creation", { action: "create", before: none }, {}, ["create"]],
-    ["a creation of what was gone", { action: "create", before: none }, { gone: { kind: "gone" } }, ["gone"]],
-    ["a deletion", { action: "delete", after: none }, {}, ["removed"]],
-    ["a destruction", { action: "delete", after: none }, { destroys: true }, ["destroy"]],
-    ["an old object", { action: "delete", after: none, reason: "deposed" }, { destroys: true }, ["deposed"]],
     [
-      "a host that goes",
+      "the recreation of a missing object",
+      { action: "create", before: none },
+      { gone: { kind: "gone" } },
+      ["gone"],
+    ],
+    ["a deletion", { action: "delete", after: none }, {}, ["removed"]],
+    ["a deletion in destroy mode", { action: "delete", after: none }, { destroys: true }, ["destroy"]],
+    [
+      "a deposed object",
+      { action: "delete", after: none, reason: "deposed" },
+      { destroys: true },
+      ["deposed"],
+    ],
+    [
+      "a removed host",
       { action: "delete", after: none, reason: "delete_because_each_key" },
       { removalReason: () => ({ kind: "host_removed" }) },
       ["host_removed"],
     ],
     [
-      "a key that goes",
+      "a removed for_each key",
       { action: "delete", after: none, reason: "delete_because_each_key" },
       {},
       ["removed"],
     ],
     [
-      "a step that goes from its last host",
+      "a step that is removed from its last host",
       { action: "delete", after: none, reason: "delete_because_no_resource_config" },
       { removalReason: () => ({ kind: "host_removed" }) },
       ["removed"],
     ],
     ["a replacement", { action: "replace", reason: "replace_because_cannot_update" }, {}, ["cannot_update"]],
-    ["one that was asked for", { action: "replace", reason: "replace_by_request" }, {}, ["requested"]],
-    ["one by triggers", { action: "replace", reason: "replace_by_triggers" }, {}, ["dependency_updated"]],
+    [
+      "a replacement requested with -replace",
+      { action: "replace", reason: "replace_by_request" },
+      {},
+      ["requested"],
+    ],
+    [
+      "a replacement caused by replace_triggered_by",
+      { action: "replace", reason: "replace_by_triggers" },
+      {},
+      ["dependency_updated"],
+    ],
     [
       "a failed creation",
       { action: "replace", reason: "replace_because_tainted" },
@@ -102,7 +122,7 @@ describe("without one, as far as the engine tells", () => {
     expect(kinds(explained(change, circumstances))).toEqual(expected);
   });
 
-  test("edits are the differences, each attribute named once, and places of a replacement are as the engine says", () => {
+  test("derives edits from the differences, lists each attribute once, and uses the engine's replace paths", () => {
     const { edits, reasons } = explained({});
     expect(edits.map(({ path }) => formatPath(path))).toEqual(["content"]);
     expect(reasons).toEqual([{ kind: "config", paths: [[{ attribute: "content" }]] }]);

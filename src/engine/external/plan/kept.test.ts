@@ -32,7 +32,7 @@ const begun = (step: string, action: "create" | "update" | "delete"): Event => (
   at: 0,
 });
 
-test("what is to be kept is announced as that; what nobody has said it of may be", async () => {
+test("marks a starting deletion as kept if the plan keeps the object, and as perhaps kept if no decision was recorded", async () => {
   const reported = createProviderLog();
   const deletion = { action: "delete", reasons: [], edits: [], drift: [], requiresReplace: [] } as const;
   const planner = {
@@ -57,7 +57,7 @@ test("what is to be kept is announced as that; what nobody has said it of may be
   expect(announced(createProviderLog())).toEqual([true, "perhaps", undefined]);
 });
 
-/** What of the events says that something was kept. */
+/** Returns, for each event, whether it is marked as having kept the object. */
 function keptOf(plan: ReturnType<typeof planOf>, providerKept: boolean, ...events: readonly Event[]) {
   const seen: Event[] = [];
   const sink = keptEvents(plan, { ...createProviderLog(), wasKept: () => providerKept }, (event) =>
@@ -68,17 +68,17 @@ function keptOf(plan: ReturnType<typeof planOf>, providerKept: boolean, ...event
   return seen.map((event) => event.kind === "apply_complete" && event.kept === true);
 }
 
-test("a deletion for which the provider left the object on its host", () => {
+test("marks a completed deletion as kept if the provider left the object on the host", () => {
   const plan = planOf([ending("a", "delete"), ending("b", "replace")]);
   expect(keptOf(plan, true, done("a", "delete"), done("b", "delete"))).toEqual([true, true]);
   expect(keptOf(plan, false, done("a", "delete"), done("b", "delete"))).toEqual([false, false]);
 });
 
-test("a deletion that the plan says leaves it, whatever the provider knows", () => {
+test("marks a deletion as kept if the plan keeps the object, regardless of the provider log", () => {
   expect(keptOf(planOf([ending("a", "delete", "shared")]), false, done("a", "delete"))).toEqual([true]);
 });
 
-test("nothing else", () => {
+test("does not mark updates, creations or unplanned deletions as kept", () => {
   const plan = planOf([ending("a", "update"), ending("b", "replace")]);
   expect(keptOf(plan, true, done("a", "update"), done("b", "create"), done("other", "delete"))).toEqual([
     false,

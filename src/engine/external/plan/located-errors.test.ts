@@ -12,13 +12,13 @@ const invalid = (host: string, detail = "Not octal.") =>
     address: `conn3x_file.web__x["${host}"]`,
   });
 
-test("an error that several hosts have is reported once, and names them", () => {
+test("reports an error that affects several hosts once and lists the hosts", () => {
   expect(withHostsFolded([invalid("h3"), invalid("h2"), invalid("h4")])).toEqual([
     invalid("h2", "Not octal.\n\nThis also affects 2 more hosts: h3, h4."),
   ]);
 });
 
-test("what differs, and what is about no setting, stays", () => {
+test("does not merge errors that differ or that are not about a setting", () => {
   const all = [
     warningDiagnostic("test-problem", "Look", "Here."),
     errorDiagnostic("host-unreachable", "Host is unreachable", "No.", { host: "h1" }),
@@ -28,7 +28,7 @@ test("what differs, and what is about no setting, stays", () => {
   expect(withHostsFolded(all)).toEqual(all);
 });
 
-test("recognises an error of the engine by our code, whatever our summary is", () => {
+test("matches an engine error by the Conn3x diagnostic code, regardless of the Conn3x summary", () => {
   const theirs = errorDiagnostic("test-problem", "Attempt to index null value", "");
   expect(isSameError(errorDiagnostic("null-index-access", "Any wording", "", { range }), theirs)).toBe(true);
   expect(isSameError(errorDiagnostic("invalid-index", "Any wording", "", { range }), theirs)).toBe(false);

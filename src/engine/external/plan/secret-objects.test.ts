@@ -24,7 +24,7 @@ const object = (path: string, more: { revision?: string | Unknown; address?: str
 const none = nullValue(type);
 
 describe("secret objects", () => {
-  test("one that is there is known by what it was, whatever becomes of it", () => {
+  test("identifies an existing object by its type and prior value, regardless of the planned value", () => {
     const secrets = createSecretObjects();
     secrets.add("t", object("/a"), object("/a", { revision: "2" }));
     expect(secrets.has("t", object("/a"), none)).toBe(true);
@@ -34,7 +34,7 @@ describe("secret objects", () => {
     expect(secrets.has("t", none, object("/a"))).toBe(false);
   });
 
-  test("one that is made is known by what was known of it", () => {
+  test("identifies a new object by the attributes that were known during planning", () => {
     const secrets = createSecretObjects();
     secrets.add("t", none, object("/a", { revision: new Unknown() }));
     expect(secrets.has("t", none, object("/a", { revision: "7" }))).toBe(true);
@@ -42,7 +42,7 @@ describe("secret objects", () => {
     expect(secrets.has("t", none, object("/a", { address: "h2" }))).toBe(false);
   });
 
-  test("one on a host that was not known may be on any", () => {
+  test("matches an object on any host if its host was unknown during planning", () => {
     const secrets = createSecretObjects();
     secrets.add("t", none, object("/a", { address: new Unknown() }));
     expect(secrets.has("t", none, object("/a", { address: "h2" }))).toBe(true);

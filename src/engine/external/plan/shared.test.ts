@@ -29,7 +29,7 @@ function kept(...changes: readonly PlannedChange[]) {
   };
 }
 
-test("an object that goes at one address and comes or stays at another is kept, and that is said", () => {
+test("keeps a deleted object and reports it if another address creates or still manages the same object", () => {
   for (const action of ["create", "none"] as const)
     expect(
       kept(change("old", "delete", file("/a"), none), change("young", action, none, file("/a"))),
@@ -40,7 +40,7 @@ test("an object that goes at one address and comes or stays at another is kept, 
     });
 });
 
-test("so is the old half of a replacement whose object another address holds", () => {
+test("keeps the old object of a replacement if another address manages it", () => {
   const { keeps } = kept(
     change("moves", "replace", file("/a"), file("/b")),
     change("comes", "create", none, file("/a")),
@@ -49,15 +49,15 @@ test("so is the old half of a replacement whose object another address holds", (
 });
 
 test.each([
-  ["another path", file("/b")],
-  ["another host", file("/a", "192.0.2.2")],
-])("%s is another object", (_, other) => {
+  ["a different path", file("/b")],
+  ["a different host", file("/a", "192.0.2.2")],
+])("treats an object with %s as a separate object", (_, other) => {
   expect(
     kept(change("old", "delete", file("/a"), none), change("young", "create", none, other)).keeps,
   ).toEqual([undefined, undefined]);
 });
 
-test("a replacement keeps nothing for its own sake, and what both go is deleted", () => {
+test("does not keep an object for its own replacement, or if both of its addresses are deleted", () => {
   expect(kept(change("one", "replace", file("/a"), file("/a"))).keeps).toEqual([undefined]);
   expect(
     kept(change("one", "delete", file("/a"), none), change("two", "delete", file("/a"), none)).keeps,

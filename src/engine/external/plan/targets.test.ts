@@ -62,15 +62,15 @@ const chosen = (names: SelectionNames, mode: Plan["mode"] = "normal") =>
   });
 const targets = (names: SelectionNames, mode?: Plan["mode"]) => [...chosen(names, mode).targets].sort();
 
-describe("targetsOf", () => {
-  test("an instance brings what is before it on its own host, each named by itself", () => {
+describe("buildTargets", () => {
+  test("targets an instance together with the preceding instances on the same host", () => {
     expect(targets({ target: ['conn3x_file.web__b["h1/x"]'] })).toEqual([
       'conn3x_file.web__a["h1"]',
       'conn3x_file.web__b["h1/x"]',
     ]);
   });
 
-  test("a resource of which everything is chosen is named alone", () => {
+  test("uses the resource address if all of its instances are selected", () => {
     expect(targets({ circuit: ["db"] })).toEqual([
       "conn3x_file.db__c",
       "conn3x_file.web__a",
@@ -80,7 +80,7 @@ describe("targetsOf", () => {
     expect(targets({ target: ["module.m"] })).toEqual(["module.m.terraform_data.y"]);
   });
 
-  test("a limit takes hosts alone, with what is only in the state of them", () => {
+  test("-limit selects the instances on the given hosts, including those that only remain in the state", () => {
     expect(targets({ limit: ["h2"] })).toEqual([
       'conn3x_file.web__a["h2"]',
       'conn3x_file.web__b["h2/x"]',
@@ -89,7 +89,7 @@ describe("targetsOf", () => {
     expect(targets({ limit: ["h?"], step: ["c"] })).toContain("conn3x_file.db__c");
   });
 
-  test("what is destroyed brings what comes after it", () => {
+  test("includes the dependents of a target in destroy mode", () => {
     expect(targets({ target: ["conn3x_file.web__b"] }, "destroy")).toEqual([
       "conn3x_file.db__c",
       "conn3x_file.web__b",
@@ -102,17 +102,17 @@ describe("targetsOf", () => {
     ['module.m.conn3x_file.web__a["db.data.example.com"]', false],
     ['module.m["eu.data.1"].conn3x_file.web__a', false],
     ["module.m.module.data.conn3x_file.web__a", false],
-  ])("whether %s is a data source: %s", (target, isData) => {
+  ])("classifies %s as a data source: %s", (target, isData) => {
     const summaries = chosen({ target: [target], limit: ["h1"] }).problems.map(({ summary }) => summary);
     expect(summaries.includes("Unsupported combination of -target and other filters")).toBe(isData);
   });
 
-  test("a data source is the engine's to find, by itself only", () => {
+  test("passes a data source target to the engine, but rejects it in combination with other filters", () => {
     expect(targets({ target: ["data.http.x"] })).toEqual(["data.http.x"]);
     expect(chosen({ target: ["data.http.x"], limit: ["h1"] }).problems).toHaveLength(1);
   });
 
-  test("names of nothing are errors", () => {
+  test("reports addresses and hosts that match nothing", () => {
     const summaries = (names: SelectionNames) => chosen(names).problems.map(({ summary }) => summary);
     expect(summaries({ target: ["conn3x_file.web__z"] })).toEqual(["Unknown address conn3x_file.web__z"]);
     expect(summaries({ target: ["module.n"] })).toEqual(["Unknown address module.n"]);
@@ -122,7 +122,7 @@ describe("targetsOf", () => {
   });
 });
 
-describe("beyondTargets", () => {
+describe("checkPlanWithinSelection", () => {
   const made = (mode: Plan["mode"], action: "none" | "create" | "delete"): Plan => ({
     mode,
     outputs: [],
@@ -147,14 +147,14 @@ describe("beyondTargets", () => {
   const only = (address: string) => ({ includes: (one: string) => one === address });
   const nothing = only("");
 
-  test("what a limit leaves out must have nothing to do", () => {
+  test("rejects changes on hosts that -limit excludes", () => {
     const limit = ["h1"];
     expect(beyondTargets(made("normal", "create"), { limit }, nothing)).toHaveLength(1);
     expect(beyondTargets(made("normal", "none"), { limit }, nothing)).toEqual([]);
     expect(beyondTargets(made("normal", "create"), { limit }, only('conn3x_file.web__a["h2"]'))).toEqual([]);
   });
 
-  test("circuits bring what is before them and steps do not; nothing else is ever destroyed", () => {
+  test("allows changes before a selected circuit, but not before a selected step, and rejects destroying unselected instances", () => {
     expect(beyondTargets(made("normal", "create"), { circuit: ["db"] }, nothing)).toEqual([]);
     expect(beyondTargets(made("normal", "create"), { step: ["b"] }, nothing)[0]?.detail).toContain(
       "would also change: a on h2. Add -with-earlier",

@@ -4,7 +4,7 @@ import { complaintErrors, complaintWords } from "./complaint.ts";
 
 const otherwise = errorDiagnostic("test-problem", "tofu failed", "tofu state rm ended with status 1.");
 
-test("a framed, coloured error becomes its summary and its detail", () => {
+test("parses the summary and detail of an error with a frame and colours", () => {
   const stderr =
     "\u001b[31m╷\u001b[0m\n\u001b[31m│\u001b[0m \u001b[1m\u001b[31mError: \u001b[0mInvalid target address\n│ \n│ No matching objects found.\n│ Use another.\n╵\n";
   expect(complaintErrors(stderr, otherwise)).toEqual([
@@ -16,7 +16,7 @@ test("a framed, coloured error becomes its summary and its detail", () => {
   ]);
 });
 
-test("each of several errors is one", () => {
+test("returns a separate diagnostic for each error", () => {
   const stderr = "╷\n│ Error: One\n│ \n│ first\n╵\n╷\n│ Error: Two\n╵\n";
   expect(complaintErrors(stderr, otherwise)).toEqual([
     errorDiagnostic("engine-diagnostic", "One", "first"),
@@ -24,14 +24,14 @@ test("each of several errors is one", () => {
   ]);
 });
 
-test("words of no form are the detail, and silence is said", () => {
+test("appends unstructured output to the fallback error, and returns the fallback unchanged if there is no output", () => {
   expect(complaintErrors("panic: no\n", otherwise)).toEqual([
     errorDiagnostic("test-problem", "tofu failed", "tofu state rm ended with status 1.\n\npanic: no"),
   ]);
   expect(complaintErrors("", otherwise)).toEqual([otherwise]);
 });
 
-test("a list of problems in a summary goes to the detail", () => {
+test("moves the extra lines of a multi-line summary to the detail", () => {
   expect(complaintWords("cannot read it: 2 problems:\n\n- One: first\n- Two: second", "")).toEqual({
     summary: "cannot read it: 2 problems:",
     detail: "- One: first\n- Two: second",
@@ -39,7 +39,7 @@ test("a list of problems in a summary goes to the detail", () => {
   expect(complaintWords("One\nmore", "And why.")).toEqual({ summary: "One", detail: "more\n\nAnd why." });
 });
 
-test("an option that our commands do not have is not advised", () => {
+test("removes the advice to use -lock=false, which Conn3x does not support", () => {
   const advice =
     'Resolve the issue above and try\nagain. For most commands, you can disable locking with the "-lock=false"\nflag, but this is not recommended.';
   const resolve = "Resolve the issue above and try\nagain.";
@@ -49,7 +49,7 @@ test("an option that our commands do not have is not advised", () => {
   ).toEqual([errorDiagnostic("engine-diagnostic", "Locked", resolve)]);
 });
 
-test("a cycle among deletions of ours comes with the way out", () => {
+test("suggests -refresh=false for a dependency cycle between deletions of Conn3x resources", () => {
   const cycle =
     'Cycle: conn3x_command_action.web__purge["b"] (destroy), conn3x_file.web__last["b"] (destroy)';
   expect(complaintWords(cycle, "").detail).toContain("-refresh=false");

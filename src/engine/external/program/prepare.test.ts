@@ -34,7 +34,7 @@ const refreshed = async (hosts: string) => {
   return found.map(({ summary, host }) => `${summary} | ${host}`);
 };
 
-test("before a plan, what variables make of hosts is checked, and nothing is written where it is wrong", async () => {
+test("validates hosts that come from variables before a plan, and writes no files if they are invalid", async () => {
   const wrong = '{ web1 = { address = "a", port = 70000 }, web2 = { address = "b", prt = 1 } }';
   expect(await refreshed(wrong)).toEqual(["Invalid value | web1", 'Unknown setting "prt" | web2']);
   expect(readdirSync(directory)).toEqual(["main.circuit.hcl"]);

@@ -1,4 +1,4 @@
-/** Programs that are there, are not, or are something else. */
+/** Tests engine detection with shell scripts that imitate supported, outdated and unrelated programs. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ const problemOf = (engine: string) => {
 };
 
 describe("findProgram", () => {
-  test("asks without what the user has for other commands", () => {
+  test("checks the version without the user's TF_CLI_ARGS and TF_REATTACH_PROVIDERS", () => {
     vi.stubEnv("TF_CLI_ARGS", "-input=false");
     vi.stubEnv("TF_REATTACH_PROVIDERS", "{");
     onTestFinished(() => void vi.unstubAllEnvs());
@@ -28,12 +28,12 @@ describe("findProgram", () => {
     expect(problemOf(program("bare", script))).toBeUndefined();
   });
 
-  test("asks again when ^C has ended the answer", () => {
+  test("retries the version check if Ctrl-C interrupts it", () => {
     const script = '[ -e "$0.asked" ] || { touch "$0.asked"; kill -INT $$; }\necho "OpenTofu v1.12.6"';
     expect(problemOf(program("interrupted", script))).toBeUndefined();
   });
 
-  test("knows both by what they say of themselves, whatever they are called", () => {
+  test("identifies OpenTofu and Terraform by their version output, regardless of the file name", () => {
     const tofu = program("a", 'test "$1" = version && echo "OpenTofu v1.12.6" && echo "on linux_amd64"');
     expect(findProgram(tofu)).toEqual({
       program: { path: tofu, product: "OpenTofu", version: "1.12.6" },
@@ -44,18 +44,18 @@ describe("findProgram", () => {
     });
   });
 
-  test("does not let Terraform ask its maker for news", () => {
+  test("disables Terraform's online update check", () => {
     const path = program("c", 'test "$CHECKPOINT_DISABLE" = 1 && echo "Terraform v1.11.4"');
     expect(problemOf(path)).toBeUndefined();
   });
 
-  test("finds the version behind warnings", () => {
+  test("finds the version when warnings precede it", () => {
     expect(
       problemOf(program("d", 'echo; echo "Warning: something"; echo; echo "OpenTofu v1.13.0"')),
     ).toBeUndefined();
   });
 
-  test("refuses what is too old, with the oldest that will do", () => {
+  test("rejects an outdated version and reports the minimum version", () => {
     const old = problemOf(program("e", 'echo "OpenTofu v1.11.9"'));
     expect(old?.summary).toBe("OpenTofu is too old");
     expect(old?.detail).toContain("1.11.9");
@@ -63,7 +63,7 @@ describe("findProgram", () => {
     expect(problemOf(program("f", 'echo "Terraform v0.15.5"'))?.summary).toBe("Terraform is too old");
   });
 
-  test("says what is missing and what is something else", () => {
+  test("reports a program that is missing, unrecognised or not executable", () => {
     expect(problemOf("conn3x-no-such-engine")?.detail).toContain(
       "program conn3x-no-such-engine was not found on the PATH",
     );

@@ -1,4 +1,6 @@
-/** One read of a host reads all that is stored of it, and each answer is given once. */
+/**
+ * Tests that the first read of a host prefetches all of its stored instances, and that each response is used only once.
+ */
 import { beforeEach, describe, expect, test } from "vitest";
 import { providerSchema } from "../../../core/create-provider.ts";
 import type { Provider, ReadRequest } from "../../../core/provider.ts";
@@ -23,7 +25,7 @@ const json = (host: string, path: string): string =>
     toJson(fromPlain({ path, id: path, ssh: { address: host } }, schemaType(schema)), schemaType(schema)),
   );
 
-/** What the engine asks with was stored before. */
+/** Builds an object as the engine would pass it to a read, which is after a round trip through the state. */
 const object = (host: string, path: string): Value =>
   upgradeState(type, schema, schema.version, json(host, path)).value!;
 
@@ -47,7 +49,7 @@ const request = (host: string, path: string): ReadRequest => ({
 
 let reads: string[];
 let logins: string[];
-/** Answers with what it was asked, and remembers it. */
+/** A fake provider that records each read and returns the object unchanged. */
 const provider = {
   schema: providerSchema,
   upgradeState: (name: string, version: number, text: string) => upgradeState(name, schema, version, text),
@@ -66,7 +68,7 @@ beforeEach(() => {
 
 const all = [storedAt("a", "/1"), storedAt("a", "/2"), storedAt("b", "/1")];
 
-test("the first read of a host reads its instances, and no other host's", async () => {
+test("the first read of a host prefetches only the instances on that host", async () => {
   const { readResource } = withPrefetch(provider, Promise.resolve(all));
   const { state } = await readResource(request("a", "/1"));
   expect(state).toEqual(object("a", "/1"));
@@ -77,27 +79,27 @@ test("the first read of a host reads its instances, and no other host's", async 
   expect(reads).toEqual(["a /1", "a /2", "b /1"]);
 });
 
-test("who asks again gets another answer", async () => {
+test("reads the host again when the same instance is requested twice", async () => {
   const { readResource } = withPrefetch(provider, Promise.resolve(all));
   await readResource(request("b", "/1"));
   await readResource(request("b", "/1"));
   expect(reads).toEqual(["b /1", "b /1"]);
 });
 
-test("instances of another configuration of the provider are left alone", async () => {
+test("does not prefetch instances of another provider configuration", async () => {
   const others = [storedAt("a", "/1"), storedAt("a", "/2", `${ours}.other`)];
   const { readResource } = withPrefetch(provider, Promise.resolve(others));
   await readResource(request("a", "/1"));
   expect(reads).toEqual(["a /1"]);
 });
 
-test("what is not stored is read by itself", async () => {
+test("reads an instance individually if it is not in the state", async () => {
   const { readResource } = withPrefetch(provider, Promise.resolve([]));
   await readResource(request("a", "/9"));
   expect(reads).toEqual(["a /9"]);
 });
 
-test("a failure is that of the read that asks", async () => {
+test("reports a failed prefetch only to the read that requests that instance", async () => {
   const failing = {
     ...provider,
     readResource: async ({ current }: ReadRequest) => {
@@ -116,17 +118,17 @@ describe("a configured login", () => {
     one.key === "a" ? { login: login("new") } : one.key === "b" ? { login: login("new"), moved } : undefined;
   const moved = warningDiagnostic("host-address-changed", "Host address changed", "b was elsewhere.");
 
-  test("is read with, and hosts are told apart by it", async () => {
+  test("is used for reads and determines how instances are grouped by host", async () => {
     const stored = Promise.resolve([...all, storedAt("c", "/1")]);
     const { readResource } = withPrefetch(provider, stored, configured);
     await readResource(request("a", "/2"));
-    // What is logged in to alike is one host, whatever was stored.
+    // Instances with the same configured login are grouped as one host, regardless of their stored logins.
     expect(reads).toEqual(["a /1", "a /2", "b /1"]);
     await readResource(request("c", "/1"));
     expect(logins).toEqual(["new", "new", "new"]);
   });
 
-  test("that leads elsewhere is told of, in place of there being another machine", async () => {
+  test("with a new address produces an address warning that replaces the warning about a reinstalled host", async () => {
     const another = warningDiagnostic("machine-changed", "Host has been replaced or reinstalled", "");
     const answer = { state: object("b", "/1"), private: new Uint8Array(), diagnostics: [another] };
     const rebuilt = { ...provider, readResource: async () => ({ ...answer, rebuilt: true }) };

@@ -36,8 +36,8 @@ const provider = {
 } as unknown as Provider;
 const request = { type: "t", current: object("/a", "a"), private: noBytes };
 
-describe("what the provider said", () => {
-  test("is found again by the objects, also after it was in a file", async () => {
+describe("the provider log", () => {
+  test("looks up entries by object value, including after a round trip through JSON", async () => {
     const log = createProviderLog();
     const { planResource, readResource } = log.watch(provider);
     await planResource({ type: "t", prior: object("/a", "a"), config: none, priorPrivate: noBytes });
@@ -74,7 +74,7 @@ describe("what the provider said", () => {
     ).toBe(false);
   });
 
-  test("includes no host that answered and was warned of", async () => {
+  test("does not mark an object as unread if its host responded with a warning", async () => {
     const log = createProviderLog();
     const warned = {
       ...provider,
@@ -84,7 +84,7 @@ describe("what the provider said", () => {
     expect(log.wasUnread("t", request.current)).toBe(false);
   });
 
-  test("includes that a host did not answer where something is to be made", async () => {
+  test("records that the host of a planned creation was unreachable", async () => {
     const planned = object("/new", new Unknown());
     const down = {
       ...provider,
@@ -97,7 +97,7 @@ describe("what the provider said", () => {
     expect(log.wasUnread("t", object("/other", new Unknown()))).toBe(false);
   });
 
-  test("includes what it left on the host", async () => {
+  test("records the objects that the provider left on the host", async () => {
     const log = createProviderLog();
     const { applyResource } = log.watch(provider);
     const deletion = { type: "t", planned: none, config: none, plannedPrivate: noBytes };
@@ -108,7 +108,7 @@ describe("what the provider said", () => {
   });
 });
 
-test("what is to be kept is not deleted, and is not asked about", async () => {
+test("does not forward the deletion of a kept object to the provider", async () => {
   const log = createProviderLog();
   const { applyResource } = log.watch(provider);
   const before = deleted;
@@ -122,7 +122,7 @@ test("what is to be kept is not deleted, and is not asked about", async () => {
   });
   expect(answer).toMatchObject({ state: none, kept: true, diagnostics: [] });
   expect(deleted).toBe(before);
-  // Changing it is another thing.
+  // An update of the same object is still forwarded.
   await applyResource({
     type: "t",
     prior: object("/a", "a"),
@@ -133,7 +133,7 @@ test("what is to be kept is not deleted, and is not asked about", async () => {
   expect(deleted).toBe(before + 1);
 });
 
-test("a login is for what is deleted, and for nothing else", async () => {
+test("uses a login override only for the deletion of its object", async () => {
   const asked: (Value | undefined)[] = [];
   const hearing = {
     ...provider,

@@ -18,7 +18,7 @@ function outcomeOf(
 }
 
 describe.each(capturedEngines)("%s", (engine) => {
-  test("counts what was done: a replacement once, and what was only forgotten or imported", () => {
+  test("counts each replacement once, and counts forgotten and imported instances", () => {
     const outcome = outcomeOf(engine, "replace", 0);
     expect(outcome).toMatchObject({ created: 0, updated: 1, replaced: 2, deleted: 0, kept: 1, imported: 1 });
     expect([outcome.failed, outcome.notDone]).toEqual([[], []]);
@@ -27,7 +27,7 @@ describe.each(capturedEngines)("%s", (engine) => {
     expect(toPlain(unmarkDeep(seen!).value)).toMatch(/^[0-9a-f]{16}$/);
   });
 
-  test("says what failed, and why", () => {
+  test("reports each failed instance with its reason", () => {
     const outcome = outcomeOf(engine, "create", 1);
     expect(outcome).toMatchObject({ created: 1, replaced: 0 });
     expect(outcome.failed).toEqual([
@@ -41,8 +41,8 @@ describe.each(capturedEngines)("%s", (engine) => {
     expect(outcome.notDone).toEqual([]);
   });
 
-  test("of a run that was stopped half-way the rest is not done, and old halves count as deleted", () => {
-    // The old halves of the handler and of the file are gone by then, nothing was made.
+  test("reports the remaining changes of an interrupted run as not done, and counts a half-finished replacement as deleted", () => {
+    // At this point, the old handler and the old file have been deleted, but nothing has been created.
     const outcome = outcomeOf(engine, "replace", 1, 4);
     expect(outcome).toMatchObject({ replaced: 0, updated: 0, deleted: 1, kept: 0 });
     expect(outcome.imported).toBeUndefined();
@@ -54,7 +54,7 @@ describe.each(capturedEngines)("%s", (engine) => {
     ]);
   });
 
-  test("what was left on its host counts as kept", () => {
+  test("counts objects that were left on their host as kept", () => {
     const plan = capturedPlan(engine, "destroy");
     const { events, streamed } = capturedApply(engine, "destroy");
     const log: ProviderLog = { ...createProviderLog(), wasKept: (type) => /directory|link/.test(type) };

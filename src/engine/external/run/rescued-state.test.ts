@@ -10,7 +10,7 @@ import { rescueState } from "./rescued-state.ts";
 import { readUiLines } from "./ui-lines.ts";
 
 const state = `{"version":4,"serial":12345678901234567890,"resources":[{"mode":"managed","type":"conn3x_command","name":"web__run","instances":[{"index_key":"h1","attributes":{"ssh":{"address":"10.0.0.1"},"run":"x"}}]}]}`;
-/** As OpenTofu 1.12 and Terraform 1.11 write it. */
+/** A state dump message in the format of OpenTofu 1.12 and Terraform 1.11. */
 const line = `{"@level":"info","@message":"Emergency state dump","@module":"tofu.ui","state":${state},"type":"log"}`;
 
 function dumped(): JsonObject {
@@ -26,7 +26,7 @@ function dumped(): JsonObject {
   return lines.dumped as JsonObject;
 }
 
-test("a state that the engine could store nowhere is kept in the first place that takes it", async () => {
+test("writes a state that the engine could not save to the first writable directory", async () => {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-rescued-"));
   try {
     const { summary, detail } = await rescueState(dumped(), ["/nowhere/at/all", directory]);
@@ -43,7 +43,7 @@ test("a state that the engine could store nowhere is kept in the first place tha
   }
 });
 
-test("where none does, what it has is named", async () => {
+test("lists the instances in the state if no directory is writable", async () => {
   expect(await rescueState(parseJson(state), ["/nowhere"])).toMatchObject({
     severity: "error",
     summary: "Failed to record applied changes",

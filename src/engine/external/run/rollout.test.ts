@@ -57,7 +57,7 @@ const stages = (plan: ReturnType<typeof planOf>, ...circuits: readonly Circuit[]
   const { loaded, scope } = knownConfiguration(configuration, []);
   return stagesOf(plan, { configured: loaded, scope, inventory: inventoryOf(loaded) });
 };
-/** `CIRCUIT BATCH: ADDRESSES` */
+/** Formats each stage as `CIRCUIT BATCH: MEMBER@HOST ...`. */
 const shown = (all: readonly Stage[]) =>
   all.map(
     ({ circuit: name, batch, changes }) =>
@@ -68,8 +68,8 @@ const web = (actions: Readonly<Record<string, "none" | "create">>) =>
     Object.entries(actions).map(([host, action]) => changeOf("web", step, host, action)),
   );
 
-describe("stagesOf", () => {
-  test("hosts with something to do go in batches, each with all of its instances", () => {
+describe("splitIntoStages", () => {
+  test("divides the hosts that have changes into batches that contain all of their instances", () => {
     const plan = planOf([
       ...web({ h1: "create", h2: "none", h3: "create" }),
       changeOf("db", "a", "d1", "create"),
@@ -81,7 +81,7 @@ describe("stagesOf", () => {
     ]);
   });
 
-  test("a circuit goes after those that it comes after, wherever it is written", () => {
+  test("orders a circuit after its dependencies, regardless of the declaration order", () => {
     const plan = planOf([
       changeOf("db", "a", "d1", "create"),
       changeOf("db", "a", "d2", "create"),
@@ -96,7 +96,7 @@ describe("stagesOf", () => {
     ]);
   });
 
-  test("one batch is no rollout, and neither is a destruction", () => {
+  test("creates no stages for a single batch or a destroy plan", () => {
     const one = planOf(web({ h1: "create", h2: "none" }));
     expect(stages(one, circuit("web", "1")).stages).toEqual([]);
     const both = web({ h1: "create", h2: "create" });
@@ -104,13 +104,13 @@ describe("stagesOf", () => {
     expect(stages(planOf(both, "destroy"), circuit("web", "1")).stages).toEqual([]);
   });
 
-  test("what is no number of hosts is an error", () => {
+  test("reports a batch size that is not a number of hosts", () => {
     const plan = planOf(web({ h1: "create", h2: "create" }));
     expect(stages(plan, circuit("web", '"many"')).problems).toHaveLength(1);
   });
 });
 
-describe("whyNot", () => {
+describe("findSkipReason", () => {
   const [first, second] = stages(planOf(web({ h1: "create", h2: "create" })), circuit("web", "1", "1"))
     .stages as readonly [Stage, Stage];
   const failures = (...hosts: readonly string[]) => ({
@@ -118,7 +118,7 @@ describe("whyNot", () => {
     stopped: new Map<string, string>(),
   });
 
-  test("more failed hosts than allowed stop the next batch", () => {
+  test("skips the next batch if more hosts failed than the rollout allows", () => {
     expect(whyNot(first, first.changes[0]!, { failedHosts: new Map(), stopped: new Map() })).toBeUndefined();
     expect(whyNot(second, second.changes[0]!, failures("h1"))).toBeUndefined();
     expect(whyNot(second, second.changes[0]!, failures("h1", "h9"))).toBe(
@@ -126,7 +126,7 @@ describe("whyNot", () => {
     );
   });
 
-  test("what comes after a circuit waits for all of it", () => {
+  test("skips a dependent circuit if the preceding circuit failed on any host", () => {
     const change = changeOf("db", "a", "d1", "create");
     const last: Stage = { ...first, circuit: undefined };
     expect(whyNot(last, change, failures("h1"))).toBe(
@@ -135,26 +135,26 @@ describe("whyNot", () => {
   });
 });
 
-describe("deviation", () => {
+describe("checkAgainstApprovedPlan", () => {
   const shownPlan = planOf([changeOf("web", "a", "h1", "update"), changeOf("web", "b", "h1", "none")]);
 
-  test("a batch may do what was shown, or less", () => {
+  test("accepts a batch with the approved changes or a subset of them", () => {
     expect(deviation(shownPlan, shownPlan, new Set())).toBeUndefined();
     expect(deviation(planOf([changeOf("web", "a", "h1", "none")]), shownPlan, new Set())).toBeUndefined();
   });
 
   test.each([
-    ["another action", changeOf("web", "a", "h1", "replace")],
-    ["something where nothing was to be done", changeOf("web", "b", "h1", "update")],
-    ["something that was not shown", changeOf("web", "c", "h1", "create")],
-  ])("%s is refused", (_, change) => {
+    ["a different action", changeOf("web", "a", "h1", "replace")],
+    ["a change to an instance that was up to date", changeOf("web", "b", "h1", "update")],
+    ["an instance that was not in the approved plan", changeOf("web", "c", "h1", "create")],
+  ])("rejects %s", (_, change) => {
     expect(deviation(planOf([change]), shownPlan, new Set())).toMatchObject({
       summary: "Plan changed during the rollout",
       address: change.address,
     });
   });
 
-  test("and so is what failed before", () => {
+  test("rejects a change that failed in an earlier batch", () => {
     const change = changeOf("web", "a", "h1", "update");
     expect(deviation(planOf([change]), shownPlan, new Set([change.address]))?.summary).toBe(
       "Rollout blocked by an earlier failure",
@@ -162,7 +162,7 @@ describe("deviation", () => {
   });
 });
 
-test("a batch's own plan may change other circuits, but no other host of its own", () => {
+test("allows a batch's plan to change other circuits, but not other hosts of the same circuit", () => {
   const [own, later] = [changeOf("web", "a", "h1", "create"), changeOf("web", "a", "h2", "create")];
   const [first] = stages(planOf([own, later]), circuit("web", "1")).stages;
   expect(outOfTurn(planOf([own, changeOf("db", "a", "d1", "create")]), first!)).toBeUndefined();

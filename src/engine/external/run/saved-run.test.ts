@@ -7,7 +7,7 @@ import { SourceFile } from "../../../diagnostics/source.ts";
 import { readEnginePlan, type SavedFacts, saveEnginePlan } from "./saved-run.ts";
 import { withZipEntry, zipEntry } from "./zip.ts";
 
-/** An empty archive, as the engine's plan would be one. */
+/** A minimal ZIP archive that stands in for an engine's plan file. */
 const archive = withZipEntry(
   Buffer.from(`504b0506${"00".repeat(18)}`, "hex"),
   "tfplan",
@@ -32,26 +32,26 @@ const put = (name: string, content: Buffer | string) => {
   return path(name);
 };
 
-test("what was known of a plan is read again, and the engine's own part is as it was", async () => {
+test("restores the saved metadata and leaves the engine's entry unchanged", async () => {
   const range = { file: new SourceFile("main.circuit.hcl", "x"), start: 0, end: 1 };
   const said = { ...facts, diagnostics: facts.diagnostics.map((diagnostic) => ({ ...diagnostic, range })) };
   expect(await saveEnginePlan(put("plan", archive), path("saved"), said)).toEqual([]);
   const read = await readEnginePlan(path("saved"));
-  // Places in files may be others by then.
+  // Source ranges are dropped, because the files may change before the plan is read.
   expect(read).toEqual({ facts: { version: 2, ...facts } });
   expect(zipEntry(readFileSync(path("saved")), "tfplan")?.toString()).toBe("plan");
-  // Values are in it in clear.
+  // The file contains values in clear text.
   expect(statSync(path("saved")).mode & 0o777).toBe(0o600);
 });
 
-test("an encrypted plan stays as it is, without reasons that would be in clear", async () => {
+test("copies an encrypted plan unchanged, without adding metadata in clear text", async () => {
   const encrypted = Buffer.from('{"meta":{},"encrypted_data":"x"}');
   expect(await saveEnginePlan(put("plan", encrypted), path("saved"), facts)).toEqual([]);
   expect(readFileSync(path("saved"))).toEqual(encrypted);
   expect(await readEnginePlan(path("saved"))).toEqual({ facts: undefined });
 });
 
-test("the engine's own plan has no facts, and neither has one that another version wrote, or that is damaged", async () => {
+test("returns no metadata if the entry is missing, damaged or from another format version", async () => {
   expect(await readEnginePlan(put("own", archive))).toEqual({ facts: undefined });
   for (const entry of ['{"version": 1, "mode": "normal"}', '{"version": 2, "mode": "?"}', "{", ""])
     expect(
@@ -61,7 +61,7 @@ test("the engine's own plan has no facts, and neither has one that another versi
     });
 });
 
-test("what is no plan of an engine's is told", async () => {
+test("reports a missing file or a plan from the embedded engine", async () => {
   expect((await readEnginePlan(put("ours", gzipSync("{}")))).problem?.summary).toContain(
     "Plan file was created by a different engine",
   );
@@ -69,7 +69,7 @@ test("what is no plan of an engine's is told", async () => {
   expect(await readEnginePlan(put("empty", ""))).toEqual({ facts: undefined });
 });
 
-test("a place that cannot be written to is told, and nothing is left there", async () => {
+test("reports a path that cannot be written and leaves no files behind", async () => {
   const [problem] = await saveEnginePlan(put("plan", archive), path("no/where"), facts);
   expect(problem).toMatchObject({ severity: "error", summary: "Failed to write plan file" });
   expect(existsSync(path("no"))).toBe(false);

@@ -43,15 +43,15 @@ const failing = (changed: PlannedChange): Event => ({
 interface Story {
   readonly plan?: Plan;
   readonly stages: readonly Stage[];
-  /** Addresses that fail. */
+  /** The addresses of the instances that fail to apply. */
   readonly fails?: readonly string[];
-  /** What a stage's own plan has, by its targets; what is shown unless given. */
+  /** Returns the plan for a stage's targets. Defaults to the matching changes of the approved plan. */
   readonly planned?: (targets: readonly string[] | undefined) => Plan | undefined;
-  /** After which call of the engine's the user stops. */
+  /** The number of engine calls after which the user interrupts the run. */
   readonly stopAfter?: number;
 }
 
-/** What the engine was called for, and what came of it. */
+/** Runs a staged apply with a fake engine, and returns the engine calls, the events and the outcome. */
 async function lived({ plan = planOf(all), stages, fails = [], planned, stopAfter }: Story) {
   const calls: string[] = [];
   const events: Event[] = [];
@@ -112,10 +112,10 @@ describe("batches", () => {
     expect(outcome).toMatchObject({ created: 6, failed: [], notDone: [] });
   });
 
-  test("name a resource of which all instances are meant by itself: a command line is limited", async () => {
+  test("target a whole resource if they contain all of its instances, to keep the command line short", async () => {
     const { calls } = await lived({ stages: [stage(0, of("h1", "h2", "h3"))] });
     expect(calls).toEqual(["plan conn3x_file.web__a conn3x_file.web__b", "apply"]);
-    // A plan of a part does not know of all instances.
+    // A partial plan does not list all instances, so each one must be targeted individually.
     const part = await lived({
       plan: { ...planOf(of("h1")), isPartial: true },
       stages: [stage(0, of("h1"))],
@@ -125,7 +125,7 @@ describe("batches", () => {
 });
 
 describe("a failure", () => {
-  test("keeps the next batch from beginning, and what is left is not done", async () => {
+  test("prevents the next batch from starting and reports the remaining changes as not done", async () => {
     const { calls, outcome, skipped } = await lived({ stages: [...batches, rest()], fails: [b1!] });
     expect(calls).toEqual([`plan ${a1} ${b1}`, "apply"]);
     expect(outcome).toMatchObject({ created: 1, failed: [{ address: b1 }] });
@@ -133,14 +133,14 @@ describe("a failure", () => {
     expect(skipped).toContain(`${a2}: the rollout stopped before batch 2 because 1 host failed`);
   });
 
-  test("that is allowed does not, but what failed is not tried again", async () => {
+  test("within the allowed limit lets the rollout continue without retrying the failed change", async () => {
     const lenient = batches.map((one) => ({ ...one, maxFailures: 1 }));
     const { calls, outcome } = await lived({ stages: lenient, fails: [b1!] });
     expect(calls).toHaveLength(4);
     expect(outcome).toMatchObject({ created: 5, failed: [{ address: b1 }], notDone: [] });
   });
 
-  test("to plan ends everything, whoever comes next", async () => {
+  test("during planning stops the rollout regardless of the failure limit", async () => {
     const lenient = batches.map((one) => ({ ...one, maxFailures: 3 }));
     const { calls, outcome } = await lived({ stages: lenient, planned: () => undefined });
     expect(calls).toEqual([`plan ${a1} ${b1}`]);
@@ -149,7 +149,7 @@ describe("a failure", () => {
   });
 });
 
-test("a batch that would do what was not shown is not applied, and nothing after it", async () => {
+test("stops the rollout before a batch whose plan contains an unapproved action", async () => {
   const other = changeOf("web", "a", "h1", "delete");
   const { calls, outcome } = await lived({ stages: batches, planned: () => planOf([other]) });
   expect(calls).toEqual([`plan ${a1} ${b1}`]);
@@ -158,7 +158,7 @@ test("a batch that would do what was not shown is not applied, and nothing after
   ]);
 });
 
-test("what turns out to be done already is not missing", async () => {
+test("does not report a change as not done if its instance turns out to be up to date", async () => {
   const { outcome } = await lived({
     stages: [stage(0, of("h1", "h2", "h3"))],
     planned: () => planOf(all.map((one) => ({ ...one, decision: { ...one.decision, action: "none" } }))),
@@ -167,7 +167,7 @@ test("what turns out to be done already is not missing", async () => {
   expect(outcome).toMatchObject({ created: 0, failed: [], notDone: [] });
 });
 
-test("after ^C no batch begins", async () => {
+test("starts no further batch after Ctrl-C", async () => {
   const { calls, outcome } = await lived({ stages: batches, stopAfter: 2 });
   expect(calls).toEqual([`plan ${a1} ${b1}`, "apply"]);
   expect(outcome).toMatchObject({ created: 2 });

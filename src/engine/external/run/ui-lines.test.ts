@@ -52,7 +52,7 @@ const diagnostic = (severity: string, summary: string, address?: string) => ({
   diagnostic: { severity, summary, detail: "d", ...(address === undefined ? {} : { address }) },
 });
 
-test("hooks become events with the host and the step, and the time that passed", () => {
+test("converts hook messages to events with the host, the step and the elapsed time", () => {
   const { events } = read(
     { type: "version", terraform: "1.11.4" },
     hook("apply_start", "update"),
@@ -66,12 +66,12 @@ test("hooks become events with the host and the step, and the time that passed",
     { kind: "apply_complete", action: "update", subject },
     { kind: "apply_errored", action: "delete", subject },
   ]);
-  // An id has settings in it, which may be sensitive.
+  // An ID contains setting values, which may be sensitive.
   expect(JSON.stringify(events)).not.toContain('"/a"');
   expect((events[1] as { elapsed: number }).elapsed).toBeGreaterThanOrEqual(0);
 });
 
-test("a diagnostic names host and place; about a whole host it comes once and without an instance", () => {
+test("adds the host and location to a diagnostic, and reports a host-level diagnostic once without an address", () => {
   const address = 'conn3x_file.web__a["h1"]';
   const { ui, events } = read(
     diagnostic("error", "No", address),
@@ -86,7 +86,7 @@ test("a diagnostic names host and place; about a whole host it comes once and wi
   expect(events).toHaveLength(2);
 });
 
-test("what the plan says itself, and what the user did, is no news", () => {
+test("drops diagnostics that repeat the plan or describe the user's own actions", () => {
   const { ui } = read(
     diagnostic("warning", "Resource targeting is in effect"),
     diagnostic("warning", "Provider development overrides are in effect"),
@@ -96,14 +96,14 @@ test("what the plan says itself, and what the user did, is no news", () => {
   expect(ui.diagnostics.map(({ severity }) => severity)).toEqual(["error"]);
 });
 
-test("outputs come from the end, and what is no JSON is kept", () => {
+test("collects the outputs and keeps lines that are not valid messages", () => {
   const outputs = { a: { sensitive: false, type: "string", value: "x" } };
   const { ui } = read({ type: "outputs", outputs }, "panic: no", '{"type": 3}');
   expect(JSON.stringify(ui.outputs)).toBe(JSON.stringify(outputs));
   expect(ui.other).toEqual(["panic: no", '{"type": 3}']);
 });
 
-test("a line of a compiled file leads to the setting in the circuit, and what is about a host to no place", () => {
+test("maps a line in a compiled file to the setting in the circuit, and gives a host-level diagnostic no location", () => {
   const at = (code: string, summary = "Wrong") => ({
     type: "diagnostic",
     diagnostic: {
@@ -112,7 +112,7 @@ test("a line of a compiled file leads to the setting in the circuit, and what is
       snippet: { code, highlight_start_offset: 13, highlight_end_offset: 16 },
     },
   });
-  // Compiled settings are aligned otherwise than those that a person wrote.
+  // Compiled files align settings differently from the hand-written source.
   const { ui } = read(at('  content       = "a"'), at('    content = "a"'), at("", "Host refused the login"));
   expect(ui.diagnostics.map(({ attribute, range }) => [attribute, range && lineOf(range)])).toEqual([
     [[{ attribute: "content" }], 5],

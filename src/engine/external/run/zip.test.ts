@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { isZip, withZipEntry, zipEntry } from "./zip.ts";
 
-/** An empty archive is its end record alone. */
+/** An empty archive, which consists only of the end of central directory record. */
 const empty = Buffer.from(`504b0506${"00".repeat(18)}`, "hex");
 
-/** One stored entry `a` with the content `hi`, put together by hand; CRC-32 of "hi" is d8932aac. */
+/** A hand-assembled archive with one uncompressed entry `a` that contains `hi`. The CRC-32 of "hi" is d8932aac. */
 const one = Buffer.from(
   [
     "504b0304 0a00 0000 0000 0000 2100 ac2a93d8 02000000 02000000 0100 0000 61 6869",
@@ -20,12 +20,12 @@ const one = Buffer.from(
   "hex",
 );
 
-test("a stored entry is found by its name, and no other", () => {
+test("finds an entry by name and returns undefined for other names", () => {
   expect(zipEntry(one, "a")?.toString()).toBe("hi");
   expect(zipEntry(one, "b")).toBeUndefined();
 });
 
-test("an added entry is read again, and what was there stays", () => {
+test("reads back an added entry and preserves the existing entries", () => {
   const content = Buffer.from("reasons ".repeat(1000));
   const more = withZipEntry(one, "conn3x.json", content)!;
   expect(zipEntry(more, "conn3x.json")).toEqual(content);
@@ -33,14 +33,14 @@ test("an added entry is read again, and what was there stays", () => {
   expect(more.length).toBeLessThan(500);
 });
 
-test("an entry that says it is gigabytes long is left alone", () => {
+test("does not extract an entry whose declared size is in the gigabytes", () => {
   const huge = Buffer.from(one);
-  // Its uncompressed size in the central directory, which begins 33 bytes into the file.
+  // Overwrite the entry's uncompressed size in the central directory, which starts at byte 33.
   huge.writeUInt32LE(0x7fffffff, 33 + 24);
   expect(zipEntry(huge, "a")).toBeUndefined();
 });
 
-test("equal contents make equal files", () => {
+test("produces identical files for identical content, regardless of the time", () => {
   const content = Buffer.from("reasons");
   vi.useFakeTimers({ now: new Date("2031-02-03T04:05:06Z"), toFake: ["Date"] });
   const later = withZipEntry(one, "conn3x.json", content);
@@ -48,7 +48,7 @@ test("equal contents make equal files", () => {
   expect(withZipEntry(one, "conn3x.json", content)).toEqual(later);
 });
 
-test("an entry may be added to an empty archive, and to one with a comment", () => {
+test("adds an entry to an empty archive and to an archive with a comment", () => {
   expect(zipEntry(withZipEntry(empty, "x", Buffer.from("1"))!, "x")?.toString()).toBe("1");
   const comment = Buffer.from("said");
   const commented = Buffer.concat([one, comment]);
@@ -60,7 +60,7 @@ test("an entry may be added to an empty archive, and to one with a comment", () 
 
 const hasPython = spawnSync("python3", ["--version"]).status === 0;
 
-test.skipIf(!hasPython)("another program reads what was added", () => {
+test.skipIf(!hasPython)("produces an archive that Python's zipfile module can read", () => {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-zip-"));
   try {
     writeFileSync(join(directory, "a.zip"), withZipEntry(one, "conn3x.json", Buffer.from("{}"))!);
@@ -72,7 +72,7 @@ test.skipIf(!hasPython)("another program reads what was added", () => {
   }
 });
 
-test("what is no archive, or a damaged one, has no entries", () => {
+test("finds no entries in a damaged archive or in a file that is not an archive", () => {
   for (const bytes of [Buffer.alloc(0), Buffer.from("no archive at all, but long enough to be one")]) {
     expect(isZip(bytes)).toBe(false);
     expect(zipEntry(bytes, "a")).toBeUndefined();

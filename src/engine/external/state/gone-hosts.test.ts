@@ -9,7 +9,7 @@ import { forgettingGone } from "./gone-hosts.ts";
 const loaded = (onHostGone: Circuit["onHostGone"]) =>
   ({ circuits: new Map([["web", { circuit: { onHostGone } }]]) }) as unknown as Loaded;
 
-/** An instance that goes with its host, which does not answer. */
+/** Builds the deletion of an instance whose host was removed from the circuit and is unreachable. */
 const going = (step: string, host: string, more: Partial<PlannedChange> = {}): PlannedChange => {
   const change = changeOf("web", step, host, "delete");
   return {
@@ -31,7 +31,7 @@ function gone(onHostGone: Circuit["onHostGone"], ...changes: readonly PlannedCha
   };
 }
 
-test("what was made on a host that is gone is forgotten where the circuit says so", () => {
+test("forgets the objects on an unreachable removed host if on_host_gone is forget", () => {
   expect(gone("forget", going("a", "web2"), going("b", "web2"))).toEqual({
     keeps: ["host_gone", "host_gone"],
     said: [["warning", "Unreachable host will be removed from the state", "web2"]],
@@ -39,7 +39,7 @@ test("what was made on a host that is gone is forgotten where the circuit says s
   });
 });
 
-test("elsewhere the apply will fail, and that is said", () => {
+test("warns about each unreachable removed host if on_host_gone is fail", () => {
   expect(gone("fail", going("a", "web2"), going("a", "web3"))).toEqual({
     keeps: [undefined, undefined],
     said: [
@@ -51,14 +51,14 @@ test("elsewhere the apply will fail, and that is said", () => {
 });
 
 test.each([
-  ["a host that answers", { unread: false }],
-  ["what is updated", changeOf("web", "a", "web2", "update")],
-  ["what is replaced", changeOf("web", "a", "web2", "replace")],
+  ["a reachable host", { unread: false }],
+  ["an update", changeOf("web", "a", "web2", "update")],
+  ["a replacement", changeOf("web", "a", "web2", "replace")],
   [
-    "what is destroyed",
+    "a deletion in destroy mode",
     { decision: { ...changeOf("web", "a", "web2", "delete").decision, reasons: [{ kind: "destroy" }] } },
   ],
-] as const)("nothing is forgotten of %s", (_, more) => {
+] as const)("does not forget objects for %s", (_, more) => {
   expect(gone("forget", going("a", "web2", more as Partial<PlannedChange>))).toMatchObject({
     keeps: [undefined],
     said: [],

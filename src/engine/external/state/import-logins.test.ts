@@ -47,7 +47,7 @@ import {
 
 const configuration = compileFiles([new SourceFile("main.circuit.hcl", text)], { kinds, directory: "." });
 
-/** The logins that the provider was given, and what it was told. */
+/** Imports the given IDs, and returns the logins that the provider received and the resulting diagnostics. */
 async function imported(...ids: readonly string[]) {
   const { loaded } = knownConfiguration(configuration, []);
   const logins: (Value | undefined)[] = [];
@@ -70,18 +70,18 @@ async function imported(...ids: readonly string[]) {
   return { users, addresses, said: answers.map(({ diagnostics }) => diagnostics) };
 }
 
-test("a block's id is imported with the login of its step", async () => {
+test("imports the ID of an import block with the login of its step", async () => {
   const { users, addresses, said } = await imported("ssh://10.0.1.5/srv/other");
   expect([users, addresses, said]).toEqual([["other"], ["10.0.1.5"], [[]]]);
 });
 
-test("an id that names a host is imported with its login; that it is another host is said", async () => {
+test("uses the login of the host that the ID names, and warns if it differs from the target's host", async () => {
   const { users, addresses, said } = await imported("web/web2:/srv/note");
   expect([users, addresses]).toEqual([["deploy"], ["10.0.1.6"]]);
   expect(said[0]).toMatchObject([{ severity: "warning", summary: "Object imported from a different host" }]);
 });
 
-test("what no block says is imported with what the id says alone", async () => {
+test("derives the login from the ID alone if no import block matches", async () => {
   expect(
     await imported("ssh://10.0.1.5/srv/else", "web/web1:/srv/else", "web/web9:/x", "db/web1:/x"),
   ).toEqual({

@@ -1,4 +1,4 @@
-/** What is configured says how a host is logged in to that something is stored about. */
+/** Tests that the configuration determines the login for reading a stored object. */
 import { describe, expect, test } from "vitest";
 import { compileFiles } from "../../../compiler/testing/compile-files.ts";
 import { providerSchema } from "../../../core/create-provider.ts";
@@ -50,7 +50,10 @@ const { loaded } = knownConfiguration(
   [],
 );
 
-/** How it is logged in, to what is stored with these settings; undefined: as that says. */
+/**
+ * Resolves the login for an instance that is stored with the given `ssh` settings. Returns undefined if the stored
+ * login applies.
+ */
 function loginTo(place: string, ssh: PlainObject, ends = false) {
   const [, resource, , key] = /^(.*?)(\["?(.*?)"?\])?$/.exec(place)!;
   const [type, name] = resource!.split(".") as [string, string];
@@ -73,10 +76,10 @@ function loginTo(place: string, ssh: PlainObject, ends = false) {
   return { address: setting("address"), user: setting("user"), host_key: setting("host_key"), ...reported };
 }
 
-describe("a host is logged in to", () => {
+describe("the login for a stored object", () => {
   const web1 = { address: "10.0.1.5", user: "deploy", host_key: "ssh-ed25519 new" };
 
-  test("as it is stored where that is what is configured", () => {
+  test("is the stored login if it matches the configuration", () => {
     expect(loginTo('conn3x_file.web__note["web1"]', web1)).toBeUndefined();
   });
 
@@ -84,38 +87,38 @@ describe("a host is logged in to", () => {
     ["key", { ...web1, host_key: "ssh-ed25519 old" }],
     ["user", { ...web1, user: "root" }],
     ["port", { ...web1, host_key: "ssh-ed25519 old", port: 22 }],
-  ])("as it is configured where the stored %s is another", (_, stored) => {
+  ])("is the configured login if the stored %s differs", (_, stored) => {
     expect(loginTo('conn3x_file.web__note["web1"]', stored)).toEqual(web1);
   });
 
-  test("as its circuit's other instances where the step is not configured any more", () => {
+  test("is the host's login in the circuit if the step is no longer configured", () => {
     const stored = { ...web1, host_key: "ssh-ed25519 old" };
     expect(loginTo('conn3x_file.web__gone["web1"]', stored)).toEqual(web1);
   });
 
-  test("as it is stored where the host is not configured any more, or not known yet", () => {
+  test("is the stored login if the host is no longer configured or its address is unknown", () => {
     const stored = { ...web1, address: "10.0.9.9", host_key: "ssh-ed25519 old" };
     for (const place of ['web__note["web9"]', 'web__note["web2"]', 'db__note["web1"]', "elsewhere"])
       expect(loginTo(`conn3x_file.${place}`, stored)).toBeUndefined();
   });
 
-  test("as the host at its address, which has another name now", () => {
+  test("is the login of a renamed host with the same address", () => {
     const stored = { ...web1, host_key: "ssh-ed25519 old" };
     expect(loginTo('conn3x_file.web__note["web9"]', stored)).toEqual(web1);
     expect(loginTo('conn3x_file.db__note["web1"]', stored)).toBeUndefined();
   });
 
-  test("at the address that it has now, which is told of", () => {
+  test("uses the host's new address and includes a warning", () => {
     const stored = { ...web1, address: "10.0.1.4" };
     const moved = "Host address changed";
     expect(loginTo('conn3x_file.web__note["web1"]', stored)).toEqual({ ...web1, moved });
-    // Handlers have nothing on the host.
+    // Handlers leave no objects on the old host, so they need no warning.
     expect(loginTo('conn3x_command_action.web__again["web1"]', stored)).toEqual(web1);
-    // What is to end is where it was made.
+    // In destroy mode, an object is deleted at the address where it was created.
     expect(loginTo('conn3x_file.web__note["web1"]', stored, true)).toBeUndefined();
   });
 
-  test("by its new name where that is a moved one, and where a count was taken away", () => {
+  test("follows a moved host and a removed count argument", () => {
     const stored = { address: "10.0.1.7", user: "old" };
     expect(loginTo('conn3x_file.web__note["web3"]', stored)).toMatchObject({ user: "deploy" });
     const counted = { address: "10.0.1.9", user: "old" };
