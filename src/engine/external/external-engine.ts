@@ -142,7 +142,7 @@ function runOptions(program: string, request: RunRequest, selection: SelectionNa
   return { ...selection, ...options, mode, refresh, replace, lockTimeout, events, parallelism };
 }
 
-/** Opens connections for a command that the program carries out entirely. */
+/** Opens the connections for a command that is delegated entirely to the external engine. */
 const delegate = <T>(connect: Connect, work: (connections: Connections) => Promise<T>): Promise<T> =>
   connect((connections) => {
     connections.onDelegated?.();

@@ -1,6 +1,6 @@
 /**
- * @module The engine's JSON plan as a plan of ours: the same instances and actions, with the reasons that the attached
- * provider had, or else those that the engine gives.
+ * @module Converts an external engine's JSON plan to a Conn3x plan with the same instances and actions. The reason for
+ * each change comes from the attached provider if it recorded one, and otherwise from the engine.
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 
@@ -39,6 +39,7 @@ import { checksIn, deferredReadsIn, planTimeIn, priorInstances, variablesIn } fr
 import { actionFrom, actionsOf, isForgotten } from "./planned-action.ts";
 import { isOurType, resourceOf, type Subjects } from "./subjects.ts";
 
+/** The configuration and provider data that are needed to interpret an engine's JSON plan. */
 export interface PlanSource {
   readonly configured: Loaded;
   readonly schema: ProviderSchema;
@@ -49,7 +50,11 @@ export interface PlanSource {
   readonly configuration: Pick<Configuration, "variables">;
 }
 
-/** @param json what `show -json` prints of a plan */
+/**
+ * Builds a Conn3x plan from an external engine's JSON plan.
+ *
+ * @param json the output of `show -json` for the plan file
+ */
 export function buildPlan(json: Json, source: PlanSource): Plan {
   const drifted = managed(json, "resource_drift");
   const gone = new Map(
@@ -90,12 +95,12 @@ const managed = (json: Json, name: string): readonly Json[] =>
   arrayAt(json, name).filter((change) => textAt(change, "mode") === "managed");
 
 interface Found extends PlanSource {
-  /** Instances that were not there any more when they were read, by address. */
+  /** The `resource_drift` entries of the instances that the refresh found to be missing, keyed by address. */
   readonly gone: ReadonlyMap<string | undefined, Json>;
   readonly kept: ReadonlySet<string>;
 }
 
-/** `RESOURCE HOST` of all instances that stay. */
+/** Returns a `RESOURCE HOST` key for every instance that the plan does not delete. */
 function hostsKept(resources: readonly Json[], subjects: Subjects): ReadonlySet<string> {
   const staying = resources.filter((change) => actionFrom(actionsOf(change)) !== "delete").map(partsOf);
   return new Set(staying.map((parts) => `${resourceOf(parts)} ${subjects(parts).host}`));
@@ -159,7 +164,10 @@ function plannedChange(json: Json, action: PlannedAction, found: Found): Planned
   };
 }
 
-/** Why what is stored is not there any more: its host is configured to be elsewhere, or it is gone from that. */
+/**
+ * Determines why a stored object is missing. Either its host is now configured with a different address, or the object
+ * was removed from the host. Returns undefined if the object is not missing.
+ */
 function absence(gone: Json | undefined, after: Value, type: string, source: PlanSource): Reason | undefined {
   if (gone === undefined) return undefined;
   const stored = unmarkDeep(sidesOf(gone, type, source).before).value;
@@ -168,7 +176,10 @@ function absence(gone: Json | undefined, after: Value, type: string, source: Pla
   return moved ? { kind: "config", paths: [at("ssh", "address")] } : { kind: "gone" };
 }
 
-/** The provider gave the values in a decision without marks: those of sensitive settings are hidden whole. */
+/**
+ * Marks the before and after values in a decision as sensitive if they overlap a sensitive path. The provider records
+ * these values without marks.
+ */
 function masked(decision: Decision, sides: readonly Value[]): Decision {
   const marks = sides.flatMap((side) => unmarkDeep(side).paths);
   if (marks.length === 0) return decision;
@@ -182,7 +193,7 @@ function masked(decision: Decision, sides: readonly Value[]): Decision {
 
 const sensitive = (value: Value | undefined): Value | undefined => value && withMark(value, "sensitive");
 
-/** What a read found, which is all that such a plan is about. */
+/** Converts a `resource_drift` entry to a change in a refresh-only plan. */
 function observed(json: Json, source: PlanSource): PlannedChange {
   const parts = partsOf(json);
   const { before, after } = sidesOf(json, parts.type, source);
@@ -204,7 +215,7 @@ function observed(json: Json, source: PlanSource): PlannedChange {
   };
 }
 
-/** What a read found as it was stored. */
+/** Returns a no-op change for every stored instance in which the refresh found no drift. */
 function asStored(json: Json, drifted: readonly Json[], source: PlanSource): readonly PlannedChange[] {
   const others = new Set(drifted.map((change) => textAt(change, "address")));
   return storedResources(objectAt(objectAt(objectAt(json, "prior_state"), "values"), "root_module"))
@@ -228,7 +239,8 @@ function sidesOf(
 ): { readonly before: Value; readonly after: Value } {
   const change = objectAt(json, "change");
   const before = sideOf({ known: change.before, sensitive: change.before_sensitive }, type, source);
-  // The engine gives the same twice, and most of a fleet's instances are so.
+  // Both sides of a no-op are identical, and most changes in a large plan are no-ops, so the value is decoded only
+  // once.
   if (actionsOf(json) === "no-op") return { before, after: before };
   return {
     before,
@@ -240,10 +252,13 @@ function sidesOf(
   };
 }
 
-/** The object, with marks also on what gives a sensitive value away: the engine does not know of that. */
+/**
+ * Decodes the before or after value of a change. Attributes that would reveal a sensitive value, such as its digest,
+ * are also marked as sensitive, because the engine does not mark them.
+ */
 function sideOf(from: PlanValue, type: string, { schema }: PlanSource): Value {
   const resource = isOurType(type) ? schema.resources.get(type) : undefined;
-  // Objects of other providers have the shape that their JSON has.
+  // The schemas of other providers are not available, so the type is inferred from the JSON.
   if (resource === undefined) return planValue(from, unknownSchema);
   const marked = planValue(from, schemaType(resource));
   return markPaths(marked, withFollowing(resource, unmarkDeep(marked).paths));
@@ -273,12 +288,15 @@ function outputChange(name: string, change: Json, plan: Json): OutputChange {
 
 const isAbsent = (json: Json | undefined): boolean => json === undefined || json === null;
 
-/** The type of an output where its value is known. */
+/** Returns the type that the plan records for an output, or the dynamic type if the output's value is unknown. */
 function outputType(name: string, values: Json): Type {
   return typeFromJson(fieldOf(objectAt(objectAt(values, "outputs"), name), "type") ?? null) ?? dynamicType;
 }
 
-/** As the embedded engine has them: what ends first, last steps first; then the rest as it is configured. */
+/**
+ * Sorts changes in the same way as the embedded engine: deletions first, in reverse step order, followed by the other
+ * changes in configuration order.
+ */
 function inOrder(
   changes: readonly PlannedChange[],
   { resources }: ConfiguredOrder,

@@ -1,6 +1,6 @@
 /**
- * @module The selected part of the configuration, as the engine's targets. Which instances there are only the
- * engine knows, so that it plans everything first, without a look at any host.
+ * @module Converts the user's selection to targets for an external engine. Only the engine can enumerate all instances,
+ * so it first plans the whole configuration without contacting any host.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
@@ -22,17 +22,23 @@ import type { KnownConfiguration } from "./known-configuration.ts";
 import { subjectsOf } from "./subjects.ts";
 import { type Targets, targetsOf } from "./targets.ts";
 
+/** The user's selection, resolved against the instances in the configuration and the state. */
 export interface Chosen {
-  /** Undefined: everything. */
+  /** The targets to pass to the engine, or undefined if the whole configuration is selected. */
   readonly targets?: Targets;
-  /** The plan of everything, where a part was chosen. */
+  /** The plan for the whole configuration. It is only present if the selection is partial. */
   readonly everything?: Plan;
-  /** The hosts that it was chosen from. */
+  /** The inventory that the hosts were selected from. */
   readonly inventory?: Inventory;
   readonly problems: readonly Diagnostic[];
 }
 
-/** @param lock whether the state is locked meanwhile */
+/**
+ * Resolves the selection options to engine targets. If the selection is partial, this runs a preliminary plan without a
+ * refresh.
+ *
+ * @param lock whether to lock the state during the preliminary plan
+ */
 export async function chosenTargets(
   { attached, engine, file }: EngineSession,
   { loaded }: KnownConfiguration,
@@ -61,7 +67,7 @@ export async function chosenTargets(
   };
 }
 
-/** What is stored and was not chosen: it stays. */
+/** Returns a no-op change for every stored instance that is outside the selection. */
 export function leftOut({ changes, mode }: Plan, everything: Plan | undefined): Plan["changes"] {
   if (everything === undefined || mode !== "normal") return [];
   const planned = new Set(changes.map(({ address }) => address));
@@ -70,7 +76,7 @@ export function leftOut({ changes, mode }: Plan, everything: Plan | undefined): 
     .map(({ movedFrom: _, ...change }) => ({ ...change, decision: nothing, after: change.before }));
 }
 
-/** Errors for handlers of the plan that a removal outside of it notifies. */
+/** Returns errors for the handlers in the plan that are notified by a deletion outside the selection. */
 export function missedRemovals({ changes }: Plan, everything: Plan | undefined): readonly Diagnostic[] {
   const planned = new Set(changes.map(({ address }) => address));
   const removals = everything?.changes.filter(

@@ -1,5 +1,6 @@
 /**
- * @module Instances of an engine's plan that would undo each other's work: other engines know nothing of objects on hosts.
+ * @module Finds instances in an external engine's plan that would undo each other's changes. External engines cannot
+ * detect that two instances manage the same object on a host.
  */
 import { contradictions, type Holder, providerSchema } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -10,7 +11,7 @@ import type { PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { resourceOf } from "./subjects.ts";
 
-/** One error for each object or path. */
+/** Returns one error for each object or path that several instances configure in conflicting ways. */
 export const contradictionsIn = (
   changes: readonly PlannedChange[],
   log: ProviderLog,
@@ -28,7 +29,7 @@ function holderOf(
   if (schema === undefined || isNull(after) || configured === undefined) return [];
   const { value: planned, paths: marks } = unmarkDeep(after);
   const wants = log.wants(type, planned);
-  // What the engine did not plan now is compared by its part of the plan that names it.
+  // An instance that this run did not plan is compared in a later run that selects it.
   if (wants === undefined) return [];
   return [
     {

@@ -1,5 +1,6 @@
 /**
- * @module The decision about an instance: that of the attached provider, with what only the engine knows.
+ * @module Explains a planned change by combining the attached provider's decision with details from the external
+ * engine's plan.
  */
 import { differences } from "../../../revision/compare.ts";
 import type { Action, Decision, Reason } from "../../../revision/decision.ts";
@@ -12,34 +13,40 @@ import type { ProviderLog } from "../provider/provider-log.ts";
 
 export type PlannedAction = Action;
 
+/** One resource change from an external engine's plan. */
 export interface ChangeToExplain {
   readonly type: string;
   readonly action: PlannedAction;
-  /** Marked where sensitive; of a create null. */
+  /** The prior object with its sensitivity marks. It is null for a creation. */
   readonly before: Value;
   readonly after: Value;
-  /** The engine's `action_reason`: `replace_because_tainted` and the like. */
+  /** The engine's `action_reason`, such as `replace_because_tainted`. */
   readonly reason: string | undefined;
   readonly replacePaths: readonly (readonly Json[])[];
 }
 
+/** The information about the run that is needed to explain a change. */
 export interface Circumstances {
   readonly log: ProviderLog;
-  /** Whether everything is to be destroyed. */
+  /** Whether the plan was created in destroy mode. */
   readonly destroys: boolean;
-  /** Why it was not there any more when it was read; undefined where it was. */
+  /** The reason why the refresh did not find the object, or undefined if the object is not missing. */
   readonly gone: Reason | undefined;
   /** Returns the reason for deleting the instance if its resource is still configured. */
   readonly removalReason: () => Reason;
 }
 
+/**
+ * Builds the decision for a change. The action comes from the engine, and the reasons come from the provider log if it
+ * has an entry.
+ */
 export function decisionAbout(change: ChangeToExplain, circumstances: Circumstances): Decision {
   const { action, type, before, after } = change;
   if (action === "none") return nothing;
   const forced = action === "replace" ? forcedReplacement(change.reason) : undefined;
   const prior = unmarkDeep(before).value;
   const planned = unmarkDeep(after).value;
-  // What is replaced whatever it is like was planned as if there was nothing.
+  // The engine plans a forced replacement with a null prior object, so the log has the decision under that key.
   const decided = circumstances.log.decision(
     type,
     forced === undefined ? prior : nullValue(prior.type),
@@ -55,10 +62,13 @@ export function decisionAbout(change: ChangeToExplain, circumstances: Circumstan
   };
 }
 
-/** There is nothing to do. */
+/** The decision for an instance that needs no change. */
 export const nothing: Decision = { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] };
 
-/** Another provider's decision, as far as its plan shows it. */
+/**
+ * Derives a decision from the prior and planned values. It is used for resources of other providers, which are not in
+ * the log.
+ */
 function derived(prior: Value, planned: Value): Decision {
   return isNull(prior) || isNull(planned) ? nothing : { ...nothing, edits: differences(prior, planned) };
 }
@@ -86,7 +96,10 @@ function reasonsFor(
   }
 }
 
-/** Whatever the instance is like, it is replaced. */
+/**
+ * Returns the reason for a replacement that the engine forces regardless of the object's attributes, or undefined for
+ * any other replacement.
+ */
 function forcedReplacement(reason: string | undefined): Reason | undefined {
   switch (reason) {
     case "replace_because_tainted":
@@ -100,7 +113,7 @@ function forcedReplacement(reason: string | undefined): Reason | undefined {
   }
 }
 
-/** Attributes, each once. */
+/** Reduces paths to their top-level attributes and removes duplicates. */
 function topLevel(paths: readonly Path[]): readonly Path[] {
   const names = paths.flatMap(([step]) =>
     step !== undefined && "attribute" in step ? [step.attribute] : keysOf(step),

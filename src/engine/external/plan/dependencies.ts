@@ -1,23 +1,27 @@
 /**
- * @module Says which changes of other instances are behind one that comes from others (X4): those that its
- * configuration refers to.
+ * @module Attributes a change to the changes of other instances that caused it (X4). The candidates are the instances
+ * that its configuration refers to.
  */
 
 import { isChanging, type Referred, withCauses } from "../../../revision/causes.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { resourceOf } from "./subjects.ts";
 
-/** Configured resources by address, dependencies first. */
+/** The configured resources, keyed by address and sorted so that dependencies come first. */
 export interface ConfiguredOrder {
   readonly resources: ReadonlyMap<
     string,
     {
-      /** Addresses of the resources that it refers to, directly or through values that have a name. */
+      /**
+       * The addresses of the resources that this resource refers to, either directly or through named values such as
+       * locals.
+       */
       readonly references: readonly string[];
     }
   >;
 }
 
+/** Adds to each decision the changes of referenced instances that caused it. */
 export function withDependencies(
   changes: readonly PlannedChange[],
   { resources }: ConfiguredOrder,
@@ -38,11 +42,13 @@ export function withDependencies(
 interface Instances {
   readonly all: PlannedChange[];
   readonly byLocation: Map<string, PlannedChange[]>;
-  /** Circuits that have some of them: the resource's, and none for what is not configured any more. */
+  /**
+   * The circuits that these instances belong to. It includes undefined for an instance that is no longer configured.
+   */
   readonly circuits: Set<string | undefined>;
 }
 
-/** By the address of the resource. */
+/** The planned changes, grouped by resource address. */
 type Index = ReadonlyMap<string, Instances>;
 
 function indexOf(changes: readonly PlannedChange[]): Index {
@@ -67,7 +73,10 @@ function indexOf(changes: readonly PlannedChange[]): Index {
 
 const locationOf = ({ circuit, host }: PlannedChange): string => JSON.stringify([circuit, host]);
 
-/** A circuit's instance that looks at another step means that step on its own host. */
+/**
+ * Returns the instances of a resource that a change refers to. Within a circuit, a reference to another step resolves
+ * to that step's instances on the same host.
+ */
 function referredTo(change: PlannedChange, instances: Instances | undefined): readonly PlannedChange[] {
   if (instances === undefined) return [];
   const { all, byLocation, circuits } = instances;

@@ -1,6 +1,7 @@
 /**
- * @module The groups of hosts that come from resources or data sources of other providers. Only the engine can evaluate
- * these, and a plan has no local values: its console is asked, which knows what the state has.
+ * @module Resolves the groups of hosts that are computed from resources or data sources of other providers. Only the
+ * external engine can evaluate those, and its plan omits local values. The groups are therefore read through the
+ * engine's `console` command, which evaluates against the state.
  */
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { Inventory, inventoryOf } from "../../evaluate/hosts/inventory.ts";
@@ -9,10 +10,13 @@ import type { SelectionNames } from "../../select/names.ts";
 import type { ProgramRunner } from "../program/program-runner.ts";
 import { type RunSettings, variableArguments } from "../run/plan-run.ts";
 
-/** By circuit, then by host. */
+/** The group names of each host, keyed by circuit and then by host. */
 type Groups = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
-/** Starts the engine only where a group may be named and is not known without it. What it cannot say stays unknown. */
+/**
+ * Returns the inventory of all circuits. The engine is only started if the selection or a rollout may refer to a group
+ * that Conn3x cannot evaluate itself. Groups that the engine cannot evaluate either remain unknown.
+ */
 export async function engineInventory(
   engine: ProgramRunner,
   loaded: Loaded,
@@ -20,7 +24,7 @@ export async function engineInventory(
 ): Promise<Inventory> {
   const { limit = [], exclude = [], statePath } = options;
   const known = inventoryOf(loaded);
-  // The console sees the root module only.
+  // The console can only access the root module.
   const circuits = loaded.configuration.circuits.filter(
     ({ name, rollout }) =>
       known.incomplete.includes(name) && (limit.length + exclude.length > 0 || rollout?.first !== undefined),
@@ -32,7 +36,7 @@ export async function engineInventory(
   );
   const { stdout } = await engine.ask(
     ["console", ...variableArguments(options), ...(statePath === undefined ? [] : [`-state=${statePath}`])],
-    // In Base64 the answer needs none of HCL's escapes.
+    // Base64 avoids having to parse HCL escape sequences in the output.
     `base64encode(jsonencode({ ${entries.join(", ")} }))\n`,
   );
   const answer = /^"([A-Za-z\d+/=]+)"\r?$/m.exec(stdout)?.[1];

@@ -1,6 +1,6 @@
 /**
- * @module Adds to an external engine's plan what it cannot know: which deletions leave their object on the host, and which
- * handlers run.
+ * @module Adds details to apply events that an external engine cannot report: which deletions leave their object on the
+ * host, and which handlers run.
  */
 
 import { unmarkDeep } from "../../../values/marks.ts";
@@ -12,7 +12,11 @@ import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { isOurType } from "./subjects.ts";
 
-/** @param plan that is applied */
+/**
+ * Wraps an event sink so that apply events include the `kept` and `runs` fields.
+ *
+ * @param plan the plan that is being applied
+ */
 export function keptEvents(plan: Plan, log: ProviderLog, events: EventSink): EventSink {
   const ending = new Map(
     plan.changes.flatMap((change) =>
@@ -40,7 +44,10 @@ export function keptEvents(plan: Plan, log: ProviderLog, events: EventSink): Eve
   };
 }
 
-/** Whether a handler or a command runs, where it is not as for any other; undefined for all else. */
+/**
+ * Returns the `runs` field for an event about a handler or command, or undefined if the event's action already implies
+ * whether it runs.
+ */
 function runsIn(
   event: Event,
   changes: ReadonlyMap<string, PlannedChange>,
@@ -58,7 +65,10 @@ function runsIn(
   return event.action === "create" && isLeftOut ? false : undefined;
 }
 
-/** As far as the plan says. An engine's own plan says nothing of it. */
+/**
+ * Returns the `kept` field for a deletion that is starting. The value is "perhaps" if the provider log has no decision,
+ * as with a plan that the engine created without Conn3x.
+ */
 function toBeKept({ type, decision, before }: PlannedChange, log: ProviderLog) {
   if (decision.keeps !== undefined) return { kept: true } as const;
   const prior = unmarkDeep(before).value;

@@ -1,6 +1,6 @@
 /**
- * @module What can be reported of a configuration without the engine: which of our resources comes after which, and the
- * values of settings that refer to variables and locals alone.
+ * @module Evaluates the parts of a configuration that do not need the external engine: the order of Conn3x resources,
+ * and the settings that refer only to variables and locals.
  */
 import type { Configuration } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
@@ -14,13 +14,21 @@ import { Problems } from "../../evaluate/problems.ts";
 import { nothingKnown } from "../../evaluate/resources/resource-values.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 
+/** The parts of a configuration that Conn3x can evaluate without the external engine. */
 export interface KnownConfiguration {
   readonly loaded: Loaded;
-  /** @param report gets what is wrong in locals that are looked at */
+  /**
+   * Creates an evaluation scope for a module, in which all resource values are unknown.
+   *
+   * @param report receives the errors in any local values that are evaluated
+   */
   scope(report: Report, module?: ModuleInstance): Scope;
 }
 
-/** What is wrong with the configuration is the engine's to say, and so is what only it can evaluate. */
+/**
+ * Loads a configuration without the blocks of other providers. Errors are ignored because the engine reports them, and
+ * values that only the engine can evaluate are unknown.
+ */
 export function knownConfiguration(
   configuration: Configuration,
   variables: readonly VariableInput[],
@@ -37,7 +45,10 @@ export function knownConfiguration(
   };
 }
 
-/** The same, looked at when it is asked for first: by then it is known to have no errors. */
+/**
+ * Returns a function that calls {@link loadKnownConfiguration} on first use and caches the result. By that time, the
+ * configuration has been checked for errors.
+ */
 export function knownWhenAsked(
   configuration: Configuration,
   variables: readonly VariableInput[],

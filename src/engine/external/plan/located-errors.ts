@@ -1,6 +1,7 @@
 /**
- * @module An engine reports a mistake in an expression at a line of a compiled file, and for no host in particular. Our own
- * evaluation finds the same mistake where it is written, with the hosts that it shows on.
+ * @module Maps an external engine's errors back to the circuit source. The engine reports an invalid expression at a
+ * line of a compiled file and without a host. Conn3x's own validation finds the same error in the source file, together
+ * with the affected hosts.
  */
 import { type Configuration, failedWhenPlaceholder } from "../../../compiler/index.ts";
 import { createProvider } from "../../../core/index.ts";
@@ -12,7 +13,10 @@ import { validateConfiguration } from "../../validate.ts";
 import type { ExternalRunOptions } from "../run/plan-run.ts";
 import { isSameError } from "./same-error.ts";
 
-/** @returns the diagnostics with ours in place of those that we find too; no host is asked */
+/**
+ * Replaces each engine error with the matching errors from Conn3x's own validation, if there are any. No host is
+ * contacted.
+ */
 export function withLocatedErrors(
   diagnostics: readonly Diagnostic[],
   { configuration, inputs, sessions }: Pick<ExternalRunOptions, "configuration" | "inputs" | "sessions">,
@@ -32,7 +36,10 @@ export function withLocatedErrors(
   return [...new Set(located)];
 }
 
-/** An engine reports a wrong setting for each instance. It becomes one error that names the hosts, as with the embedded engine. */
+/**
+ * Merges identical errors about a setting into one error that lists the hosts, as the embedded engine does. External
+ * engines report such an error once per instance.
+ */
 export function withHostsFolded(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const isOfSetting = ({ severity, host, range }: Diagnostic): boolean =>
     severity === "error" && host !== undefined && range !== undefined;
@@ -41,7 +48,10 @@ export function withHostsFolded(diagnostics: readonly Diagnostic[]): readonly Di
   return [...diagnostics.filter((diagnostic) => !isOfSetting(diagnostic)), ...problems.all];
 }
 
-/** A module in a circuit: what an engine says where its `when` fails, and the conditions that it runs under, outermost first. */
+/**
+ * The `when` conditions that apply to a module call, outermost first, and the text that appears in the engine's error
+ * if they fail to evaluate.
+ */
 interface ModuleCondition {
   readonly text: string;
   readonly ranges: readonly SourceRange[];
@@ -62,7 +72,10 @@ function moduleConditions(
   });
 }
 
-/** Our own errors in the conditions; where they show only with values from hosts, the location alone. */
+/**
+ * Returns the validation errors inside the given `when` conditions. If the failure depends on values from hosts,
+ * validation finds nothing, and the result is a generic error at the innermost condition.
+ */
 function whenErrors(ranges: readonly SourceRange[], own: readonly Diagnostic[]): readonly Diagnostic[] {
   const isInside = touching(ranges);
   const found = own.filter(({ range }) => isInside(range!));

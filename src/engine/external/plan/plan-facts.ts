@@ -1,6 +1,6 @@
 /**
- * @module What the engine's JSON plan says besides changes: values of variables, the time it was made at, and how instances
- * are stored.
+ * @module Reads the metadata in an external engine's JSON plan: variable values, check results, the timestamp and the
+ * stored instances.
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation
  */
 
@@ -33,12 +33,15 @@ const storedFacts: WantedJson = {
 
 const modulesWith = (resource: WantedJson): WantedJson => {
   const module: { resources: WantedJson; child_modules?: WantedJson } = { resources: resource };
-  // Modules are in modules, to any depth.
+  // Modules can be nested to any depth, so the selector refers to itself.
   module.child_modules = module as WantedJson;
   return module as WantedJson;
 };
 
-/** Of an object that stays as it is the engine gives the same a second time, and most of a fleet's objects are so. */
+/**
+ * Selects a field unless the change is a no-op. The `after` fields of a no-op repeat its `before` fields, and most
+ * changes in a large plan are no-ops.
+ */
 const unlessSame = (change: JsonObject): true | undefined =>
   actionsIn(change) === "no-op" ? undefined : true;
 
@@ -64,9 +67,10 @@ const changes: WantedJson = {
 };
 
 /**
- * What of a JSON plan is looked at: the plan of a fleet is large, and most of it says the same again.
+ * Returns the fields to parse from a JSON plan. A plan for many hosts is large and mostly redundant, so the other
+ * fields are skipped.
  *
- * @param mode in which it was made: a plan that only refreshes holds its objects as they are stored
+ * @param mode the plan's mode. A refresh-only plan also needs the attribute values from the prior state.
  */
 export const planParts = (mode: Plan["mode"]): WantedJson => ({
   format_version: true,
@@ -83,17 +87,20 @@ export const planParts = (mode: Plan["mode"]): WantedJson => ({
   },
 });
 
-/** The actions: `no-op`, `delete,create`. */
+/** Returns the actions of a `change` object as a comma-separated string, such as `no-op` or `delete,create`. */
 export const actionsIn = (change: JsonObject): string => arrayAt(change, "actions").join();
 
-/** Of variables of the root module: the engine does not say which of them are sensitive. */
+/**
+ * Reads the values of the root module's variables from a JSON plan. The plan does not flag sensitive values, so they
+ * are marked according to their declarations.
+ */
 export function variablesIn(
   json: Json,
   { variables }: Pick<Configuration, "variables">,
 ): Pick<Plan, "variables"> {
   const given = Object.entries(objectAt(json, "variables")).flatMap(([name, variable]) => {
     const declared = variables.get(name);
-    // Of an ephemeral one that is its default.
+    // For an ephemeral variable, the plan contains the default instead of the actual value.
     if (declared?.ephemeral === true) return [];
     const value = planValue({ known: fieldOf(variable, "value") ?? null }, dynamicType);
     return [[name, declared?.sensitive === true ? withMark(value, "sensitive") : value] as const];
@@ -101,7 +108,7 @@ export function variablesIn(
   return given.length === 0 ? {} : { variables: new Map(given) };
 }
 
-/** What checks and conditions of variables come to, in every instance of their modules. */
+/** Reads the results of checks and variable validations from a JSON plan, for every module instance. */
 export function checksIn(json: Json): Pick<Plan, "checks"> {
   const checks = arrayAt(json, "checks").flatMap((check): readonly ConfiguredCheck[] => {
     const reported = textAt(objectAt(check, "address"), "kind");
@@ -124,6 +131,7 @@ const resultIn = (json: Json): Pick<CheckResult, "address" | "status"> => ({
   status: checkStatuses.find((one) => one === textAt(json, "status")) ?? "unknown",
 });
 
+/** Reads the addresses of the data sources that the engine will only read during the apply. */
 export function deferredReadsIn(json: Json): Pick<Plan, "deferredReads"> {
   const deferredReads = arrayAt(json, "resource_changes")
     .filter((change) => actionsIn(objectAt(change, "change")) === "read")
@@ -131,13 +139,16 @@ export function deferredReadsIn(json: Json): Pick<Plan, "deferredReads"> {
   return deferredReads.length === 0 ? {} : { deferredReads };
 }
 
-/** When it was made, which is what `timestamp()` gives in it. */
+/** Reads the time at which a JSON plan was created. */
 export function planTimeIn(json: Json): Pick<Plan, "planTime"> {
   const time = new Date(textAt(json, "timestamp") ?? "");
   return Number.isNaN(time.getTime()) ? {} : { planTime: time };
 }
 
-/** How instances are stored, by the addresses that they are stored at; old objects apart. */
+/**
+ * Reads the metadata of the stored instances from a JSON plan, keyed by their addresses in the state. Deposed objects
+ * are excluded.
+ */
 export function priorInstances(json: Json): ReadonlyMap<string, PriorInstance> {
   const stored = storedResources(objectAt(objectAt(objectAt(json, "prior_state"), "values"), "root_module"));
   return new Map(

@@ -1,6 +1,4 @@
-/**
- * @module The action of a change in an engine's JSON plan.
- */
+/** @module Reads the action of a resource change in an external engine's JSON plan. */
 
 import type { Json } from "../../../values/json/json-tree.ts";
 import { objectAt } from "../../../values/json/json-tree.ts";
@@ -9,6 +7,10 @@ import { actionsIn } from "./plan-facts.ts";
 
 export const actionsOf = (change: Json): string => actionsIn(objectAt(change, "change"));
 
+/**
+ * Converts the engine's comma-separated actions to a Conn3x action. Returns undefined for actions without an
+ * equivalent, such as `read`.
+ */
 export function actionFrom(actions: string): PlannedAction | undefined {
   switch (actions) {
     case "no-op":
@@ -27,5 +29,7 @@ export function actionFrom(actions: string): PlannedAction | undefined {
   }
 }
 
-/** A `removed` block that keeps the object: nothing is done, and the instance is not in the state any more. */
+/**
+ * Checks whether a change removes an instance from the state without deleting its object, as a `removed` block can do.
+ */
 export const isForgotten = (change: Json): boolean => actionsOf(change) === "forget";

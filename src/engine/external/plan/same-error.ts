@@ -1,9 +1,10 @@
-/**
- * @module Matches an error of OpenTofu or Terraform, which has no code, with one of our own diagnostics.
- */
+/** @module Matches an error from OpenTofu or Terraform, which has no diagnostic code, to a Conn3x diagnostic. */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 
-/** The keys are the engines' wording, from HCL and OpenTofu 1.12. They must not change when our own messages do. */
+/**
+ * Maps the summaries of engine errors to Conn3x diagnostic codes. The keys are copied from HCL and OpenTofu 1.12, and
+ * must not be changed when Conn3x's messages are reworded.
+ */
 const codeByEngineSummary: ReadonlyMap<string, string> = new Map([
   ["Ambiguous attribute key", "ambiguous-attribute-key"],
   ["Attempt to get attribute from null value", "null-attribute-access"],
@@ -44,7 +45,8 @@ const lineOf = ({ range }: Diagnostic): string | undefined =>
 
 /** Returns whether an error from the engine reports the same problem as one from our own validation. */
 export function isSameError(ours: Diagnostic, theirs: Diagnostic): boolean {
-  // The engine relays the errors of our provider. Both summaries then come from the same code, whatever its wording.
+  // The engine relays errors from the Conn3x provider unchanged, so their summaries are equal regardless of the
+  // wording.
   const isRelayed = ours.summary === theirs.summary;
   const isSameKind = isRelayed || ours.code === codeByEngineSummary.get(theirs.summary);
   return isSameKind && (theirs.range === undefined || lineOf(ours) === lineOf(theirs));

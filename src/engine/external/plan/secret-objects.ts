@@ -1,26 +1,35 @@
 /**
- * @module Which objects hold what is sensitive: only the engine knows, from its plan, and the provider's calls do not say
- * which instance they are about.
+ * @module Tracks which objects contain sensitive values. Only the engine's plan has this information. Provider calls do
+ * not identify their instance, so objects are matched by value.
  */
 import { at } from "../../../values/path.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { getPath, isElements, isEntries, isWhollyKnown } from "../../../values/walk.ts";
 
+/** A set of objects that contain sensitive values. */
 export interface SecretObjects {
   /**
-   * @param prior the object that there is; null for a create
-   * @param planned what it becomes, unknown inside where not known yet; null for a delete
+   * Records that an object contains sensitive values.
+   *
+   * @param prior the existing object, or null for a creation
+   * @param planned the planned object, which may contain unknown values, or null for a deletion
    */
   add(type: string, prior: Value, planned: Value): void;
-  /** Whether it is about one that was added: made from `prior`, or one that may have become `planned` by now. */
+  /**
+   * Checks whether a change is about a recorded object. An existing object is matched by `prior`, and a new object by
+   * `planned`.
+   */
   has(type: string, prior: Value, planned: Value): boolean;
 }
 
-/** Of values without marks. What looks like an object with a secret counts as one: then less is shown than could be. */
+/**
+ * Creates an empty set of objects with sensitive values. Its methods expect unmarked values. An object that merely
+ * resembles a recorded one also matches, which errs on the side of hiding output.
+ */
 export function createSecretObjects(): SecretObjects {
   const existing = new Set<string>();
-  /** By type and host: there are few enough of a host's to look at each. */
+  /** The objects to be created, grouped by type and host. Each group is small enough for a linear search. */
   const toBeMade = new Map<string, Value[]>();
   return {
     add(type, prior, planned) {
@@ -35,7 +44,7 @@ export function createSecretObjects(): SecretObjects {
     },
     has(type, prior, planned) {
       if (!isNull(prior)) return existing.has(`${type} ${valueKey(prior)}`);
-      // How a host is reached may not have been known when that was planned.
+      // The host's login may have been unknown when the object was planned.
       const candidates = [toBeMade.get(slotOf(type, planned)), toBeMade.get(anywhere(type))];
       return candidates.some((objects) => objects?.some((object) => mayBecome(object, planned)));
     },
@@ -49,7 +58,7 @@ function slotOf(type: string, planned: Value): string {
 
 const anywhere = (type: string): string => `${type} anywhere`;
 
-/** Whether what was planned is what there is now, wherever it was known. */
+/** Checks whether a value matches a planned value, treating the unknown parts of the planned value as wildcards. */
 function mayBecome(planned: Value, now: Value): boolean {
   if (isUnknown(planned)) return true;
   const [a, b] = [planned.data, now.data];

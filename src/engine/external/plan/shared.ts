@@ -1,6 +1,6 @@
 /**
- * @module Keeps an object on a host from being deleted under one address while another address holds it, as the embedded
- * engine does: other engines know nothing of objects, and would delete what was just made.
+ * @module Prevents an object on a host from being deleted under one address while another address still manages it, as
+ * the embedded engine does. An external engine cannot detect this and could delete an object that it has just created.
  */
 import {
   findRetentions,
@@ -15,7 +15,10 @@ import { type StayingObject, staysOnHost } from "../../plan/objects/stays-on-hos
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 
-/** Says so in the plan, and has the attached provider keep to it. */
+/**
+ * Marks the deletions of shared objects as kept in the plan, and instructs the attached provider to leave those objects
+ * on their hosts.
+ */
 export function keepingShared(plan: Plan, log: ProviderLog): Plan {
   const ours = plan.changes.filter(({ type }) => providerSchema.resources.has(type));
   const ending = ours.filter((change) => removesObject(change) !== "no");

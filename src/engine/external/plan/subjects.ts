@@ -1,6 +1,4 @@
-/**
- * @module The circuit, member and host of an address in the engine's output.
- */
+/** @module Resolves an address in an external engine's output to its circuit, member and host. */
 
 import type { Configuration } from "../../../compiler/index.ts";
 import {
@@ -17,16 +15,20 @@ import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
 import { inAllModules, type Subject, subjectOf } from "../../evaluate/resources/subject.ts";
 
 export interface AddressParts {
-  /** The address as the engine writes it: `module.a.conn3x_file.web__config["web1"]` */
+  /** The full address in the engine's notation, such as `module.a.conn3x_file.web__config["web1"]`. */
   readonly address: string;
   readonly type: string;
   readonly name: string;
   readonly key: InstanceKey;
 }
 
+/** A function that resolves an instance address to its circuit, member and host. */
 export type Subjects = (parts: AddressParts) => Subject;
 
-/** Subjects of the instances of a configuration, of its modules, and of what is only in the state any more. */
+/**
+ * Creates a subject resolver for a configuration and its modules. It also resolves instances that only remain in the
+ * state.
+ */
 export function subjectsOf(configuration: Configuration): Subjects {
   const byAddress = new Map(
     [...configurationsOf(configuration)].flatMap(({ configuration: { resources }, path }) => {
@@ -44,14 +46,14 @@ export function subjectsOf(configuration: Configuration): Subjects {
   };
 }
 
-/** Of a resource's or an instance's address, or one with more behind it: `… (deposed 1a2b3c4d)`. */
+/** Returns the module part of a resource or instance address, which may have a suffix such as `(deposed 1a2b3c4d)`. */
 function moduleOf(address: string): string {
   if (!address.startsWith("module.")) return "";
   const parsed = parseAddress(withoutDeposedKey(address));
   return parsed === undefined ? "" : moduleText(parsed);
 }
 
-/** Address of the resource that an instance is of. */
+/** Returns the address of the resource that an instance belongs to. */
 export const resourceOf = ({
   address,
   type,
@@ -61,7 +63,7 @@ export const resourceOf = ({
 
 export const isOurType = (type: string): boolean => type.startsWith("conn3x_");
 
-/** @returns undefined for anything but the address of a managed resource */
+/** Parses an instance address. Returns undefined if it is not the address of a managed resource. */
 export function addressParts(address: string): AddressParts | undefined {
   const parsed = parseAddress(withoutDeposedKey(address));
   return parsed && { address, type: parsed.type, name: parsed.name, key: parsed.key };

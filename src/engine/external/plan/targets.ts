@@ -1,9 +1,9 @@
 /**
- * @module What is chosen (`-step`, `-limit` …) as the engine's targets: each instance by itself, so that it takes
- * the same ones that the embedded engine would.
+ * @module Converts selection options such as `-step` and `-limit` to targets for an external engine. Instances are
+ * targeted individually, so that the engine selects the same instances as the embedded engine.
  *
- * Naming one instance has the engine take all instances of what that depends on, on every host. Where those of one host
- * are named as well it takes just these.
+ * If one instance is targeted, the engine also includes all instances of its dependencies, on every host. If specific
+ * instances of a dependency are targeted as well, it includes only those.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -23,23 +23,30 @@ import { addressParts, resourceOf, type Subjects } from "./subjects.ts";
 
 export interface TargetOptions {
   readonly configured: Loaded;
-  /** Default: what the configuration says by itself. */
+  /** The inventory to select hosts from. Defaults to the hosts and groups that can be evaluated without the engine. */
   readonly inventory?: Inventory;
   readonly subjects: Subjects;
   readonly mode: Plan["mode"];
 }
 
+/** The targets that make an external engine plan the user's selection. */
 export interface Targets {
   readonly targets: readonly string[];
-  /** Whether an instance is among what was chosen. */
+  /** Checks whether the user selected the instance with this address. */
   includes(address: string): boolean;
-  /** Undefined where only the engine knows what was chosen. */
+  /**
+   * The part of the configuration that the selection covers, or undefined if only the engine can resolve the selection.
+   */
   readonly coverage?: Coverage | undefined;
-  /** Names of what is not there, and the like. */
+  /** Errors in the selection, such as names that match nothing. */
   readonly problems: readonly Diagnostic[];
 }
 
-/** @param plan of everything, as JSON: which instances there are */
+/**
+ * Computes the engine targets for a selection.
+ *
+ * @param plan the JSON plan for the whole configuration, which provides the list of instances
+ */
 export function targetsOf(names: SelectionNames, plan: Json, options: TargetOptions): Targets {
   const instances = inOrder(instancesOf(plan, options.subjects), options.configured);
   const { direct, ours } = divided(names.target ?? []);
@@ -73,7 +80,10 @@ export function targetsOf(names: SelectionNames, plan: Json, options: TargetOpti
   };
 }
 
-/** Adds what comes before the chosen instances on their hosts. The engine takes it anyway: unnamed, on every host. */
+/**
+ * Adds the instances that precede the selected instances on the same hosts. The engine includes these dependencies in
+ * any case, and would include them on every host if they were not targeted explicitly.
+ */
 function withEarlier(
   instances: readonly { readonly resource: string; readonly subject: Subject }[],
   chosen: ReadonlySet<string>,
@@ -89,11 +99,12 @@ function withEarlier(
 }
 
 /**
- * The chosen ones as targets, in their order: a resource by its own address where all of its instances are meant, since an
- * engine may take targets on its command line alone, and the system limits what can be there.
+ * Converts the selected instances to target addresses, preserving their order. If all instances of a resource are
+ * selected, the resource address replaces them. This keeps the list short, because Terraform only accepts targets on
+ * the command line, whose length is limited.
  *
- * @param instances all that there are
- * @param chosen their addresses
+ * @param instances all instances in the plan
+ * @param chosen the addresses of the selected instances
  */
 export function targetsFor(
   instances: readonly { readonly resource: string; readonly address: string }[],
@@ -105,18 +116,21 @@ export function targetsFor(
   });
 }
 
-/** Whether an address is targeted, or inside of a targeted one. */
+/** Checks whether an address is one of the targets or is contained in a targeted module or resource. */
 export const isTargeted = (address: string, targets: readonly string[]): boolean =>
   targets.some((target) => isBelow(address, target));
 
-/** For an engine no target at all means everything: an address that nothing has stands for nothing. */
+/**
+ * A target that matches no resource. It represents an empty selection, because an engine plans everything if it
+ * receives no targets.
+ */
 const nothing = "terraform_data.conn3x_nothing_chosen";
 
 const nothingChosen = { targets: [], includes: () => false } as const;
 
 /**
- * What the engine would do beyond what was chosen, where that must not be: on hosts that -limit leaves out, in steps
- * that were left out, and wherever something is to be destroyed.
+ * Returns an error if the engine's plan exceeds the selection in a way that is not allowed: by changing excluded hosts
+ * or omitted steps, or by destroying unselected instances.
  */
 export function beyondTargets(
   plan: Plan,
@@ -131,7 +145,7 @@ export function beyondTargets(
     ({ address, decision, circuit }) =>
       decision.action !== "none" &&
       !includes(address) &&
-      // Which resources of other providers come earlier only the engine knows.
+      // Only the engine can determine which resources of other providers precede the selection.
       !(circuit === undefined && takesAllEarlier),
   );
   if (more.length === 0) return [];
@@ -182,7 +196,7 @@ function instancesOf(plan: Json, subjects: Subjects) {
     });
 }
 
-/** As the embedded engine names them: by their resources, dependencies first. */
+/** Sorts instances by resource, with dependencies first, to match the order of the embedded engine. */
 function inOrder<T extends { readonly resource: string }>(
   instances: readonly T[],
   { resources }: Loaded,
@@ -192,7 +206,9 @@ function inOrder<T extends { readonly resource: string }>(
   return [...instances].sort((a, b) => position(a) - position(b));
 }
 
-/** Data sources are for the engine to find; the rest is for us. */
+/**
+ * Splits targets into data sources, which are passed directly to the engine, and addresses that Conn3x resolves itself.
+ */
 function divided(targets: readonly string[]) {
   const isData = (target: string): boolean => /^(?:module\.[^.]+\.)*data\./.test(withoutModuleKeys(target));
   return { direct: targets.filter(isData), ours: targets.filter((target) => !isData(target)) };
@@ -207,11 +223,11 @@ const cannotNarrow = errorDiagnostic(
   "A data source does not belong to a circuit, step or host, so it cannot be targeted together with -circuit, -step or -limit. Remove those options, or remove the data source from -target.",
 );
 
-/** No such step has this key: theirs are `HOST/KEY`. */
+/** An instance key that never exists in a step with `for_each`, whose keys have the form `HOST/KEY`. */
 const noInstance = "none";
 
 /**
- * Adds a target that matches no instance for each step with its own keys that has no instance on the targeted hosts.
+ * Adds a target that matches no instance for each preceding `for_each` step that has no instance on the targeted hosts.
  * An engine includes all instances of a target's dependency unless another target names some of them. Without the extra
  * target, it would apply such a step on all other hosts too early.
  */

@@ -1,11 +1,11 @@
 /**
- * @module Converts an external engine's error output to diagnostics: without colours and frames, with a one-line summary, and
- * without advice that only applies when the engine is run directly.
+ * @module Converts an external engine's error output to diagnostics. It removes colours and frames, shortens the
+ * summary to one line, and drops advice that only applies when the engine is run directly.
  */
 import { stripVTControlCharacters } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 
-/** Its words alone. */
+/** Removes the colours and the box-drawing frame from an engine's standard error output. */
 export const plainComplaint = (stderr: string): string =>
   stripVTControlCharacters(stderr)
     .split("\n")
@@ -14,15 +14,21 @@ export const plainComplaint = (stderr: string): string =>
     .join("\n")
     .trim();
 
-/** Of every complaint about a lock: an option that our commands do not have. */
+/** Matches the advice in the engine's lock errors to use `-lock=false`, an option that Conn3x commands do not have. */
 const unlockedAdvice =
   /\s+For most commands, you can disable locking with the "-lock=false"\s+flag, but this is not recommended\./;
 
-/** A refresh joins the stored dependencies with the configured ones, which contradict each other after a change of order. */
+/**
+ * The advice for a dependency cycle after steps were reordered. A refresh merges the stored dependencies with the
+ * configured ones, and after a reordering they contradict each other.
+ */
 const reorderedAdvice =
   "This cycle occurs when steps or handlers are reordered, for example with depends_on = [handler.NAME], and replaced in the same run. To resolve it, apply once with -refresh=false.";
 
-/** An engine's own diagnostic in our form: it puts lists of problems into summaries, which are shown in one line. */
+/**
+ * Adapts the summary and detail of an engine diagnostic for display. Engines put lists of problems into the summary,
+ * but Conn3x shows a summary on one line, so the extra lines are moved to the detail.
+ */
 export function complaintWords(summary: string, detail: string): Pick<Diagnostic, "summary" | "detail"> {
   const end = summary.indexOf("\n");
   const [first, rest] = end === -1 ? [summary, ""] : [summary.slice(0, end), summary.slice(end).trim()];
@@ -32,9 +38,10 @@ export function complaintWords(summary: string, detail: string): Pick<Diagnostic
 }
 
 /**
- * The engine's own errors, each with its summary and detail.
+ * Parses an engine's standard error output into one diagnostic per error.
  *
- * @param otherwise what is reported where it gave none
+ * @param otherwise the diagnostic to return if the output contains no `Error:` line. Any output is appended to its
+ *   detail.
  */
 export function complaintErrors(stderr: string, otherwise: Diagnostic): readonly Diagnostic[] {
   const text = plainComplaint(stderr);

@@ -1,6 +1,4 @@
-/**
- * @module The engine's diagnostics as ours.
- */
+/** @module Converts an external engine's JSON diagnostics to Conn3x diagnostics. */
 import type { Configuration, Resource } from "../../../compiler/index.ts";
 import { isAboutWholeHost } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -19,16 +17,16 @@ import { complaintWords } from "./complaint.ts";
 
 export type ReadDiagnostic = (json: Json) => Diagnostic;
 
-/** What the attached provider recorded about the diagnostics that it sent to the engine. */
+/** Lookups for the diagnostics that the attached provider sent to the engine. */
 export interface ProviderDiagnostics {
-  /** Whether a diagnostic is about a whole host: it then names no instance of it. */
+  /** Checks whether a diagnostic applies to a whole host. Such a diagnostic is reported without an instance address. */
   readonly isOfHost?: (diagnostic: Diagnostic) => boolean;
   readonly findUnsentFields?: FindUnsentFields;
 }
 
 /**
- * Locations in compiled files become those in the circuits: an instance's diagnostic points to the step or handler that the
- * instance is of.
+ * Creates a function that converts the engine's JSON diagnostics. Locations in compiled files are mapped to the circuit
+ * source, so a diagnostic about an instance points to its step or handler.
  */
 export function diagnosticReader(
   configuration: Configuration,
@@ -58,7 +56,7 @@ export function diagnosticReader(
       ...complaintWords(summary, detail),
     };
     if (host !== undefined && isOfHost?.(diagnostic)) return { ...diagnostic, host };
-    // What is wrong with a host is not where one of its steps is.
+    // A problem with a host is not caused by any one step, so it has no source location.
     const range = isAboutWholeHost(diagnostic)
       ? undefined
       : (rangeIn(objectAt(json, "range"), known) ?? quotedRange(json, known) ?? configured);
@@ -72,7 +70,10 @@ export function diagnosticReader(
   };
 }
 
-/** The argument of a resource that a compiled line sets. Lines inside of its blocks may be those of several. */
+/**
+ * Finds the top-level argument that the diagnostic's snippet sets, and its location in the source. Lines inside nested
+ * blocks are ignored because they can belong to more than one setting.
+ */
 function settingIn(json: Json, { body }: Resource) {
   const code = textAt(objectAt(json, "snippet"), "code") ?? "";
   const name = /^ {2}(\w+) += /.exec(code)?.[1];
@@ -81,7 +82,7 @@ function settingIn(json: Json, { body }: Resource) {
   return range && { attribute, range };
 }
 
-/** A location in a file that a person wrote; undefined for compiled ones. */
+/** Converts an engine's range in a hand-written file to a source range. Returns undefined for a compiled file. */
 function rangeIn(json: Json, known: Map<string, SourceFile>): SourceRange | undefined {
   const name = textAt(json, "filename");
   if (name === undefined) return undefined;
@@ -94,7 +95,10 @@ function rangeIn(json: Json, known: Map<string, SourceFile>): SourceRange | unde
   return { file, start: offset("start"), end: offset("end") };
 }
 
-/** The location in a circuit file that the line of the compiled one was taken from: where the same line is there once. */
+/**
+ * Locates a diagnostic's snippet from a compiled file in the corresponding circuit file. Returns undefined unless the
+ * snippet occurs there exactly once.
+ */
 function quotedRange(json: Json, known: ReadonlyMap<string, SourceFile>): SourceRange | undefined {
   const compiled = textAt(objectAt(json, "range"), "filename");
   const file = known.get(compiled?.replace(/\.tf$/, ".hcl") ?? "");

@@ -1,7 +1,4 @@
-/**
- * @module The engine's own commands: `init`, `validate`, changes of the
- * state.
- */
+/** @module Runs an external engine's `init`, `validate`, `state` and `force-unlock` commands. */
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { arrayAt, isJsonObject } from "../../../values/json/json-tree.ts";
@@ -15,9 +12,10 @@ import type { EngineProgram } from "./program.ts";
 import { type EngineSession, openSession, type SessionOptions, type SessionUse } from "./session.ts";
 
 /**
- * Compiles, and runs the engine's `init`. Fails where the configuration has errors.
+ * Compiles the circuits and runs the engine's `init`. If the configuration has errors, they are returned and `init`
+ * does not run.
  *
- * @param words more options of `init`
+ * @param words additional options for `init`
  */
 export async function prepareEngine(
   options: SessionOptions,
@@ -35,7 +33,7 @@ export async function prepareEngine(
   }
 }
 
-/** What the engine's `validate` finds in the compiled configuration: all resources, those of other providers too. */
+/** Runs the engine's `validate` on the compiled configuration, which also checks the resources of other providers. */
 export async function validateWithEngine(options: SessionOptions): Promise<readonly Diagnostic[]> {
   const { configuration } = options;
   const opened = await openSession(options, { ...compiling(configuration), reads: false });
@@ -57,29 +55,29 @@ export async function validateWithEngine(options: SessionOptions): Promise<reado
 const isNews = ({ summary }: Diagnostic): boolean =>
   summary !== "Provider development overrides are in effect";
 
-/** Fails where the outputs cannot be written. */
+/** Returns session options that write the compiled files first. Opening the session fails if they cannot be written. */
 const compiling = (configuration: Configuration) => ({ prepare: () => refreshOutputs(configuration) });
 
 export interface StateCommand {
-  /** `rm`, `mv` or `push`, with its options. */
+  /** The subcommand (`rm`, `mv` or `push`), followed by its options. */
   readonly words: readonly string[];
   readonly args: readonly string[];
   /** The state to push. It is passed on standard input, because a temporary file would be an unencrypted copy. */
   readonly input?: string;
-  /** Milliseconds. */
+  /** The time to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;
 }
 
-/** The result of a command of the engine. */
+/** The result of an engine command. */
 export interface EngineOutput {
-  /** Its output. */
+  /** The command's standard output. */
   readonly output: string;
   readonly diagnostics: readonly Diagnostic[];
 }
 
 /**
- * Has the engine change the state, wherever it has it. That takes no compiled files, and so no configuration without
- * errors, unless the engine is to fetch a backend's configuration first.
+ * Runs a `state` subcommand that modifies the engine's state. Unless the engine has to be initialised first, this needs
+ * no compiled files and works even if the configuration has errors.
  */
 export function changeEngineState(
   options: SessionOptions,
@@ -95,7 +93,10 @@ export function changeEngineState(
   return asked(options, prepare, command, input);
 }
 
-/** Has the engine end a lock, likewise, without asking. What is left to be taken in stays: that would take the lock. */
+/**
+ * Runs the engine's `force-unlock` without a confirmation prompt. A leftover journal is not merged into the state,
+ * because merging requires the lock.
+ */
 export function unlockEngineState(options: SessionOptions, id: string): Promise<EngineOutput> {
   const { configuration } = options;
   const prepare = needsInitialising(configuration) ? () => refreshOutputs(configuration) : undefined;
@@ -120,7 +121,7 @@ async function asked(
   }
 }
 
-/** Errors for a command that failed or was stopped. */
+/** Returns the errors for an engine command that failed or was interrupted. */
 export const ownWords = (
   { engine: { program, isStopped } }: EngineSession,
   command: string,

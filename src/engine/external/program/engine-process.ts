@@ -1,5 +1,6 @@
 /**
- * @module Runs one command of the engine: lines as they come, ^C as the user means it, an end in any case.
+ * @module Runs one command of an external engine as a child process. It streams the output, forwards interrupts, and
+ * ensures that the process terminates.
  */
 
 import type { ChildProcess } from "node:child_process";
@@ -16,28 +17,47 @@ export interface EngineCommand {
   readonly program: EngineProgram;
   readonly args: readonly string[];
   readonly environment: NodeJS.ProcessEnv;
-  /** Its standard input. Default: empty. */
+  /** The text to write to the command's standard input. Defaults to no input. */
   readonly input?: string | undefined;
-  /** Called with every line of standard output, without its end. Without it the output is returned. */
+  /**
+   * Receives each non-empty line of standard output, without the newline. If it is omitted, the output is returned in
+   * the result.
+   */
   readonly onLine?: (line: string) => void;
-  /** Aborted: the engine is asked to stop, which lets what is running finish; it is not started any more. */
+  /**
+   * Requests a graceful stop, in which the engine finishes its running operations. If it is already aborted, the engine
+   * is not started.
+   */
   readonly signal?: AbortSignal | undefined;
-  /** Aborted: nobody waits for what is running any more. The engine has a moment to save the state, then it is killed. */
+  /**
+   * Requests a forced stop that abandons running operations. The engine has a few seconds to save the state before it
+   * is killed.
+   */
   readonly hurry?: AbortSignal | undefined;
 }
 
-/** Milliseconds that the engine has when it is hurried: until it is asked to leave everything, and until it is killed. */
+/**
+ * The delays after a forced stop, in milliseconds, until the engine receives a second SIGINT (`first`) and SIGKILL
+ * (`second`).
+ */
 const patience = { first: 3000, second: 4000 };
 
+/** The exit status and output of an engine process. */
 export interface Ended {
-  /** Exit status; 128 + N when signal N ended it, or kept it from being started; 127 when it could not be started. */
+  /**
+   * The exit status. It is 128 + N if signal N terminated the process or prevented it from starting, and 127 if it
+   * failed to start.
+   */
   readonly status: number;
-  /** Empty when lines were asked for. */
+  /** The standard output. It is empty if the command has an `onLine` callback. */
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Never rejects. */
+/**
+ * Runs an engine command and waits for it to exit. The promise never rejects, because failures are reported through the
+ * exit status.
+ */
 export function runEngine({
   program,
   args,
@@ -47,7 +67,7 @@ export function runEngine({
   signal,
   hurry,
 }: EngineCommand): Promise<Ended> {
-  // The user wants nothing new to be started.
+  // Do not start a new process after the user has interrupted the run.
   if (signal?.aborted || hurry?.aborted)
     return Promise.resolve({ status: interruptedStatus, stdout: "", stderr: "" });
   return new Promise((resolve) => {
@@ -56,12 +76,13 @@ export function runEngine({
       resolve({ status: 127, stdout: "", stderr: systemErrorText(child) });
       return;
     }
-    // An engine that ends without reading says why on standard error.
+    // Write errors are ignored, because an engine that exits without reading its input reports the cause on standard
+    // error.
     child.stdin?.on("error", () => undefined).end(input);
     const stdout = onLine === undefined ? collect() : byLine(onLine);
     const stderr = collect();
     const stop = (): void => void child.kill("SIGINT");
-    // With the plugins that it started, and what they run.
+    // Killing the process group also terminates the engine's plug-ins and their child processes.
     const kill = (): void => signalGroup(child.pid, "SIGKILL");
     const timers: NodeJS.Timeout[] = [];
     const hasten = (): void =>
@@ -79,7 +100,8 @@ export function runEngine({
       signal?.removeEventListener("abort", stop);
       hurry?.removeEventListener("abort", hasten);
       for (const timer of timers) clearTimeout(timer);
-      // What it left running when it was stopped goes on without it: on a terminal ^C would have gone to all of them.
+      // An interrupted engine can leave child processes behind. Signal the whole group, as Ctrl-C on a terminal would
+      // have done.
       if (signal?.aborted) signalGroup(child.pid, hurry?.aborted ? "SIGKILL" : "SIGTERM");
       process.off("exit", kill);
       if (failure !== undefined) resolve({ status: 127, stdout: "", stderr: failure });
@@ -89,10 +111,10 @@ export function runEngine({
 }
 
 /**
- * Runs a command that talks with the user: it has this process's input and output. It is of this process's group, so that a
- * terminal lets it read, and ^C is for it.
+ * Runs an interactive engine command that inherits the standard streams. The command stays in this process group, so it
+ * can read from the terminal and receives Ctrl-C directly.
  *
- * @returns its exit status, as {@link Ended}'s
+ * @returns the exit status, as described in {@link ProcessResult}
  */
 export function runOnTerminal(
   { path }: EngineProgram,
@@ -107,10 +129,11 @@ export function runOnTerminal(
 }
 
 /**
- * In a process group of its own: ^C on a terminal goes to a whole group, and two of them would end the engine at once,
- * without a state.
+ * Starts the engine in a separate process group. A terminal sends Ctrl-C to the whole foreground group, so the engine
+ * would otherwise receive two interrupts and exit immediately without saving the state.
  *
- * @returns the error of what cannot even be tried: more arguments than the system takes
+ * @returns the child process, or the error if spawning fails synchronously, for example because the argument list is
+ *   too long
  */
 function started(
   { path }: EngineProgram,
@@ -129,7 +152,7 @@ function signalGroup(leader: number | undefined, signal: NodeJS.Signals): void {
   try {
     process.kill(-leader, signal);
   } catch {
-    // It has ended.
+    // The process group has already exited.
   }
 }
 
@@ -143,7 +166,7 @@ interface Collector {
   readonly end: () => string;
 }
 
-/** A plan is large: a chunk that came is not kept beside its text. */
+/** Creates a collector that decodes output as it arrives. Plans can be large, so the raw chunks are not retained. */
 function collect(): Collector {
   const decoder = new StringDecoder("utf8");
   let text = "";
@@ -155,7 +178,10 @@ function collect(): Collector {
   };
 }
 
-/** A line may be long: one of a plan holds the content of files. */
+/**
+ * Creates a collector that calls `onLine` for each non-empty line. A line can span many chunks, because plan output
+ * includes file contents.
+ */
 function byLine(onLine: (line: string) => void): Collector {
   let open: Buffer[] = [];
   const finish = (): void => {
@@ -180,16 +206,19 @@ function byLine(onLine: (line: string) => void): Collector {
   };
 }
 
-/** The JSON in what a command printed: warnings about the engine's own configuration may come before it. */
+/**
+ * Returns the JSON part of a command's output, skipping any warnings that the engine prints first about its CLI
+ * configuration.
+ */
 export function jsonPart(output: string): string {
   const start = /^\{/m.exec(output)?.index ?? 0;
   return output.slice(start);
 }
 
 /**
- * {@link jsonPart}, read; undefined where there is none.
+ * Parses the JSON part of a command's output. Returns undefined if the output contains no valid JSON.
  *
- * @param wanted what of it; unless given all
+ * @param wanted the fields to parse; defaults to all fields
  */
 export function parsedPart(output: string, wanted: WantedJson = true): Json | undefined {
   try {

@@ -1,6 +1,6 @@
 /**
- * @module What the engine needs in the directory before it can plan: the compiled circuits, and whatever its `init`
- * fetches.
+ * @module Prepares the working directory for an external engine by writing the compiled circuits and running the
+ * engine's `init`.
  */
 import { type Configuration, emitHcl, writeOutputs } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
@@ -13,12 +13,12 @@ import type { ProgramRunner } from "./program-runner.ts";
 const provider = { schema: providerSchema };
 
 /**
- * Writes what the circuits compile to, those of local modules included, where it is not up to date.
+ * Writes the compiled files for all circuits, including those in local modules, unless they are up to date. Nothing is
+ * written if the configuration has errors, because incomplete output would overwrite valid files.
  *
- * @param inputs values of variables, before a plan: what they make of hosts is checked, which the engine takes for maps of
- *   anything
- * @returns what was wrong; for a configuration with errors these, and nothing is written: what they leave of it would
- *   replace good files
+ * @param inputs the variable values for a plan. If present, the resulting hosts are validated first, because the engine
+ *   treats them as untyped maps.
+ * @returns the diagnostics from validating the configuration and writing the files
  */
 export async function refreshOutputs(
   configuration: Configuration,
@@ -37,7 +37,10 @@ export async function refreshOutputs(
   return diagnostics;
 }
 
-/** What a run needs of its directory: the compiled circuits, and what a killed run of the embedded engine has left. */
+/**
+ * Returns a function that prepares the directory for a run. It writes the compiled circuits and merges any journal that
+ * a killed run of the embedded engine left behind.
+ */
 export const preparation =
   ({ configuration, inputs, statePath, lockTimeout }: Prepared) =>
   async (): Promise<readonly Diagnostic[]> => [
@@ -47,14 +50,14 @@ export const preparation =
 
 interface Prepared {
   readonly configuration: Configuration;
-  /** Before a plan: values of variables. */
+  /** The variable values, which are provided before a plan so that the hosts can be validated. */
   readonly inputs?: readonly VariableInput[];
   readonly statePath: string | undefined;
-  /** Milliseconds. */
+  /** The time to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;
 }
 
-/** The configuration and those of the local modules that it calls, each once. */
+/** Collects a configuration and the configurations of all local modules that it calls, without duplicates. */
 function withModules(
   configuration: Configuration,
   found = new Set<Configuration>(),
@@ -67,11 +70,17 @@ function withModules(
   return found;
 }
 
-/** Whether the engine has to fetch anything: our own provider is attached and needs no preparation. */
+/**
+ * Checks whether the configuration requires the engine's `init`. The Conn3x provider is attached, so it does not have
+ * to be installed.
+ */
 export const needsInitialising = ({ foreign, modules, backend }: Configuration): boolean =>
   foreign.length > 0 || modules.size > 0 || backend !== undefined;
 
-/** Lets the engine fetch other providers, modules and the backend's configuration. */
+/**
+ * Runs the engine's `init` to install other providers and modules and to configure the backend. Returns errors if it
+ * fails.
+ */
 export async function initialise(
   engine: ProgramRunner,
   words: readonly string[] = [],

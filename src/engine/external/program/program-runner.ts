@@ -1,6 +1,4 @@
-/**
- * @module One command's use of the engine: the program, its environment, and where it keeps what it makes.
- */
+/** @module Runs external engine commands with a shared program, environment and cancellation signals. */
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { EventSink } from "../../event.ts";
@@ -13,32 +11,36 @@ import { diagnosticReader } from "./diagnostics.ts";
 import { type Ended, runEngine } from "./engine-process.ts";
 import { type EngineProgram, engineEnvironment, questionEnvironment } from "./program.ts";
 
+/** Runs the engine commands that belong to one Conn3x command. */
 export interface ProgramRunner {
   readonly program: EngineProgram;
-  /** The environment of all its commands. */
+  /** The environment variables for the engine's commands. */
   readonly environment: NodeJS.ProcessEnv;
-  /** Whether it was asked to stop: it starts nothing any more, and what it says is of no use. */
+  /**
+   * Checks whether the run was interrupted. After an interrupt, no further commands start and their output should be
+   * ignored.
+   */
   isStopped(): boolean;
-  /** Runs a command with `-json` and turns what it prints into events. */
+  /** Runs a command whose arguments include `-json`, and converts its output to events. */
   stream(args: readonly string[], events: EventSink): Promise<Streamed>;
-  /** Runs a command for its output. */
+  /** Runs a command and returns its output. */
   run(args: readonly string[], input?: string): Promise<Ended>;
-  /** Runs a command that only answers, whatever arguments the user has for all commands. */
+  /** Runs a read-only command and returns its output. The user's `TF_CLI_ARGS` variables are ignored. */
   ask(args: readonly string[], input?: string): Promise<Ended>;
 }
 
-/** The result of a command. */
+/** The result of an engine command whose JSON output was streamed as events. */
 export interface Streamed extends Pick<UiLines, "diagnostics" | "outputs"> {
-  /** 0 when it did what it was asked to. */
+  /** The exit status, which is 0 on success. */
   readonly status: number;
 }
 
 export interface ProgramRunnerOptions {
   readonly program: EngineProgram;
   readonly configuration: Configuration;
-  /** The attached provider's. */
+  /** The environment variables that attach the Conn3x provider. */
   readonly environment: NodeJS.ProcessEnv;
-  /** Whether a diagnostic is about a whole host. */
+  /** Checks whether a diagnostic applies to a whole host. */
   readonly isOfHost: (diagnostic: Diagnostic) => boolean;
   readonly findUnsentFields: FindUnsentFields;
   readonly signal: AbortSignal | undefined;
@@ -64,7 +66,7 @@ export function createProgramRunner({
     async stream(args, events) {
       const lines = readUiLines({ subjects, read, events });
       const ended = await runEngine({ program, args, environment: env, onLine: lines.add, signal, hurry });
-      // Who was stopped need not say why.
+      // An interrupted engine is expected to exit without reporting an error.
       const problem = signal?.aborted ? [] : silentFailure(program, args, ended, lines);
       const rescued = lines.dumped === undefined ? [] : [await rescueState(lines.dumped)];
       return {
@@ -79,7 +81,9 @@ export function createProgramRunner({
   };
 }
 
-/** An engine that fails without a word, or with words that are not for programs. */
+/**
+ * Returns an error if the engine failed without reporting a JSON error. The detail includes any unstructured output.
+ */
 function silentFailure(
   program: EngineProgram,
   [command]: readonly string[],

@@ -7,31 +7,35 @@ import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import { askProgram, isNowhere } from "../../../platform/process/start.ts";
 
 export interface EngineProgram {
-  /** Name or path, as it is started. */
+  /** The name or path that is used to start the program. */
   readonly path: string;
-  /** How it is called in messages. */
+  /** The product name to use in messages. */
   readonly product: Product;
-  /** `1.12.6` */
+  /** The program's version, such as `1.12.6`. */
   readonly version: string;
 }
 
 export type Product = "OpenTofu" | "Terraform";
 
-/** The oldest releases that the tests run with: major and minor number. */
+/** The minimum major and minor version of each engine. These are the oldest releases that the tests cover. */
 const oldest: Readonly<Record<Product, readonly [number, number]>> = {
   OpenTofu: [1, 12],
   Terraform: [1, 11],
 };
 
-/** Finds the program and asks it who it is. */
+/**
+ * Runs the engine's `version` command to identify it. Returns a problem if the program is missing, unrecognised or too
+ * old, or if it is Terraform and `TF_ENCRYPTION` is set.
+ */
 export function findProgram(
   engine: string,
 ): { readonly program: EngineProgram } | { readonly problem: Diagnostic } {
-  // Terraform would ask its maker for news and wait for the answer; attached providers have no part in this.
+  // Terraform would otherwise wait for its online update check. Attached providers are irrelevant to this command.
   const env = { ...questionEnvironment(), TF_REATTACH_PROVIDERS: undefined, CHECKPOINT_DISABLE: "1" };
   const ask = () => askProgram(engine, ["version"], { env, encoding: "utf8", timeout: longestAnswer });
   const first = ask();
-  // On a terminal ^C goes to it, too. What it means for this command is for the command to say.
+  // Ctrl-C on a terminal also kills this child process. Retry, and leave it to the calling command to handle the
+  // interrupt.
   const { error, status, stdout, stderr } = first.signal === "SIGINT" ? ask() : first;
   if (error !== undefined) return { problem: cannotStart(engine, error) };
   const found = /^(?<product>OpenTofu|Terraform) v(?<version>(?<major>\d+)\.(?<minor>\d+)\S*)/m.exec(stdout);
@@ -48,7 +52,7 @@ export function findProgram(
   return { program: { path: engine, product, version } };
 }
 
-/** Milliseconds that a program gets to print its version. */
+/** The timeout for the engine's `version` command, in milliseconds. */
 const longestAnswer = 30_000;
 
 function cannotStart(engine: string, error: NodeJS.ErrnoException): Diagnostic {
@@ -84,10 +88,14 @@ const tooOld = (engine: string, product: Product, version: string): Diagnostic =
     `${engine} is version ${version}, but Conn3x requires ${product} ${oldest[product].join(".")} or later. Install a newer version.`,
   );
 
-/** The engine asks nothing, and gives no advice on its own commands. */
+/** The environment variables that disable the engine's prompts and its suggestions for commands to run next. */
 const quiet = { TF_INPUT: "0", TF_IN_AUTOMATION: "1" };
 
-/** @param more the attached provider's */
+/**
+ * Builds the environment for a non-interactive engine command.
+ *
+ * @param more the environment variables that attach the Conn3x provider
+ */
 export const engineEnvironment = (more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
   ...process.env,
   ...quiet,
@@ -95,10 +103,11 @@ export const engineEnvironment = (more: NodeJS.ProcessEnv = {}): NodeJS.ProcessE
 });
 
 /**
- * {@link engineEnvironment} for a command whose output a program reads, without the arguments that the user has for all
- * commands: `TF_CLI_ARGS=-input=false` is for those that plan and apply, and others refuse it.
+ * Builds the environment for a read-only command whose output Conn3x parses. It is {@link engineEnvironment} without
+ * the `TF_CLI_ARGS` variables. Users set options such as `-input=false` there for `plan` and `apply`, and other
+ * commands reject them.
  *
- * @param more the attached provider's
+ * @param more the environment variables that attach the Conn3x provider
  */
 export const questionEnvironment = (more?: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
   Object.fromEntries(

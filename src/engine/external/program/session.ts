@@ -1,6 +1,6 @@
 /**
- * @module One command's time with the engine: the program is found, our provider attached, and there is a directory for
- * plan files that nobody else can read.
+ * @module Sets up an external engine for one Conn3x command. A session locates the program, attaches the Conn3x
+ * provider, and creates a private directory for plan files.
  */
 import { join } from "node:path";
 import { type Configuration, isOverride } from "../../../compiler/index.ts";
@@ -20,26 +20,27 @@ import { type EngineProgram, findProgram } from "./program.ts";
 import { createProgramRunner, type ProgramRunner } from "./program-runner.ts";
 
 export interface SessionOptions {
-  /** `tofu`, `terraform` or a program's path. */
+  /** The engine to run: `tofu`, `terraform` or the path of either program. */
   readonly engine: string;
   /** The configuration of the working directory. */
   readonly configuration: Configuration;
-  /** The session pool of the whole command; whoever made it closes it. */
+  /** The SSH session pool for the whole command. The caller is responsible for closing it. */
   readonly sessions: SessionPool;
-  /** Undefined: where the engine has it. */
+  /** The path of the state file, or undefined to use the engine's configured backend. */
   readonly statePath: string | undefined;
-  /** Aborted by the first ^C: what runs finishes, nothing new starts. */
+  /** Aborted by the first Ctrl-C. Running operations finish, but no new ones start. */
   readonly signal?: AbortSignal;
-  /** Aborted by the second one: what runs is left. */
+  /** Aborted by the second Ctrl-C. Running operations are abandoned. */
   readonly hurry?: AbortSignal;
 }
 
+/** An external engine that is ready to run commands with the Conn3x provider attached. */
 export interface EngineSession {
   readonly engine: ProgramRunner;
   readonly attached: Attached;
-  /** Path of a file of this session's. */
+  /** Returns the path of a file in the session's private directory. */
   file(name: string): string;
-  /** Serves no longer and removes the files. The connections to hosts stay open. */
+  /** Stops the provider and removes the session's files. The connections to hosts stay open. */
   close(): Promise<void>;
 }
 
@@ -47,22 +48,31 @@ export type OpenedSession =
   | { readonly session: EngineSession; readonly problems?: undefined }
   | { readonly session?: undefined; readonly problems: readonly Diagnostic[] };
 
+/** The setup that a particular command requires from an engine session. */
 export interface SessionUse {
-  /** What the engine's directory needs first, as soon as there is an engine. Errors end it. */
+  /**
+   * Prepares the working directory after the engine has been located. If it returns errors, the session is not opened.
+   */
   readonly prepare?: () => Promise<readonly Diagnostic[]>;
-  /** Whether hosts will be read, so that it pays to read a host's instances together. */
+  /**
+   * Whether the command reads hosts. If so, the state is loaded in advance so that each host's instances can be read
+   * together.
+   */
   readonly reads: boolean;
-  /** How hosts are logged in to then. Absent: as it is stored. */
+  /** Resolves the logins for reading hosts. Defaults to the logins in the state. */
   readonly logins?: ReadLogins;
-  /** Decisions of the provider that are known already. */
+  /** An existing provider log to continue, such as the log from a saved plan. */
   readonly log?: ProviderLog;
-  /** Whether the engine's `init` is what it is for: it is not run before that. */
+  /** Whether the command itself runs the engine's `init`. If so, the automatic `init` is skipped. */
   readonly isInit?: boolean;
-  /** The configured logins of imports. */
+  /** Returns the objects to import and their configured logins. */
   readonly imports?: () => ImportSource;
 }
 
-/** Terraform rejects the block in a `.tf` file, but does not read `.tofu` files. */
+/**
+ * The error for an `encryption` block under Terraform. Terraform rejects the block in a `.tf` file, but silently
+ * ignores `.tofu` files.
+ */
 const ignoredEncryption = errorDiagnostic(
   "unsupported-state-encryption",
   "Unsupported state encryption",
@@ -79,7 +89,10 @@ function checkEncryption(configuration: Configuration): Diagnostic | undefined {
   );
 }
 
-/** Never rejects for what is wrong with the engine, or with what it needs. */
+/**
+ * Opens an engine session. Failures to locate, prepare or initialise the engine are returned as problems instead of
+ * being thrown.
+ */
 export async function openSession(options: SessionOptions, use: SessionUse): Promise<OpenedSession> {
   const { configuration, engine, sessions, signal, hurry } = options;
   keepHeapSmallWhileWaiting();
@@ -92,7 +105,7 @@ export async function openSession(options: SessionOptions, use: SessionUse): Pro
   const { program } = found;
   const { path: directory, remove } = await makeRunDirectory();
   let attached: Attached | undefined;
-  // A third ^C ends this process at once, and plans and states are not left behind.
+  // A third Ctrl-C exits this process immediately, which must not leave plan or state files behind.
   process.on("exit", remove);
   const close = async (): Promise<void> => {
     await attached?.close();
@@ -100,7 +113,7 @@ export async function openSession(options: SessionOptions, use: SessionUse): Pro
     process.off("exit", remove);
   };
   try {
-    // Awaited only when the engine reads something.
+    // This promise is only awaited when the engine reads a resource.
     const stored = use.reads ? readAhead(program, options).catch(() => []) : Promise.resolve([]);
     const { logins, log, imports } = use;
     attached = await attachProvider(directory, { sessions, stored, logins, log, imports });
@@ -126,7 +139,7 @@ export async function openSession(options: SessionOptions, use: SessionUse): Pro
   }
 }
 
-/** What the state holds, asked for while the engine starts. Not knowing it costs time, nothing else. */
+/** Loads the stored instances for prefetching while the engine starts. A failure here only makes the refresh slower. */
 async function readAhead(
   program: EngineProgram,
   { statePath, signal, hurry }: SessionOptions,

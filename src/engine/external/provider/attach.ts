@@ -1,6 +1,6 @@
 /**
- * @module Our provider, served from this process for the engine to attach to: it keeps its connections to hosts from one
- * of the engine's commands to the next, and knows what it decided.
+ * @module Serves the Conn3x provider from this process so that an external engine can attach to it. This keeps host
+ * connections open between engine commands and makes the provider's decisions available to Conn3x.
  */
 import { refusingContradictions } from "../../../../provider/contradictions.ts";
 import { reattachVariable } from "../../../../provider/handshake.ts";
@@ -21,41 +21,47 @@ import { type FindUnsentFields, recordDiagnosticCodes } from "./diagnostic-codes
 import { withPrefetch } from "./prefetch.ts";
 import { createProviderLog, type ProviderLog } from "./provider-log.ts";
 
+/** The Conn3x provider that this process serves to an external engine. */
 export interface Attached {
-  /** Variables for the engine's environment. */
+  /** The environment variables that make the engine attach to the provider. */
   readonly environment: NodeJS.ProcessEnv;
   readonly log: ProviderLog;
   readonly findUnsentFields: FindUnsentFields;
   /**
-   * Does the work with a provider that asks no host anything, to which no host answers, and whose decisions are not
-   * remembered: for finding out what there is.
+   * Runs `work` with a provider that treats every host as unreachable and does not record its decisions. This is used
+   * to enumerate instances without contacting hosts.
    */
   withoutHosts<T>(work: () => Promise<T>): Promise<T>;
   /**
-   * From now on what contradicts another instance is refused as soon as it is known. What is known in a plan is compared
-   * when all of that is there, and with addresses.
+   * Starts to reject conflicting instances as soon as their values become known during the apply. Values that are known
+   * at plan time are checked on the complete plan instead, where errors can include addresses.
    */
   beginApply(): void;
-  /** Serves no longer. The sessions stay open. */
+  /** Stops serving the provider. The SSH sessions stay open. */
   close(): Promise<void>;
 }
 
 export interface AttachOptions {
-  /** Of the whole command; each connection of the engine's has a provider, all of them these sessions. */
+  /**
+   * The SSH session pool for the whole command. Each engine connection has its own provider, and all of them share this
+   * pool.
+   */
   readonly sessions: SessionPool;
-  /** What the state holds, for reading a host's instances together. */
+  /** The instances in the state, which are used to read all instances of a host together. */
   readonly stored: Promise<readonly StoredForRead[]>;
-  /** How that is logged in to. Absent: as it is stored. */
+  /** Resolves the logins for reading stored instances. Defaults to the logins in the state. */
   readonly logins?: ReadLogins | undefined;
-  /** One that goes on; a new one unless given. */
+  /** An existing provider log to continue. Defaults to a new log. */
   readonly log?: ProviderLog | undefined;
-  /** The configured logins of imports. */
+  /** Returns the objects to import and their configured logins. */
   readonly imports?: (() => ImportSource) | undefined;
 }
 
 /**
- * @param directory where its socket is, unless the path would get too long for one
- * @throws Error when no socket can be made
+ * Starts to serve the Conn3x provider on a Unix socket.
+ *
+ * @param directory the directory for the socket. Another directory is used if the socket path would be too long.
+ * @throws Error if the socket cannot be created
  */
 export async function attachProvider(
   directory: string,
@@ -68,7 +74,7 @@ export async function attachProvider(
     socket.remove();
     process.off("exit", socket.remove);
   };
-  // A connection ends with a command of the engine's, the sessions do not.
+  // Each provider connection closes when its engine command exits, but the SSH sessions must stay open.
   const shared: SessionPool = { ...sessions, close: async () => undefined };
   const plannedChanges = createPlannedChanges();
   const held = createHeldObjects();
@@ -124,7 +130,9 @@ const unansweredSessions = (): SessionPool =>
     },
   });
 
-/** Providers that the user attaches stay attached. */
+/**
+ * Merges the Conn3x provider into the user's `TF_REATTACH_PROVIDERS`, so that other attached providers keep working.
+ */
 function withOthers(ours: string): string {
   try {
     const others: unknown = JSON.parse(process.env.TF_REATTACH_PROVIDERS ?? "{}");

@@ -11,7 +11,10 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 /** The fields of a diagnostic that the plug-in protocol cannot carry. */
 type UnsentFields = Pick<Diagnostic, "code" | "shortReason">;
 
-/** Returns the code and the short reason of the diagnostic that the provider sent with this text. The engine's own have none. */
+/**
+ * Returns the code and short reason of the provider diagnostic with this summary and detail, or undefined if the
+ * diagnostic originated in the engine.
+ */
 export type FindUnsentFields = (summary: string, detail: string) => UnsentFields | undefined;
 
 export interface DiagnosticCodes {

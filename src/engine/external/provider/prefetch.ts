@@ -1,10 +1,10 @@
 /**
- * @module Reads a host's instances together though the engine asks for them one by one.
+ * @module Reads all instances of a host together, although the engine requests them one at a time.
  *
- * The engine reads an instance when those that it depends on are read, so that a circuit of twenty steps costs twenty
- * round trips. Here a host's first read reads everything that the state knows of that host, in one; what the engine asks
- * for then is there already. An answer is given once: who asks again wants to know how it is now. It is read with the
- * login that its host is configured with.
+ * The engine reads an instance only after its dependencies, so a circuit with twenty steps would need twenty round
+ * trips. Instead, the first read of a host fetches all of its stored instances in one round trip, using the host's
+ * configured login. Later requests are served from those responses. Each response is used only once, because a repeated
+ * request needs current data.
  */
 import type { Provider, ReadRequest, ReadResponse } from "../../../core/index.ts";
 import type { Value } from "../../../values/value.ts";
@@ -15,9 +15,11 @@ import type { StoredForRead } from "../state/stored-for-reads.ts";
 import type { ReadLogins, StoredLogin } from "../state/stored-logins.ts";
 
 /**
- * @param provider of one connection, which serves one provider configuration
- * @param stored what the state holds; settles with nothing when that cannot be found out
- * @param logins that the configuration has for it; absent: all are as stored
+ * Wraps a provider so that the first read of a host prefetches all of that host's stored instances.
+ *
+ * @param provider the provider for one engine connection, which serves one provider configuration
+ * @param stored the instances in the state, or an empty list if the state cannot be read
+ * @param logins resolves the configured logins; defaults to the logins in the state
  */
 export function withPrefetch(
   provider: Provider,
@@ -31,7 +33,7 @@ export function withPrefetch(
   return {
     ...provider,
     async readResource(request) {
-      // Most of an engine's connections read nothing.
+      // The index is built lazily, because most engine connections never read a resource.
       index ??= stored.then((instances) => indexOf(provider, instances, logins));
       const known = await index;
       const key = requestKey(request.type, request.current, request.private);
@@ -42,7 +44,7 @@ export function withPrefetch(
         known.members.delete(group);
         for (const other of members) {
           const answer = readWith(provider, other.request, known.logins.get(other.key));
-          // Whoever takes the answer sees what went wrong.
+          // Prevent an unhandled rejection. The read that consumes this response still receives the error.
           answer.catch(() => undefined);
           answers.set(other.key, answer);
         }
@@ -62,7 +64,7 @@ async function readWith(
   if (stored === undefined) return provider.readResource(request);
   const response = await provider.readResource({ ...request, login: stored.login });
   if (stored.moved === undefined) return response;
-  // That its host is configured to be elsewhere says more than that this is another machine.
+  // A changed host address explains why the machine is different, so that warning replaces the provider's diagnostics.
   const reported = response.rebuilt === true ? [] : response.diagnostics;
   return { ...response, diagnostics: [...reported, stored.moved] };
 }
@@ -73,11 +75,11 @@ interface Member {
 }
 
 interface Index {
-  /** By the key of an instance's read: the host of a provider configuration that it is on. */
+  /** Maps the key of each read request to its group, which identifies a provider configuration and a host. */
   readonly groups: ReadonlyMap<string, string>;
-  /** Instances that have not been read yet. */
+  /** The instances that have not been read yet, keyed by group. */
   readonly members: Map<string, readonly Member[]>;
-  /** By the key of an instance's read, where it is not the stored one. */
+  /** The configured logins that differ from the stored ones, keyed by read request. */
   readonly logins: ReadonlyMap<string, StoredLogin>;
 }
 

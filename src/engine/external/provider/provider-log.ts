@@ -1,10 +1,10 @@
 /**
- * @module Remembers what the attached provider decided, could not read, and left on the hosts, since the plugin protocol
- * has no field for that.
+ * @module Records the attached provider's decisions, its failed reads and the objects that it left on hosts. The
+ * plug-in protocol has no fields for this information.
  *
- * The protocol does not say which instance a call is about either. What is remembered is found again by the objects of
- * the call: instances for which they are equal are alike. A token in the planned private data would be an instance's alone, but
- * `show -json` leaves private data out, and the rest of a plan file has a format that engines change without notice.
+ * The protocol does not identify the instance in a call either, so entries are keyed by object value, and instances
+ * with equal objects share an entry. A token in the planned private data would be unique to an instance. However,
+ * `show -json` omits private data, and engines change the internal format of plan files without notice.
  */
 
 import {
@@ -26,52 +26,65 @@ import type { PlannedChange } from "../../plan.ts";
 import { type DecisionText, decisionText, textDecision } from "../../saved/decision-text.ts";
 import { createSecretObjects } from "../plan/secret-objects.ts";
 
+/** A record of the attached provider's calls, which also holds Conn3x's instructions for the apply. */
 export interface ProviderLog {
-  /** The provider, which is listened to from now on. */
+  /** Wraps a provider so that its calls are recorded in this log and follow the log's instructions. */
   watch(provider: Provider): Provider;
   /**
-   * @param prior the object that there was; null when there was none, and for one that is replaced whatever it is like
-   * @param planned what it becomes; of a replacement what is made
-   * @returns undefined when nothing was decided about such an object
+   * Looks up the provider's decision for a change.
+   *
+   * @param prior the prior object, or null for a creation or a forced replacement
+   * @param planned the planned object, which for a replacement is the new object
+   * @returns the decision, or undefined if none was recorded
    */
   decision(type: string, prior: Value, planned: Value): Decision | undefined;
-  /** Whether its host was asked about the object, stored or to be made, and did not say. */
+  /** Checks whether the provider failed to read a stored or planned object from its host. */
   wasUnread(type: string, object: Value): boolean;
-  /** Repeats the read of it that failed; undefined where none did in this process. */
+  /** Retries the failed read of an instance. Returns undefined if no read of that instance failed in this process. */
   readAgain(change: PlannedChange): Promise<ReadResponse> | undefined;
-  /** Whether the engine asked for it to be read at all. */
+  /** Checks whether the engine requested a read of a stored object, regardless of the result. */
   wasRead(type: string, stored: Value): boolean;
-  /** Whether that is what a read reported: it is about the host rather than one of its instances. */
+  /** Checks whether a diagnostic came from a read and applies to the whole host rather than to one instance. */
   isOfRead(diagnostic: Diagnostic): boolean;
-  /** Whether the object was to be deleted and was left on its host. */
+  /** Checks whether a deletion left the object on its host. */
   wasKept(type: string, prior: Value): boolean;
-  /** Whether nothing had to run for what was planned so. False where inputs became known only during the apply. */
+  /**
+   * Checks whether applying a planned object did not need to run anything. Returns false if its inputs only became
+   * known during the apply.
+   */
   wasIdle(type: string, planned: Value): boolean;
-  /** An object is not to be deleted from its host, whatever the engine says. */
+  /** Records that an object must stay on its host even if the engine requests its deletion. */
   keep(type: string, prior: Value, because: KeptBecause): void;
-  /** Why {@link keep} was called for it, if it was. */
+  /** Returns the reason that was passed to {@link keep} for an object, or undefined if the object is not to be kept. */
   keeps(type: string, prior: Value): KeptBecause | undefined;
   /** Records that the plan adopts an object, so that the apply fails instead of creating it. */
   adopt(type: string, planned: Value): void;
   /** Returns the names that the host reported for a stored object, if it was read in this process. */
   realNames(type: string, prior: Value): RealNames | undefined;
-  /** Returns the description of the drift in a refreshed object, as an optional member of its change. */
+  /** Returns the description of a refreshed object's drift, in a form that can be spread into its planned change. */
   differences(type: string, refreshed: Value): Pick<PlannedChange, "differences">;
-  /** An object's host is logged in to with this when it is deleted, instead of what is stored. */
+  /** Sets the login to use instead of the stored login when an object is deleted. */
   logIn(type: string, prior: Value, login: Value): void;
-  /** What the host answers about an object is not shown: it holds what is sensitive beyond its schema. */
+  /**
+   * Suppresses the host's output for an object, because it has sensitive values in attributes that its schema does not
+   * mark as sensitive.
+   */
   holdBack(type: string, prior: Value, planned: Value): void;
-  /** How what was planned is compared with other instances; undefined where nothing was planned like that. */
+  /**
+   * Returns the data for detecting conflicts between a planned object and other instances, or undefined if no such
+   * object was planned.
+   */
   wants(type: string, planned: Value): Wants | undefined;
-  /** Whether something was planned of which not all is known before an apply. */
+  /** Checks whether any planned configuration contains values that are unknown until the apply. */
   hasUnknown(): boolean;
-  /** What a plan is shown with, as JSON can hold it. */
+  /** Returns the entries that a saved plan needs, in a form that can be serialised as JSON. */
   texts(): LogTexts;
 }
 
-/** See `Holder`. */
+/** The desired settings and the host-reported names of a planned object, which are used to detect conflicts. */
 export type Wants = Pick<Holder, "wanted" | "realNames">;
 
+/** The part of a provider log that is stored in a saved plan. */
 export interface LogTexts {
   readonly decisions: readonly {
     readonly prior: string;
@@ -94,7 +107,11 @@ const objectKey = (type: string, object: Value): string => `${type} ${valueKey(o
 const words = ({ severity, summary, detail }: Diagnostic): string =>
   JSON.stringify([severity, summary, detail.trim()]);
 
-/** @param remembered what another log gave as texts */
+/**
+ * Creates a provider log.
+ *
+ * @param remembered the serialised entries of an earlier log to start from
+ */
 export function createProviderLog(
   remembered: LogTexts = { decisions: [], unread: [], read: [], keeps: [] },
 ): ProviderLog {
@@ -185,7 +202,8 @@ export function createProviderLog(
       const found = entries.get(objectKey(type, prior)) ?? [];
       const key = valueKey(planned);
       const exact = found.findLast((entry) => entry.planned === key);
-      // Of a replacement a second plan, made from nothing, is what the plan shows.
+      // For a replacement, the plan shows the result of a second planning call with a null prior object, so the planned
+      // value may not match.
       return (exact ?? found.findLast(({ decision }) => decision.action === "replace"))?.decision;
     },
     wasUnread: (type, stored) => unread.has(objectKey(type, stored)),

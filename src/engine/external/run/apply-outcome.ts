@@ -1,6 +1,4 @@
-/**
- * @module The result of an apply by the engine, from its events.
- */
+/** @module Computes the outcome of an external engine's apply from its events. */
 import { failureReason } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { fromJson, typeFromJson } from "../../../values/json/json.ts";
@@ -14,7 +12,11 @@ import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { Streamed } from "../program/program-runner.ts";
 
-/** @param events of the apply, in their order */
+/**
+ * Counts the completed changes of an apply, and lists the changes that failed or were not done.
+ *
+ * @param events the events of the apply, in chronological order
+ */
 export function applyOutcome(
   plan: Plan,
   events: readonly Event[],
@@ -29,7 +31,7 @@ export function applyOutcome(
       event.kind === "apply_complete" ? [`${event.action} ${event.subject.address}`] : [],
     ),
   );
-  // Of what is only forgotten nothing is heard.
+  // The engine emits no events for an instance that it only removes from the state.
   const isSilent = ({ decision }: PlannedChange): boolean =>
     decision.keeps === "forgotten" && streamed.status === 0;
   const completed = (change: PlannedChange): boolean =>
@@ -42,7 +44,7 @@ export function applyOutcome(
     ),
   );
   const isKept = (change: PlannedChange): boolean => kept.has(change.address) || isSilent(change);
-  // Old halves of replacements whose new ones were not made.
+  // A replacement counts as a deletion if the old object was deleted but the new one was not created.
   const halves = acting.filter(
     (change) =>
       change.decision.action === "replace" &&
@@ -52,7 +54,8 @@ export function applyOutcome(
       !completed(change),
   );
   const ended = acting.filter((change) => change.decision.action === "delete" && completed(change));
-  // An update that turns out to change nothing is not announced: what was not heard of is missing only after a failure.
+  // The engine emits no events for an update that turns out to be a no-op. A change without events therefore only
+  // counts as not done if the apply failed.
   const missing =
     streamed.status === 0 ? [] : acting.filter((change) => !completed(change) && !failed.has(change.address));
   return {
@@ -61,7 +64,7 @@ export function applyOutcome(
     replaced: count("replace"),
     deleted: ended.filter((change) => !isKept(change)).length + halves.length,
     kept: ended.filter(isKept).length,
-    // Which of them were taken over before something failed is not reported.
+    // After a failure, the engine does not report which imports completed.
     ...(streamed.status === 0 ? { imported: importedBy(plan) } : {}),
     failed: [...failed.values()].map(({ address, host, member }) => ({
       address,
@@ -78,10 +81,10 @@ export function applyOutcome(
 const importedBy = ({ changes }: Plan): number =>
   changes.filter(({ importing }) => importing !== undefined).length;
 
-/** A replacement is done when its second half is. */
+/** Returns the action whose completion finishes a change. For a replacement, this is the creation. */
 const lastAction = ({ decision: { action } }: PlannedChange) => (action === "replace" ? "create" : action);
 
-/** The reason of the first error about each address. */
+/** Maps each address to the failure reason from its first error. */
 function reasonsOf(diagnostics: readonly Diagnostic[]): ReadonlyMap<string, FailedInstance["reason"]> {
   const reasons = new Map<string, string>();
   for (const diagnostic of diagnostics) {
@@ -95,7 +98,7 @@ function reasonsOf(diagnostics: readonly Diagnostic[]): ReadonlyMap<string, Fail
 function outputValues(outputs: JsonObject): ReadonlyMap<string, Value> {
   const values = new Map<string, Value>();
   for (const [name, output] of Object.entries(outputs)) {
-    // The engine keeps sensitive ones to itself.
+    // The engine omits the values of sensitive outputs.
     if (fieldOf(output, "sensitive") === true) {
       values.set(name, withMark(nullValue(dynamicType), "sensitive"));
       continue;

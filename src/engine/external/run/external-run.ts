@@ -1,6 +1,6 @@
 /**
- * @module A run by OpenTofu or Terraform with our provider attached, in the form of the embedded engine's: who shows
- * plans and asks for approval need not know which of them it is.
+ * @module Runs OpenTofu or Terraform with the Conn3x provider attached. The run has the same interface as a run of the
+ * embedded engine, so the code that displays and approves plans works with any engine.
  */
 
 import { type Configuration, findSettingsIgnoredByExternalEngines } from "../../../compiler/index.ts";
@@ -37,14 +37,14 @@ import { saveEnginePlan } from "./saved-run.ts";
 import { applyStaged } from "./staged-run.ts";
 
 /**
- * Plans: refreshes the compiled files, attaches the provider, and has the engine plan. Never rejects for what is wrong
- * with the engine, the configuration, the state or a host: that is in the diagnostics.
+ * Starts a run by writing the compiled files, attaching the provider and running the engine's `plan`. Problems with the
+ * engine, the configuration, the state or a host are returned in the run's diagnostics instead of being thrown.
  */
 export async function startExternalRun(options: ExternalRunOptions): Promise<Run> {
   const known = knownWhenAsked(options.configuration, options.inputs);
   const imports = (): ImportSource => {
     const { loaded } = known();
-    // What is wrong with import blocks is the engine's to say.
+    // Errors in import blocks are discarded here because the engine reports them.
     return importSource(importTargets(loaded, new Problems(), "passed"), loaded);
   };
   const { session, problems } = await openSession(options, {
@@ -70,7 +70,7 @@ async function plannedRun(
   const { targets, coverage } = chosen.targets ?? {};
   const file = session.file("plan");
   const streamed = await enginePlan(engine, file, { mode, refresh, replace, targets }, options, (event) => {
-    // They come with the plan, where what many hosts have in common is reported once.
+    // Diagnostics are reported later with the plan, where duplicates from several hosts are merged.
     if (event.kind !== "diagnostic") events(event);
   });
   const ineffective = mode === "normal" ? noEffectIn(options.configuration) : [];
@@ -102,10 +102,10 @@ async function plannedRun(
 }
 
 /**
- * Holds the engine's plan against what was chosen and what stays.
+ * Checks the engine's plan against the selection and the unselected instances, and then narrows it to the selection.
  *
- * @returns `plan` with what was chosen and `taken` with all that the engine took, which batches must name; or why neither
- *   may be applied
+ * @returns either `refusals`, the errors that prevent an apply, or two plans. `plan` contains the selected changes.
+ *   `taken` contains every change that the engine included, all of which a rollout must target.
  */
 function chosenPlan(
   made: Plan,

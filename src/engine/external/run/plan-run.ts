@@ -27,31 +27,36 @@ import type { SessionOptions } from "../program/session.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { type StoredLogins, storedLogins } from "../state/stored-logins.ts";
 
-/** The input of a plan. */
+/** The options for one invocation of the engine's `plan`. */
 export interface Wanted {
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
-  /** Addresses of instances to be replaced whatever they are like. */
+  /** The addresses of the instances to replace even if they are up to date. */
   readonly replace: readonly string[];
-  /** Addresses; undefined: everything. */
+  /** The addresses to target, or undefined to plan the whole configuration. */
   readonly targets: readonly string[] | undefined;
 }
 
-/** What all of the engine's commands in a run share. */
+/** The settings that all engine commands in a run share. */
 export interface RunSettings {
   readonly configuration: Configuration;
-  /** `-var` and `-var-file` as given: the engine finds all other values of variables itself. */
+  /**
+   * The `-var` and `-var-file` options from the command line. The engine loads variable values from all other sources
+   * itself.
+   */
   readonly variables: readonly { readonly name: string; readonly value: string }[];
-  /** Undefined: where the engine has it. */
+  /** The path of the state file, or undefined to use the engine's configured backend. */
   readonly statePath: string | undefined;
-  /** Milliseconds. */
+  /** The time to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;
   readonly parallelism: number;
 }
 
 /**
- * @param file that the plan goes to
- * @param lock whether the state is locked meanwhile
+ * Runs the engine's `plan` and streams its events.
+ *
+ * @param file the path to write the plan file to
+ * @param lock whether to lock the state while planning
  */
 export async function enginePlan(
   engine: ProgramRunner,
@@ -81,7 +86,7 @@ export async function enginePlan(
     : streamed;
 }
 
-/** Exit status of what the system could not start. */
+/** The exit status that indicates that the operating system could not start the engine. */
 const notStarted = 127;
 
 const perhapsTooMany = ({ product }: ProgramRunner["program"], targets: readonly string[]): Diagnostic =>
@@ -92,8 +97,9 @@ const perhapsTooMany = ({ product }: ProgramRunner["program"], targets: readonly
   );
 
 /**
- * A batch may have more instances than the system takes arguments.
- * Source: https://opentofu.org/docs/cli/commands/plan/, `-target-file`; Terraform has none
+ * Returns the arguments that pass targets to the engine. A host batch can have more targets than fit on a command line,
+ * so they are written to a file for OpenTofu. Terraform has no such option.
+ * Source: https://opentofu.org/docs/cli/commands/plan/, `-target-file`
  */
 function targetArguments(
   { product }: ProgramRunner["program"],
@@ -106,10 +112,11 @@ function targetArguments(
   return [`-target-file=${path}`];
 }
 
-/** `-var` and `-var-file`. */
+/** Returns the `-var` and `-var-file` arguments for an engine command. */
 export const variableArguments = ({ variables }: Pick<RunSettings, "variables">): readonly string[] =>
   variables.map(({ name, value }) => `-${name}=${value}`);
 
+/** Runs the engine's `apply` on a plan file and streams its events. */
 export const engineApply = (
   engine: ProgramRunner,
   file: string,
@@ -121,7 +128,10 @@ export const engineApply = (
     events,
   );
 
-/** No plan has values of ephemeral variables; the others may be given as they are in it. */
+/**
+ * Returns the variable arguments for an apply if any variable is ephemeral, because plans do not store ephemeral
+ * values. The engine accepts the other variables again as long as they match the plan.
+ */
 const ephemeralAgain = (settings: RunSettings): readonly string[] =>
   [...settings.configuration.variables.values()].some(({ ephemeral }) => ephemeral)
     ? variableArguments(settings)
@@ -135,10 +145,10 @@ const commonArguments = ({ statePath, lockTimeout, parallelism }: RunSettings): 
 
 export type PlanJson =
   | { readonly json: Json; readonly problems?: undefined }
-  /** Empty when the engine was stopped: who did that knows. */
+  /** On failure, `problems` is empty if the user interrupted the engine. */
   | { readonly json?: undefined; readonly problems: readonly Diagnostic[] };
 
-/** What is in a plan file of the engine's, as much as is needed for a plan of ours that was made in the mode. */
+/** Runs `show -json` on a plan file and parses the fields that are needed for a plan in the given mode. */
 export async function planJsonOf(engine: ProgramRunner, file: string, mode: Plan["mode"]): Promise<PlanJson> {
   const { status, stdout, stderr } = await engine.ask(["show", "-json", file]);
   if (engine.isStopped()) return { problems: [] };
@@ -157,16 +167,20 @@ export async function planJsonOf(engine: ProgramRunner, file: string, mode: Plan
   };
 }
 
+/** The properties of a plan that the engine's JSON output does not include. */
 export interface PlanFacts {
   readonly mode: Plan["mode"];
   readonly isPartial: boolean;
   readonly coverage?: Coverage | undefined;
   readonly refresh: boolean;
-  /** Diagnostics from making it. */
+  /** The diagnostics that were reported during planning. */
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** The plan as ours, with everything that was reported about it. */
+/**
+ * Converts the engine's JSON plan to a Conn3x plan with its diagnostics. It also records the plan's sensitive objects,
+ * adoptions and deletion logins in the provider log for the apply.
+ */
 export function planFrom(json: Json, facts: PlanFacts, log: ProviderLog, loaded: Loaded): Plan {
   const plan = buildPlan(json, {
     configured: loaded,
@@ -189,7 +203,10 @@ export function planFrom(json: Json, facts: PlanFacts, log: ProviderLog, loaded:
   };
 }
 
-/** What commands and hosts answer may hold what the engine knows to be sensitive. */
+/**
+ * Records the objects that the engine marks as sensitive, so that the provider hides command and host output that could
+ * contain their values.
+ */
 function holdBackSecrets(changes: Plan["changes"], log: ProviderLog): void {
   for (const { type, decision, before, after } of changes) {
     const schema = providerSchema.resources.get(type);
@@ -198,12 +215,15 @@ function holdBackSecrets(changes: Plan["changes"], log: ProviderLog): void {
     const known = { sensitive: schemaMarks(schema) };
     if (!holdsSecrets(known, [...prior.paths, ...planned.paths])) continue;
     if (!isNull(before)) log.holdBack(type, prior.value, planned.value);
-    // The second half of a replacement is made from nothing.
+    // The new object of a replacement is created with a null prior object.
     if (!isNull(after)) log.holdBack(type, nullValue(planned.value.type), planned.value);
   }
 }
 
-/** What is deleted is looked for as it was read: with the login that is configured. */
+/**
+ * Records the configured login for each deletion, so that an object is deleted with the same login that was used to
+ * read it.
+ */
 function logInToDelete({ changes }: Plan, log: ProviderLog, logins: StoredLogins): void {
   for (const change of changes) {
     const { type, key, decision, before } = change;
@@ -215,7 +235,10 @@ function logInToDelete({ changes }: Plan, log: ProviderLog, logins: StoredLogins
   }
 }
 
-/** Says what an earlier plan of the same run, or the one that was saved, found to be kept on its host. */
+/**
+ * Marks the objects that must stay on their hosts according to an earlier plan in the same run, or according to the
+ * saved plan.
+ */
 const withKept = (changes: Plan["changes"], log: ProviderLog): Plan["changes"] =>
   changes.map((change) => {
     const { type, before, decision } = change;
@@ -225,8 +248,9 @@ const withKept = (changes: Plan["changes"], log: ProviderLog): Plan["changes"] =
   });
 
 /**
- * Says which instances of ours were not read: of what is stored none without a refresh, else those that the provider knows
- * of; of what is to be made those whose host did not answer. A refresh of a part has all that is stored in its plan.
+ * Marks the Conn3x instances that were not read from their hosts. A stored instance is unread if the refresh was
+ * disabled or its read failed. A new instance is unread if its host was unreachable. A partial refresh-only plan lists
+ * all stored instances, so those that the engine skipped are also unread.
  */
 function withUnread(
   changes: Plan["changes"],
@@ -250,11 +274,11 @@ function withUnread(
 
 /** The options of a run by an external engine. */
 export interface ExternalRunOptions extends SessionOptions, RunSettings, SelectionNames {
-  /** Values of variables, for what is evaluated here: how circuits go through their hosts. Lowest precedence first. */
+  /** The variable values, lowest precedence first. Conn3x needs them to evaluate the hosts and rollouts of circuits. */
   readonly inputs: readonly VariableInput[];
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
-  /** Addresses of instances to be replaced whatever they are like. */
+  /** The addresses of the instances to replace even if they are up to date. */
   readonly replace?: readonly string[];
   readonly events: EventSink;
 }

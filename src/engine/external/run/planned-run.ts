@@ -1,5 +1,6 @@
 /**
- * @module A run as it is handed out: one with a plan that is applied as a whole, and one that ended before there was any.
+ * @module Creates the {@link Run} objects for a plan that is applied in one pass and for a run that failed to produce a
+ * plan.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withDueHandlers } from "../../apply/due-handlers.ts";
@@ -13,7 +14,11 @@ import type { EngineSession } from "../program/session.ts";
 import { applyOutcome } from "./apply-outcome.ts";
 import { type ExternalRunOptions, engineApply } from "./plan-run.ts";
 
-/** @param file of the engine's plan */
+/**
+ * Creates a run that applies the whole plan with a single invocation of the engine.
+ *
+ * @param file the path of the engine's plan file
+ */
 export function appliedOnce(
   session: EngineSession,
   options: ExternalRunOptions,
@@ -39,7 +44,7 @@ export function appliedOnce(
   };
 }
 
-/** There is nothing to apply. */
+/** Closes the session, if any, and returns a run that has diagnostics but no plan to apply. */
 export async function endedRun(
   diagnostics: readonly Diagnostic[],
   session?: Pick<EngineSession, "close">,
@@ -53,7 +58,9 @@ export async function endedRun(
   };
 }
 
-/** Closes the session when the work ends in a defect: otherwise who has the run closes it. */
+/**
+ * Calls `work` and closes the session if it throws. On success, the caller closes the session through the returned run.
+ */
 export async function closingOnFailure(
   session: Pick<EngineSession, "close">,
   work: () => Promise<Run>,

@@ -1,6 +1,6 @@
 /**
- * @module The state that an engine could store nowhere. It hands it over among its output, where nobody would find it: it is
- * kept in a file, or else what it says is done is named.
+ * @module Recovers a state that an external engine failed to save. The engine dumps such a state into its JSON output,
+ * which the user never sees. Conn3x writes it to a fallback file or, failing that, lists its instances in an error.
  * Source: OpenTofu and Terraform, `views/json_view.go`, `StateDump`
  */
 
@@ -14,13 +14,15 @@ import type { Json } from "../../../values/json/json-tree.ts";
 import { arrayAt, keyAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 
-/** The message that the state comes with. */
+/** The `@message` of the output line that contains the dumped state. */
 export const stateDump = "Emergency state dump";
 
 /**
- * @param state in the form of a state file
- * @param directories to try, in order
- * @returns the last that is reported: where it is, or what is recorded nowhere
+ * Writes a dumped state to a fallback file in the first directory that is writable.
+ *
+ * @param state the state, in the format of a state file
+ * @param directories the directories to try, in order
+ * @returns an error that gives the path of the file, or that lists the instances if the state could not be written
  */
 export async function rescueState(
   state: Json,
@@ -40,7 +42,7 @@ export async function rescueState(
         `The changes of this run are recorded only in ${path}. Before you run any other command, free up disk space and run conn3x state push ${path} with the same -engine option. If a partially written state file was left behind, replace it with this file instead. Then delete the fallback file, because it may contain secrets.`,
       );
     } catch {
-      // The next may have room.
+      // Try the next directory, which may have free space.
     }
   }
   return errorDiagnostic(
@@ -50,7 +52,7 @@ export async function rescueState(
   );
 }
 
-/** `    conn3x_file.web__page["web1"] on 10.0.1.5` */
+/** Formats each instance in a state as an indented line, such as `conn3x_file.web__page["web1"] on 10.0.1.5`. */
 const instancesIn = (state: Json): readonly string[] =>
   arrayAt(state, "resources").flatMap((resource) => {
     const module = textAt(resource, "module") ?? "";

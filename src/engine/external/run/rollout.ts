@@ -1,6 +1,6 @@
 /**
- * @module Rollouts under an engine that does not know of them: one plan and one apply for each batch of hosts, with
- * every instance of the batch as a target.
+ * @module Implements rollouts for external engines, which do not support them natively. Each host batch is planned and
+ * applied separately, with its instances as targets.
  */
 
 import { setTimeout as delay } from "node:timers/promises";
@@ -17,31 +17,32 @@ import { Problems } from "../../evaluate/problems.ts";
 import { concerned } from "../../plan/instance-reporter.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 
-/** A part of a plan that is applied at once. */
+/** A part of a plan that is applied with a single invocation of the engine. */
 export interface Stage {
-  /** Undefined: what belongs to no circuit that is rolled out. */
+  /** The circuit that is rolled out, or undefined for the final stage, which contains all remaining changes. */
   readonly circuit: string | undefined;
-  /** From 0. */
+  /** The zero-based index of the host batch. */
   readonly batch: number;
-  /** More failed hosts of the circuit than this end its rollout. */
+  /** The number of hosts that may fail before the circuit's rollout stops. */
   readonly maxFailures: number;
-  /** Milliseconds before it begins. */
+  /** The time to wait before the stage starts, in milliseconds. */
   readonly pause: number;
   readonly changes: readonly PlannedChange[];
-  /** Circuits that must be done without a failure before anything of a circuit may begin. */
+  /** Returns the circuits that must complete without failures before the given circuit can start. */
   readonly after: (circuit: string | undefined) => ReadonlySet<string>;
 }
 
 export interface RolloutSource {
   readonly configured: Pick<Loaded, "circuits" | "resources">;
   readonly inventory: Inventory;
-  /** What can be evaluated in a module. */
+  /** Creates the scope for evaluating the rollout settings in a module. */
   scope(report: Report, module?: ModuleInstance): Scope;
 }
 
 /**
- * @returns the stages in their order, the rest of the plan as the last one; a single stage or none where nothing is
- *   to be rolled out in batches
+ * Splits a plan into one stage per host batch, followed by a final stage with the remaining changes.
+ *
+ * @returns the stages in execution order, or no stages if no circuit has more than one batch
  */
 export function stagesOf(
   plan: Plan,
@@ -99,7 +100,7 @@ export function stagesOf(
 export const isChanging = ({ decision, movedFrom }: PlannedChange): boolean =>
   decision.action !== "none" || movedFrom !== undefined;
 
-/** By circuit: those that some of its resources come after. */
+/** Returns a function that lists the circuits that a given circuit's resources depend on. */
 function circuitsBefore({ configured }: RolloutSource): Stage["after"] {
   const circuitOf = (resource: string) => configured.resources.get(resource)?.resource.origin?.circuit;
   const before = new Map<string, Set<string>>();
@@ -114,7 +115,7 @@ function circuitsBefore({ configured }: RolloutSource): Stage["after"] {
   return (circuit) => (circuit === undefined ? undefined : before.get(circuit)) ?? new Set();
 }
 
-/** Circuits after those that they come after, else as they are configured. */
+/** Sorts circuits so that each one follows its dependencies, and otherwise preserves the configuration order. */
 function inOrder<T extends { readonly circuit: string }>(
   all: readonly T[],
   before: Stage["after"],
@@ -129,15 +130,15 @@ function inOrder<T extends { readonly circuit: string }>(
   return [...done];
 }
 
-/** The results of the stages so far. */
+/** The failures in the stages that have run so far. */
 export interface Progress {
-  /** Hosts on which something failed, by circuit. */
+  /** The hosts on which a change failed, keyed by circuit. */
   readonly failedHosts: ReadonlyMap<string | undefined, ReadonlySet<string | undefined>>;
-  /** Circuits whose rollout was stopped. */
+  /** The reason why each stopped circuit was stopped, keyed by circuit. */
   readonly stopped: ReadonlyMap<string | undefined, string>;
 }
 
-/** Why something of a stage must not begin; undefined when it may. */
+/** Returns the reason why a change in a stage must be skipped, or undefined if it can be applied. */
 export function whyNot(
   { circuit, batch, maxFailures, after }: Stage,
   change: PlannedChange,
@@ -152,13 +153,16 @@ export function whyNot(
   return before === undefined ? undefined : `the preceding circuit ${before} did not complete on every host`;
 }
 
-/** Waits as long as the rollout wants, or until the signal. */
+/** Waits for the stage's configured pause. Returns early if the signal is aborted. */
 export async function pauseBefore({ pause }: Stage, signal: AbortSignal | undefined): Promise<void> {
   if (pause > 0)
     await delay(pause, undefined, { ...(signal === undefined ? {} : { signal }) }).catch(() => undefined);
 }
 
-/** That a batch's own plan would do something that was not shown, or do again what failed. */
+/**
+ * Returns an error if a batch's plan contains an action that the user did not approve, or retries a change that has
+ * already failed.
+ */
 export function deviation(batch: Plan, shown: Plan, failed: ReadonlySet<string>): Diagnostic | undefined {
   const actions = new Map(shown.changes.map(({ address, decision }) => [address, decision.action]));
   for (const change of batch.changes) {
@@ -182,7 +186,9 @@ export function deviation(batch: Plan, shown: Plan, failed: ReadonlySet<string>)
   return undefined;
 }
 
-/** That a batch's own plan would create or change something on a host of another batch. */
+/**
+ * Returns an error if a batch's plan would create or change an object of the same circuit on a host in another batch.
+ */
 export function outOfTurn(batch: Plan, { circuit, changes }: Stage): Diagnostic | undefined {
   if (circuit === undefined) return undefined;
   const hosts = new Set(changes.map(({ host }) => host));

@@ -1,6 +1,7 @@
 /**
- * @module Plans of the engine in files. The file is the engine's own, so that the engine can show and apply it by itself;
- * what only we know of the plan is beside it, as one more entry of the archive that such a file is.
+ * @module Saves and reads the plan files of external engines. A saved plan keeps the engine's format, so the engine can
+ * also show and apply it directly. The file is a ZIP archive, and Conn3x stores its own metadata in an additional
+ * entry.
  */
 import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
@@ -14,22 +15,26 @@ import { isZip, withZipEntry, zipEntry } from "./zip.ts";
 const entryName = "conn3x.json";
 const version = 2;
 
-/** What a file has in addition to the engine's plan. */
+/** The metadata that Conn3x adds to an engine's plan file. */
 export interface SavedFacts extends PlanFacts {
   readonly log: LogTexts;
-  /** `pluginChecksums` when it was made: the engine knows only the checksum of the provider. */
+  /**
+   * The result of `pluginChecksums` when the plan was created. The engine itself only verifies the checksum of the
+   * provider.
+   */
   readonly plugins?: string;
 }
 
 export type ReadEnginePlan =
-  /** Without facts the engine made it by itself, or encrypts it. */
+  /** `facts` is undefined if the plan is encrypted or was created without Conn3x. */
   | { readonly facts: SavedFacts | undefined; readonly problem?: undefined }
   | { readonly facts?: undefined; readonly problem: Diagnostic };
 
 /**
- * Copies the engine's plan to `path`, for its owner only: it holds values in clear.
+ * Copies the engine's plan file to `path` and adds Conn3x's metadata. Only the owner can read the copy, because it
+ * contains values in clear text.
  *
- * @returns what went wrong
+ * @returns an error if the file cannot be copied, and otherwise an empty list
  */
 export async function saveEnginePlan(
   from: string,
@@ -39,7 +44,7 @@ export async function saveEnginePlan(
   try {
     const plan = await readRegular(from);
     const text = JSON.stringify({ version, ...facts, diagnostics: facts.diagnostics.map(lasting) });
-    // An encrypted plan is not an archive, and reasons have values that must stay encrypted.
+    // An encrypted plan is not an archive. It is saved without metadata, which would expose values in clear text.
     const file = withZipEntry(plan, entryName, Buffer.from(text)) ?? plan;
     await replaceFile(path, file, { mode: 0o600 });
     return [];
@@ -55,9 +60,13 @@ export async function saveEnginePlan(
   }
 }
 
-/** Without locations in files: those may be others by the time that it is read. */
+/** Removes the source range from a diagnostic, because the file may change before the saved plan is read. */
 const lasting = ({ range: _, ...diagnostic }: Diagnostic): Diagnostic => diagnostic;
 
+/**
+ * Reads Conn3x's metadata from an engine's plan file. Returns a problem if the file is unreadable or was created by the
+ * embedded engine.
+ */
 export async function readEnginePlan(path: string): Promise<ReadEnginePlan> {
   let file: Buffer;
   try {
@@ -76,7 +85,7 @@ export async function readEnginePlan(path: string): Promise<ReadEnginePlan> {
   return { facts: factsFrom(zipEntry(file, entryName)) };
 }
 
-/** The first bytes of a plan of the embedded engine. */
+/** The gzip magic number, which identifies a plan file from the embedded engine. */
 const gzipMagic = 0x1f8b;
 
 function factsFrom(entry: Buffer | undefined): SavedFacts | undefined {

@@ -1,6 +1,4 @@
-/**
- * @module Applies a plan stage by stage, each with a plan and an apply of the engine's own.
- */
+/** @module Applies a plan in stages, running the engine's `plan` and `apply` once for each stage. */
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
 import { type Event, type EventSink, now } from "../../event.ts";
@@ -18,18 +16,23 @@ export interface StagedApply {
   readonly events: EventSink;
   readonly signal: AbortSignal | undefined;
   /**
-   * Plans a stage.
+   * Plans one stage.
    *
-   * @param targets addresses of its instances, or of resources of which it has all; undefined: everything that is left, without a look at the hosts
+   * @param targets the addresses of the stage's instances or whole resources, or undefined to plan all remaining
+   *   changes without a refresh
    */
   planStage(
     targets: readonly string[] | undefined,
     events: EventSink,
   ): Promise<{ readonly plan: Plan | undefined; readonly streamed: Streamed }>;
-  /** Applies what was planned last. */
+  /** Applies the plan from the most recent call to `planStage`. */
   applyStage(plan: Plan, events: EventSink): Promise<Streamed>;
 }
 
+/**
+ * Plans and applies the stages in order and returns their combined outcome. Changes that earlier failures block are
+ * skipped.
+ */
 export async function applyInStages(options: StagedApply): Promise<ApplyOutcome> {
   const { plan, stages, signal } = options;
   const seen: Event[] = [];
@@ -63,7 +66,8 @@ export async function applyInStages(options: StagedApply): Promise<ApplyOutcome>
       const hosts = failedHosts.get(event.subject.circuit) ?? new Set();
       failedHosts.set(event.subject.circuit, hosts.add(event.subject.host));
     }
-    // It failed, and not on a host: with the state, or with the configuration.
+    // A failure that is not tied to an instance indicates a problem with the state or the configuration, so later
+    // stages cannot run.
     if (done.failed && !seen.slice(begun).some(({ kind }) => kind === "apply_errored")) break;
   }
   return outcomeOf(plan, seen, results, settled, stopped.size > 0 || signal?.aborted === true);
@@ -80,7 +84,7 @@ function skipped(
 
 interface StageResult {
   readonly results: readonly Streamed[];
-  /** Addresses at which there turned out to be nothing to do. */
+  /** The addresses of the instances that turned out to need no change. */
   readonly settled: readonly string[];
   readonly failed: boolean;
 }
@@ -95,7 +99,7 @@ async function runStage(
   const everything = stage.circuit === undefined && failed.size === 0 && plan.isPartial !== true;
   if (stage.circuit === undefined && !everything && addresses.size === 0)
     return { results: [], settled: [], failed: false };
-  // Of a part of the configuration the plan does not have all instances of a resource.
+  // A partial plan may not list all instances of a resource, so the targets cannot be shortened to resource addresses.
   const targets = plan.isPartial === true ? [...addresses] : targetsFor(plan.changes.map(named), addresses);
   const { plan: own, streamed } = await planStage(everything ? undefined : targets, events);
   if (own === undefined) return { results: [streamed], settled: [], failed: true };
@@ -116,7 +120,7 @@ async function runStage(
 
 const named = (change: PlannedChange) => ({ resource: resourceOf(change), address: change.address });
 
-/** One outcome for all stages. */
+/** Combines the results of all stages into one outcome. */
 function outcomeOf(
   plan: Plan,
   seen: readonly Event[],

@@ -1,5 +1,6 @@
 /**
- * @module A plan that is applied batch after batch: each batch is planned again, with its hosts read again.
+ * @module Applies a rollout with an external engine. Each host batch is refreshed and planned again just before it is
+ * applied.
  */
 
 import { withDueHandlers } from "../../apply/due-handlers.ts";
@@ -15,6 +16,7 @@ import { type ExternalRunOptions, engineApply, enginePlan, planFrom, planJsonOf 
 import type { Stage } from "./rollout.ts";
 import { applyInStages } from "./staged-apply.ts";
 
+/** Applies the stages of an approved plan with the session's engine. */
 export async function applyStaged(
   { attached, engine, file }: EngineSession,
   options: ExternalRunOptions,

@@ -1,6 +1,4 @@
-/**
- * @module A run of a plan that was written to a file: it is applied as it was made.
- */
+/** @module Starts a run that applies a saved plan file without planning again. */
 
 import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
 import type { Run } from "../../run.ts";
@@ -14,7 +12,12 @@ import { type ExternalRunOptions, type PlanFacts, planFrom, planJsonOf } from ".
 import { appliedOnce, closingOnFailure, endedRun } from "./planned-run.ts";
 import { readEnginePlan } from "./saved-run.ts";
 
-/** @param path of a file that {@link Run.save} or the engine itself wrote */
+/**
+ * Opens a saved plan and returns a run that applies it. The run has no plan if the file is invalid or the plug-ins have
+ * changed.
+ *
+ * @param path a plan file that was written by {@link Run.save} or by the engine itself
+ */
 export async function startSavedRun(options: ExternalRunOptions, path: string): Promise<Run> {
   const { facts, problem } = await readEnginePlan(path);
   if (problem !== undefined) return endedRun([problem]);
@@ -35,7 +38,7 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     }
     const { loaded } = knownConfiguration(options.configuration, options.inputs);
     const saved = await withConfiguredDrift(planFrom(json, known, log, loaded), loaded);
-    // A plan that the engine made by itself, or encrypted, does not record which objects are shared.
+    // A plan that is encrypted or was created without Conn3x does not record which objects are shared.
     const plan = facts === undefined ? keepingShared(saved, log) : saved;
     return appliedOnce(session, options, path, plan, loaded);
   });

@@ -1,5 +1,5 @@
 /**
- * @module The engine's machine-readable output, a JSON object a line, as events.
+ * @module Converts an external engine's machine-readable output, which has one JSON object per line, to events.
  * Source: https://opentofu.org/docs/internals/machine-readable-ui/
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -11,15 +11,19 @@ import type { Subjects } from "../plan/subjects.ts";
 import type { ReadDiagnostic } from "../program/diagnostics.ts";
 import { stateDump } from "./rescued-state.ts";
 
+/** A parser for an engine's JSON output, together with the results that it has collected. */
 export interface UiLines {
-  /** Takes the next line. One that is no JSON is kept: it is what went wrong before the engine could say so properly. */
+  /**
+   * Processes the next line of output. A line that is not JSON is kept, because it may describe a failure that occurred
+   * before the engine switched to JSON output.
+   */
   add(line: string): void;
   readonly diagnostics: readonly Diagnostic[];
-  /** `{ name: { sensitive, type, value } }`, from the end of an apply. */
+  /** The outputs that the engine reports at the end of an apply, in the form `{ name: { sensitive, type, value } }`. */
   readonly outputs: JsonObject;
-  /** The state, where the engine could not store it: in the form of a state file. */
+  /** The state that the engine dumped because it could not save it, in the format of a state file. */
   readonly dumped: Json | undefined;
-  /** Lines that were no JSON. */
+  /** The lines that were not valid JSON messages. */
   readonly other: readonly string[];
 }
 
@@ -49,7 +53,8 @@ export function readUiLines({ subjects, read, events }: UiOptions): UiLines {
       key: keyAt(resource, "resource_key"),
     });
     const action = actingOf(textAt(json, "action"));
-    // No ids: they have settings in them, and the engine does not say here which of those are sensitive.
+    // IDs are omitted because they contain setting values, and these messages do not indicate which values are
+    // sensitive.
     if (type === "refresh_start" || type === "refresh_complete") return { kind: type, subject, at };
     if (action === undefined) return undefined;
     if (type === "apply_start") {
@@ -61,7 +66,7 @@ export function readUiLines({ subjects, read, events }: UiOptions): UiLines {
     return type === "apply_errored" ? { kind: type, subject, action, at, elapsed } : undefined;
   };
 
-  /** What is about a whole host comes with each of its instances. */
+  /** The host-level diagnostics that have been reported. The engine repeats them for every instance on the host. */
   const ofHosts = new Set<string>();
   const wasReportedOfHost = ({ address, severity, summary, detail, host }: Diagnostic): boolean => {
     if (address !== undefined || host === undefined) return false;
@@ -106,14 +111,14 @@ export function readUiLines({ subjects, read, events }: UiOptions): UiLines {
   };
 }
 
-/** Only these count as actions; `read` and others do not. */
+/** Returns the action if it modifies an object, or undefined for `read` and other actions. */
 function actingOf(action: string | undefined): Acting | undefined {
   return action === "create" || action === "update" || action === "delete" ? action : undefined;
 }
 
 /**
- * That a provider is taken from a directory is the user's doing, that an apply was stopped too, and that a plan is about
- * a part only is reported with the plan.
+ * Checks whether an engine diagnostic is redundant. Development overrides and interrupts are the user's own actions,
+ * and Conn3x already reports that a plan is partial.
  */
 const isNoNews = ({ severity, summary }: Diagnostic): boolean =>
   severity === "warning" ? oldNews.has(summary) : summary === "execution halted";
@@ -122,7 +127,7 @@ const oldNews: ReadonlySet<string> = new Set([
   "Provider development overrides are in effect",
   "Resource targeting is in effect",
   "Applied changes may be incomplete",
-  // The plan says so of each.
+  // The plan already shows this for each affected instance.
   "Resource will be removed from the state",
   "Some objects will no longer be managed by Terraform",
 ]);

@@ -1,14 +1,12 @@
-/**
- * @module Plan files of an engine as zip archives: reads and adds entries.
- */
+/** @module Reads and adds entries in an external engine's plan files, which are ZIP archives. */
 import type AdmZip from "adm-zip";
 
 function open(file: Buffer): AdmZip | undefined {
-  // Not imported, so that only what has a plan file in hand loads the library.
+  // The library is loaded lazily so that commands without a plan file do not pay for it.
   const Archive: typeof import("adm-zip") = require("adm-zip");
   try {
     const archive = new Archive(file);
-    // Reads the list of entries, which a file that was cut off does not have.
+    // Reading the entry list throws if the file is truncated.
     archive.getEntries();
     return archive;
   } catch {
@@ -18,10 +16,13 @@ function open(file: Buffer): AdmZip | undefined {
 
 export const isZip = (file: Buffer): boolean => open(file) !== undefined;
 
-/** No entry that we wrote is as long: a small file can unpack to gigabytes. Bytes. */
+/**
+ * The maximum uncompressed size of an entry, in bytes. It is far larger than any entry that Conn3x writes, and guards
+ * against small files that expand to gigabytes.
+ */
 const longestEntry = 256 * 2 ** 20;
 
-/** @returns the content; undefined when the entry is missing, damaged or far too long */
+/** Returns the content of a ZIP entry, or undefined if the entry is missing, damaged or too large. */
 export function zipEntry(file: Buffer, name: string): Buffer | undefined {
   try {
     const entry = open(file)?.getEntry(name);
@@ -32,13 +33,14 @@ export function zipEntry(file: Buffer, name: string): Buffer | undefined {
 }
 
 /**
- * @param name of no entry that is there
- * @returns the file with one more entry, the others as they were; undefined for what is no archive
+ * Returns a copy of a ZIP archive with one additional entry, or undefined if the file is not an archive.
+ *
+ * @param name the name of the new entry, which must not exist yet
  */
 export function withZipEntry(file: Buffer, name: string, content: Buffer): Buffer | undefined {
   const archive = open(file);
   if (archive === undefined) return undefined;
-  // The first day that there is: equal plans make equal entries.
+  // A fixed timestamp, the earliest that ZIP supports, makes identical plans produce identical entries.
   archive.addFile(name, content).header.time = new Date(1980, 0, 1);
   return archive.toBuffer();
 }

@@ -1,6 +1,4 @@
-/**
- * @module The engine's own console. It reads and writes the standard streams of this process.
- */
+/** @module Runs an external engine's `console` command on the standard streams of this process. */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { runOnTerminal } from "../program/engine-process.ts";
@@ -9,12 +7,12 @@ import { openSession, type SessionOptions } from "../program/session.ts";
 import { type RunSettings, variableArguments } from "../run/plan-run.ts";
 
 export interface ExternalConsoleOptions extends SessionOptions, Omit<RunSettings, "parallelism"> {
-  /** Values of variables; lowest precedence first. */
+  /** The variable values, lowest precedence first. */
   readonly inputs: readonly VariableInput[];
 }
 
 export interface ConsoleEnd {
-  /** Exit status of the engine's console; 1 when it could not be started. */
+  /** The exit status of the engine's console, or 1 if the session could not be opened. */
   readonly status: number;
   readonly diagnostics: readonly Diagnostic[];
 }

@@ -1,6 +1,6 @@
 /**
- * @module Imports one object with the engine, without a plan, like the embedded engine's
- * `importInstance`.
+ * @module Imports one object with an external engine, without creating a plan. It is the counterpart of the embedded
+ * engine's `importInstance`.
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { resourceNameOf } from "../../../values/address.ts";
@@ -19,14 +19,14 @@ import { type RunSettings, variableArguments } from "../run/plan-run.ts";
 import { importSource } from "./import-logins.ts";
 
 export interface ExternalImportOptions extends SessionOptions, Omit<RunSettings, "parallelism"> {
-  /** Values of variables; lowest precedence first. */
+  /** The variable values, lowest precedence first. */
   readonly inputs: readonly VariableInput[];
-  /** The address to import to: `conn3x_file.web__config["web1"]`. */
+  /** The address to import to, such as `conn3x_file.web__config["web1"]`. */
   readonly address: string;
   readonly id: string;
 }
 
-/** @returns what went wrong, and warnings */
+/** Runs the engine's `import` and returns any errors and warnings. */
 export async function importWithEngine(options: ExternalImportOptions): Promise<readonly Diagnostic[]> {
   const { configuration, inputs, address, id, statePath, lockTimeout } = options;
   const problems = new Problems();
@@ -67,7 +67,10 @@ export async function importWithEngine(options: ExternalImportOptions): Promise<
 
 const isOurs = ({ resource }: ImportTarget): boolean => isOurType(resourceNameOf(resource).type);
 
-/** The engine reports errors in a form that can be parsed, and warnings for people only. */
+/**
+ * Creates a provider log that records whether an import was requested and which warnings it produced. The engine's
+ * errors can be parsed from its output, but its warnings cannot.
+ */
 function listening() {
   const log = createProviderLog();
   const warnings: Diagnostic[] = [];

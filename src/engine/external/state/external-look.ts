@@ -1,6 +1,6 @@
 /**
- * @module What the hosts have now against what was last applied there, read by the engine: as the embedded engine's
- * `look`. Nothing is locked and no state is written here either.
+ * @module Detects drift with an external engine by comparing the hosts with the last applied state. As with the
+ * embedded engine, the state is neither locked nor written.
  */
 
 import { type Provider, upgradeState } from "../../../core/index.ts";
@@ -32,9 +32,9 @@ import { backendWithJournal, stateText } from "./external-state.ts";
 import { type StoredForRead, storedForReads } from "./stored-for-reads.ts";
 import { addressesNow, type ReadLogins, readLogins } from "./stored-logins.ts";
 
-/** With names: only at what is named, and what that depends on. */
+/** The options for drift detection. A selection limits it to the selected instances and their dependencies. */
 export interface ExternalLookOptions extends SessionOptions, RunSettings, SelectionNames {
-  /** Values of variables; lowest precedence first. */
+  /** The variable values, lowest precedence first. */
   readonly inputs: readonly VariableInput[];
 }
 
@@ -43,7 +43,11 @@ export interface Looked {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** @returns a plan of mode `refresh-only`, whose changes hold drift; undefined when there were errors */
+/**
+ * Detects drift by running a refresh-only plan with the engine.
+ *
+ * @returns the diagnostics and a plan whose changes describe the drift. The plan is undefined if there were errors.
+ */
 export async function externalLook(options: ExternalLookOptions): Promise<Looked> {
   const { configuration, statePath } = options;
   const left = await backendWithJournal({ configuration, statePath });
@@ -84,7 +88,11 @@ export async function externalLook(options: ExternalLookOptions): Promise<Looked
   }
 }
 
-/** @param reads gets what was read for each stored object, by the object's key */
+/**
+ * Extends a provider log so that it also records the result of each read.
+ *
+ * @param reads receives the refreshed objects, keyed by the type and value of the stored object
+ */
 function alsoKeeping(log: ProviderLog, reads: Map<string, Value>): ProviderLog {
   return {
     ...log,
@@ -108,7 +116,10 @@ type Stored =
   | { readonly stored: readonly StoredForRead[]; readonly problem?: undefined }
   | { readonly stored?: undefined; readonly problem: Diagnostic };
 
-/** Not knowing what is stored must not look like there being no drift. */
+/**
+ * Reads the stored instances. An unreadable state is returned as a problem, so that it is not mistaken for an absence
+ * of drift.
+ */
 async function storedOf(
   program: EngineProgram,
   { statePath, signal, hurry }: SessionOptions,
@@ -119,7 +130,10 @@ async function storedOf(
   return problem === undefined ? { stored: storedForReads(text) } : { problem };
 }
 
-/** What is chosen of the state, and what beyond it: by the addresses that instances have once `moved` blocks are followed. */
+/**
+ * Returns the selected stored instances, and a predicate for selected instances that are missing from the state.
+ * Addresses are compared after `moved` blocks have been applied.
+ */
 function chosenOf(stored: readonly StoredForRead[], loaded: Loaded, targets: Targets | undefined) {
   const now = addressesNow(stored, loaded);
   const addressOf = (one: StoredForRead): string => {
@@ -178,7 +192,7 @@ function refreshedInstance(
     login: undefined,
     marks: [...readSensitivePaths(stored.sensitivePaths), ...sensitiveIn(type, before)],
     movedFrom: undefined,
-    // What the engine did not ask for is not known either.
+    // An instance that the engine did not request also counts as unread.
     unread: log.wasUnread(typeName, before) || (read === undefined && subject.role !== "handler"),
     ...(log.wasUnread(typeName, before) ? { unreached: true } : {}),
     changed: false,

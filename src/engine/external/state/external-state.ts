@@ -1,5 +1,6 @@
 /**
- * @module The engine's state, wherever that is: in a backend, in a workspace, encrypted.
+ * @module Reads the state through an external engine, which handles backends, workspaces and encryption. It also merges
+ * journals that the embedded engine left behind.
  */
 import { existsSync } from "node:fs";
 import type { Configuration } from "../../../compiler/index.ts";
@@ -18,7 +19,7 @@ import { type EngineProgram, findProgram, questionEnvironment } from "../program
 
 export interface EngineState {
   readonly program: EngineProgram;
-  /** Undefined: where the engine has it. */
+  /** The path of the state file, or undefined to use the engine's configured backend. */
   readonly statePath?: string | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly hurry?: AbortSignal | undefined;
@@ -28,7 +29,7 @@ export type StateText =
   | { readonly text: string; readonly problem?: undefined }
   | { readonly text?: undefined; readonly problem: Diagnostic };
 
-/** The text of the state; empty where there is none yet. Nothing is locked and nothing is written. */
+/** Returns the state as JSON text, which is empty if no state exists yet. The state is neither locked nor written. */
 export async function stateText({ program, statePath, signal, hurry }: EngineState): Promise<StateText> {
   if (statePath !== undefined) return fileText(statePath);
   const pulling = { program, args: ["state", "pull"], environment: questionEnvironment(), signal, hurry };
@@ -53,9 +54,9 @@ async function fileText(path: string): Promise<StateText> {
 }
 
 /**
- * Asks the engine for its state.
+ * Fetches and parses the state with the engine's `state pull` command.
  *
- * @param engine `tofu`, `terraform` or a program's path
+ * @param engine `tofu`, `terraform` or the path of either program
  */
 export async function pullState(engine: string): Promise<Peeked> {
   const found = findProgram(engine);
@@ -69,11 +70,11 @@ export async function pullState(engine: string): Promise<Peeked> {
 
 export interface JournalBackend {
   readonly configuration: Pick<Configuration, "backend" | "incomplete">;
-  /** Undefined: where the configuration has the state. */
+  /** The path of the state file, or undefined to use the configured backend. */
   readonly statePath: string | undefined;
 }
 
-/** Where the embedded engine has the state, if it has left a journal there. Where it has never worked there is none. */
+/** Returns the embedded engine's state backend if a journal exists for it, and otherwise undefined. */
 export async function backendWithJournal({
   configuration,
   statePath,
@@ -89,11 +90,11 @@ const cannotPull = (path: string, complaint: string): Diagnostic =>
   errorDiagnostic("state-read-failed", "Failed to read state", `${path} state pull failed:\n\n${complaint}`);
 
 /**
- * Takes what a killed run of the embedded engine left in its journal into the state file: other engines do not know of
+ * Merges the journal of a killed run of the embedded engine into the state, because external engines cannot read
  * journals.
  *
- * @param timeout milliseconds to wait for the state's lock
- * @returns what kept it from being taken in, as errors
+ * @param timeout the time to wait for the state lock, in milliseconds
+ * @returns any warnings, and the errors that prevented the merge
  */
 export async function takeInJournal(where: JournalBackend, timeout: number): Promise<readonly Diagnostic[]> {
   const backend = await backendWithJournal(where);

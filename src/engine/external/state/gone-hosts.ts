@@ -1,6 +1,6 @@
 /**
- * @module What becomes of instances whose host was taken out of its circuit and does not answer: `on_host_gone`, which
- * other engines know nothing of.
+ * @module Implements `on_host_gone` for external engines. The setting controls the instances of a host that was removed
+ * from its circuit and is unreachable.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
@@ -9,7 +9,10 @@ import { aboutGoneHost, forgetsGoneHosts, goesWithItsHost } from "../../plan/sto
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 
-/** Says so in the plan, once for each host, and has the attached provider forget what the circuit wants forgotten. */
+/**
+ * Adds one warning to the plan for each removed host that is unreachable. If the circuit is set to forget such hosts,
+ * the attached provider is instructed to remove their objects from the state only.
+ */
 export function forgettingGone(plan: Plan, loaded: Pick<Loaded, "circuits">, log: ProviderLog): Plan {
   if (plan.mode !== "normal") return plan;
   const reported = new Map<string, Diagnostic>();

@@ -1,6 +1,6 @@
 /**
- * @module Logins for imports under an external engine, which passes the provider only an id. The host's configured login is
- * added here, as the embedded engine does.
+ * @module Supplies the logins for imports under an external engine. The engine passes only an ID to the provider, so
+ * the host's configured login is added here, as in the embedded engine.
  */
 import { namedTarget, type Provider } from "../../../core/index.ts";
 import { resourceNameOf } from "../../../values/address.ts";
@@ -8,7 +8,7 @@ import type { Loaded } from "../../evaluate/load.ts";
 import { configuredLogins, type Logins } from "../../plan/logins.ts";
 import { fromElsewhere, type ImportTarget, importLogin } from "../../plan/stored/imports.ts";
 
-/** What is to be imported, and how hosts are logged in to. */
+/** The objects to import and the configured logins of their hosts. */
 export interface ImportSource {
   readonly targets: readonly ImportTarget[];
   readonly logins: Logins;
@@ -19,7 +19,11 @@ export const importSource = (targets: readonly ImportTarget[], loaded: Loaded): 
   logins: configuredLogins(loaded),
 });
 
-/** @param source asked at the first import: most runs have none */
+/**
+ * Wraps a provider so that imports use the configured login of their host.
+ *
+ * @param source called lazily on the first import, because most runs import nothing
+ */
 export function withImportLogins(provider: Provider, source: () => ImportSource): Provider {
   let known: ImportSource | undefined;
   return {

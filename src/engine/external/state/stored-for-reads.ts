@@ -1,6 +1,6 @@
 /**
- * @module What a state holds of our resources, those of modules and of all provider configurations: as much as reading
- * their hosts takes.
+ * @module Extracts the Conn3x instances from a state, across all modules and provider configurations, with the fields
+ * that are needed to read them from their hosts.
  */
 import type { InstanceKey } from "../../../values/address.ts";
 import { jsonText } from "../../../values/json/json.ts";
@@ -9,27 +9,30 @@ import type { Json } from "../../../values/json/json-tree.ts";
 import { arrayAt, keyAt, numberAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { isOurType } from "../plan/subjects.ts";
 
+/** A Conn3x instance in an external engine's state, with the fields that are needed to read it from its host. */
 export interface StoredForRead {
-  /** Which provider configuration it belongs to, aliases included, with the module where that is. */
+  /** The address of the instance's provider configuration, including its module and alias. */
   readonly provider: string;
-  /** `module.a.conn3x_file.web__config` */
+  /** The resource address, such as `module.a.conn3x_file.web__config`. */
   readonly resource: string;
   readonly type: string;
   readonly name: string;
   readonly key: InstanceKey;
-  /** Of an old object that is still to be deleted: its key among such objects. */
+  /** The deposed key, if this is a replaced object that has not been deleted yet. */
   readonly deposed?: string;
   readonly schemaVersion: number;
-  /** JSON text of the object. */
+  /** The object's attributes, as JSON text. */
   readonly attributes: string;
-  /** JSON text of the paths of sensitive values. */
+  /** The paths of the sensitive values, as JSON text. */
   readonly sensitivePaths: string;
   readonly private: Uint8Array;
 }
 
 /**
- * @param text of a state of format version 4, as `state pull` prints it
- * @returns nothing for what is no such state: then nothing is known in advance
+ * Parses the Conn3x instances in a state.
+ *
+ * @param text a state in format version 4, as printed by `state pull`
+ * @returns the instances, or an empty list if the text is not a valid state
  */
 export function storedForReads(text: string): readonly StoredForRead[] {
   return arrayAt(parse(text), "resources").flatMap((resource) => {

@@ -1,7 +1,7 @@
 /**
- * @module Logins for reading or deleting stored objects under an external engine. It passes the provider only the stored
- * login, which may be out of date (a reinstalled host has a new key), so the configured one is used, as in the embedded
- * engine.
+ * @module Resolves the logins for reading or deleting stored objects under an external engine. The engine passes only
+ * the stored login to the provider, and that login may be out of date, for example after a reinstalled host has changed
+ * its key. The configured login is used instead, as in the embedded engine.
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -25,27 +25,35 @@ import { followCounts, followMoves, movesOf } from "../../plan/stored/moves.ts";
 import { emptyStateFile, State } from "../../state/state.ts";
 import type { StoredForRead } from "./stored-for-reads.ts";
 
-/** Where something is stored. */
+/** The address of an instance in the state. */
 export interface StoredAddress {
-  /** Address of its resource. */
+  /** The address of the instance's resource. */
   readonly resource: string;
   readonly key: InstanceKey;
 }
 
+/** The configured login that replaces the login of a stored object. */
 export interface StoredLogin {
   /** The configured `ssh` block, without marks. */
   readonly login: Value;
-  /** The warning that the host has another address than the object was made at. */
+  /** The warning to report if the host's address has changed since the object was created. */
   readonly moved?: Diagnostic;
 }
 
 /**
- * @param object what is stored there, without marks
- * @returns undefined where the stored login is the one to log in with
+ * Resolves the configured login for a stored object.
+ *
+ * @param object the stored object, without marks
+ * @returns the login, or undefined if the stored login should be used
  */
 export type StoredLogins = (address: StoredAddress, object: Value) => StoredLogin | undefined;
 
-/** @param ends whether everything is to be destroyed: it is looked for where it was made then */
+/**
+ * Creates a function that resolves the configured logins for stored objects.
+ *
+ * @param ends whether the plan is in destroy mode. If so, objects on a host whose address has changed keep their stored
+ *   login.
+ */
 export function storedLogins(loaded: Loaded, ends: boolean): StoredLogins {
   const logins = configuredLogins(loaded);
   const share = sharedValues();
@@ -62,7 +70,10 @@ export function storedLogins(loaded: Loaded, ends: boolean): StoredLogins {
   };
 }
 
-/** By where instances are stored: where they are once `moved` blocks were followed, as the engine does it before it reads. */
+/**
+ * Creates a function that maps a stored address to its address after `moved` blocks have been applied. The engine
+ * applies these moves before it reads any instance.
+ */
 export function addressesNow(
   stored: readonly StoredForRead[],
   loaded: Loaded,
@@ -76,7 +87,7 @@ export function addressesNow(
       resourceNameOf(resource).module,
     );
   const blocks = movesOf(loaded.configuration);
-  // What is wrong with the blocks is the engine's to say.
+  // Errors in the blocks are discarded here because the engine reports them.
   const { moves } = followCounts(followMoves(state, blocks, new Problems()), loaded);
   const now = new Map(
     [...moves.values()].map(({ from, to }) => [
@@ -87,11 +98,12 @@ export function addressesNow(
   return (address) => now.get(instanceAddress(address.resource, address.key)) ?? address;
 }
 
-/** The logins of stored instances, once it is known which there are. */
+/** A function that receives all stored instances and returns a resolver for the login of each one. */
 export type ReadLogins = (
   stored: readonly StoredForRead[],
 ) => (one: StoredForRead, object: Value) => StoredLogin | undefined;
 
+/** Creates the login resolver for reads, which applies `moved` blocks before it looks up the configured login. */
 export const readLogins =
   (loaded: Loaded, ends: boolean): ReadLogins =>
   (stored) => {

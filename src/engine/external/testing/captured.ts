@@ -1,11 +1,11 @@
 /**
- * @module What real engines reported, for tests: plans (`show -json`) and the lines of applies (`-json`) of OpenTofu 1.12.6 and
- * Terraform 1.11.4 with Conn3x's provider attached, and the circuit that they are about. What is null or empty in objects was
- * left out, and so was what nobody looks at.
+ * @module Provides test fixtures that were captured from OpenTofu 1.12.6 and Terraform 1.11.4 with the Conn3x provider
+ * attached. They consist of plans (`show -json`), apply output (`-json`) and the circuit that produced them. Null,
+ * empty and unused fields were removed.
  *
- * - `drift`, of a refresh: a file was edited and a link removed by hand.
- * - `replace`: the file gets another path, for which its handler runs again; a link is imported, and a directory forgotten.
- * - `create`: of a directory and a link, and the link fails.
+ * - `drift`: a refresh after a file was edited and a link was removed manually.
+ * - `replace`: the file's path changes, which triggers its handler. A link is imported and a directory is forgotten.
+ * - `create`: a directory is created, and creating a link fails.
  * - `destroy`: the directory and the link stay on their host.
  */
 import { readFileSync } from "node:fs";
@@ -75,7 +75,11 @@ export function capturedPlan(
   return buildPlan(json, { ...source, mode, log, subjects });
 }
 
-/** @param status that the engine ended with */
+/**
+ * Replays the captured output of an apply and returns its events and result.
+ *
+ * @param status the exit status to report for the engine
+ */
 export function capturedApply(
   engine: CapturedEngine,
   name: "replace" | "create" | "destroy",

@@ -1,5 +1,5 @@
 /**
- * @module Planned changes for tests, of as much as a test looks at.
+ * @module Builds minimal plans and planned changes for tests.
  */
 
 import type { Action } from "../../../revision/decision.ts";
@@ -7,7 +7,7 @@ import { dynamicType } from "../../../values/type.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 
-/** A change of `conn3x_file.CIRCUIT__STEP["HOST"]`. */
+/** Builds a planned change for `conn3x_file.CIRCUIT__STEP["HOST"]`. */
 export const changeOf = (circuit: string, step: string, host: string, action: Action): PlannedChange => ({
   address: `conn3x_file.${circuit}__${step}["${host}"]`,
   type: "conn3x_file",
