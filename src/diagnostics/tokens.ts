@@ -38,7 +38,7 @@ export function* tokensOf(text: string, isJson: boolean): Generator<Token> {
       at = heredocEnd(text, at, heredoc);
       yield { kind: "heredoc", start, end: at, text: "" };
     } else if (quote !== undefined) {
-      const { end, broken } = stringEnd(text, at, isJson);
+      const { end, broken } = findStringEnd(text, at, isJson);
       at = end;
       yield { kind: "string", start, end, text: text.slice(start, end), ...(broken ? { broken } : {}) };
     } else yield { kind: kindOf(found.groups!), start, end: at, text: found[0] };
@@ -57,7 +57,7 @@ function heredocEnd(text: string, from: number, marker: string): number {
 const inString = /\\[^\n]|\$\$\{|%%\{|[$%]\{|["\n{}]/gu;
 
 /** Finds the end of a quoted string. `from` is the offset after the opening quote. */
-function stringEnd(text: string, from: number, isJson: boolean): { end: number; broken: boolean } {
+function findStringEnd(text: string, from: number, isJson: boolean): { end: number; broken: boolean } {
   // This stack tracks nested interpolations, and the braces and strings inside them.
   const open: ("code" | "quotes")[] = ["quotes"];
   inString.lastIndex = from;

@@ -14,9 +14,9 @@ import { isNullLiteral, literalKey, literalString } from "./literal.ts";
  */
 export function toValidatorInput(expression: Expression): Given {
   if (expression.kind === "parentheses") return toValidatorInput(expression.inner);
-  const called = describeLiteral(expression);
-  const common = { called: called ?? "not known", isWritten: true, range: expression };
-  if (called === undefined) return { kind: "unknown", ...common };
+  const description = describeLiteral(expression);
+  const common = { description: description ?? "not known", isFromSource: true, range: expression };
+  if (description === undefined) return { kind: "unknown", ...common };
   if (isNullLiteral(expression)) return { kind: "null", ...common };
   switch (expression.kind) {
     case "tuple":

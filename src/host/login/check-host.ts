@@ -30,7 +30,7 @@ export function checkHost(host: Given, report: ReportOfHost, ownName?: string): 
   if (host.kind === "unknown") return new Set();
   if (host.kind === "string") return checkAddress(host, report);
   if (host.entries !== undefined) return checkHostObject(host.entries, host, report, ownName);
-  report(notAHost(host.called, { range: host.range }));
+  report(notAHost(host.description, { range: host.range }));
   return onlyAddress;
 }
 
@@ -61,7 +61,7 @@ function checkHostObject(
   }
   checkOneJumpPath(entries, wrong);
   // A value comes from source text that has already been checked, so warning again would create duplicates.
-  if (host.isWritten) warnOfRepeatedJumpHosts(entries, report);
+  if (host.isFromSource) warnOfRepeatedJumpHosts(entries, report);
   if (entries.some(({ name }) => name === "address")) return unusable;
   if (!misspelt) report(noAddress({ range: host.range }));
   return unusable.add("address");
@@ -88,12 +88,12 @@ function checkNames(
 }
 
 /** Checks that a host's `groups` setting is a list or set of valid group names. */
-function checkGroups({ kind, items, called, range }: Given, report: Report): void {
+function checkGroups({ kind, items, description, range }: Given, report: Report): void {
   if (kind === "unknown" || kind === "null") return;
-  if (items === undefined) report(notGroups(called, { range }));
+  if (items === undefined) report(notGroups(description, { range }));
   for (const group of items ?? []) {
     if (group.kind === "unknown") continue;
-    if (group.kind !== "string") report(badGroup(group.called, { range: group.range }));
+    if (group.kind !== "string") report(badGroup(group.description, { range: group.range }));
     else if (!isHostName(group.text!)) report(badGroup(quoted(group.text!), { range: group.range }));
   }
 }
@@ -105,15 +105,21 @@ function checkAddress(address: Given, report: ReportOfHost): ReadonlySet<string>
   return onlyAddress;
 }
 
-function problemOfAddress({ kind, text = "", called, isWritten, range }: Given): Diagnostic | undefined {
+function problemOfAddress({
+  kind,
+  text = "",
+  description,
+  isFromSource,
+  range,
+}: Given): Diagnostic | undefined {
   switch (kind) {
     case "unknown":
       return undefined;
     case "null":
-      return isWritten ? notAnAddress(called, { range }) : noAddress({ range });
+      return isFromSource ? notAnAddress(description, { range }) : noAddress({ range });
     case "string":
       return text.trim() === "" ? emptyAddress({ range }) : undefined;
     default:
-      return notAnAddress(called, { range });
+      return notAnAddress(description, { range });
   }
 }

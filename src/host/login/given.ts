@@ -12,9 +12,9 @@ import { isElements, isEntries } from "../../values/walk.ts";
 export interface Given {
   readonly kind: "unknown" | "null" | "string" | "list" | "object" | "other";
   /** A description of the input's type for use in messages, such as `a number`. */
-  readonly called: string;
+  readonly description: string;
   /** Whether the input was derived from source text rather than from an evaluated value. */
-  readonly isWritten: boolean;
+  readonly isFromSource: boolean;
   /** The content of a string, or the source text of a number. */
   readonly text?: string;
   /** The elements, if the input is a list. */
@@ -40,8 +40,8 @@ export function givenValue(given: Value, range: SourceRange): Given {
   const value = unmark(given);
   const { data, type } = value;
   const name = friendlyName(type);
-  const called = isNull(value) ? "null" : `${name === "object" ? "an" : "a"} ${name}`;
-  const about = { called, isWritten: false, range };
+  const description = isNull(value) ? "null" : `${name === "object" ? "an" : "a"} ${name}`;
+  const about = { description, isFromSource: false, range };
   if (isUnknown(value)) return { kind: "unknown", ...about };
   if (data === null) return { kind: "null", ...about };
   if (typeof data === "string") return { kind: "string", text: data, ...about };

@@ -50,12 +50,12 @@ export function checkJumpHosts(given: Given, report: Report, reportName: Report 
   if (given.items !== undefined)
     for (const jumpHost of given.items) checkJumpHost(jumpHost, report, reportName);
   // An evaluated map or object is accepted in place of a list.
-  else if (given.isWritten || given.kind !== "object") {
+  else if (given.isFromSource || given.kind !== "object") {
     report(
       errorDiagnostic(
         "invalid-bastion",
         "Invalid bastion list",
-        `The setting "bastion" is ${given.called}, but it must be a list with one object for each jump host, in connection order, such as bastion = [{ address = "10.0.1.9" }].`,
+        `The setting "bastion" is ${given.description}, but it must be a list with one object for each jump host, in connection order, such as bastion = [{ address = "10.0.1.9" }].`,
         { range: given.range },
       ),
     );
@@ -66,7 +66,7 @@ function checkJumpHost(jumpHost: Given, report: Report, reportName: Report): voi
   if (jumpHost.kind === "unknown") return;
   const { entries } = jumpHost;
   if (entries === undefined) {
-    const detail = `This bastion is ${jumpHost.called}, but it must be an object such as { address = "10.0.1.9" }.`;
+    const detail = `This bastion is ${jumpHost.description}, but it must be an object such as { address = "10.0.1.9" }.`;
     report(errorDiagnostic("invalid-bastion", "Invalid bastion", detail, { range: jumpHost.range }));
     return;
   }
@@ -112,8 +112,8 @@ export function checkOneJumpPath(
  * Checks whether a setting is set. In source text, anything but `null` counts. Unknown values and empty lists do not
  * count.
  */
-const isSet = ({ kind, isWritten, items }: Given): boolean =>
-  isWritten ? kind !== "null" : kind !== "null" && kind !== "unknown" && items?.length !== 0;
+const isSet = ({ kind, isFromSource, items }: Given): boolean =>
+  isFromSource ? kind !== "null" : kind !== "null" && kind !== "unknown" && items?.length !== 0;
 
 /** Warns if the settings of a login list the same jump host twice. This is not an error, because it may be intended. */
 export function warnOfRepeatedJumpHosts(settings: readonly GivenEntry[], report: Report): void {
