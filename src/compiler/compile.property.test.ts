@@ -114,8 +114,8 @@ function collectRootNames(configuration: Configuration): ReadonlySet<string> {
     for (const item of items) {
       if (item.kind === "block") visit(item.body.items);
       else
-        visitExpression(item.expression, (node, hidden) => {
-          if (node.kind === "variable" && !hidden.has(node.name)) names.add(node.name);
+        visitExpression(item.expression, (node, bound) => {
+          if (node.kind === "variable" && !bound.has(node.name)) names.add(node.name);
         });
     }
   };

@@ -81,8 +81,8 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   const report =
     incomplete || hasErrors(parsed.diagnostics) ? suppressFollowUpErrors(parsed, gaps, add) : add;
   const found = declareAll(sources, { kinds: options.kinds, modules, report });
-  const { lost } = found;
-  if (incomplete) lost.blocks.add("anything");
+  const { skipped } = found;
+  if (incomplete) skipped.blocks.add("anything");
   const circuits = compileCircuits(found, options, report);
   const logins = mergeCircuitLogins(circuits.flatMap((lowered) => lowered.logins));
   const declared = mergeDeclarations(found, circuits, files, report);
@@ -90,7 +90,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   const reportNew: Report = (problem) => {
     if (!reported.has(positionKey(problem))) report(problem);
   };
-  checkReferences(declared, lost, options.kinds, { report, reportNew });
+  checkReferences(declared, skipped, options.kinds, { report, reportNew });
   const moved = [...circuits.flatMap((lowered) => lowered.circuit.moved), ...found.moved];
   checkMoved(moved, report);
   const compiled = circuits.map((lowered) => lowered.circuit);
@@ -114,7 +114,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     diagnostics: inFileOrder(deduplicateDiagnostics(diagnostics), files),
     incomplete: incomplete || [...modules.values()].some((module) => module.incomplete),
     ...(gaps.length > 0 ? { gaps } : {}),
-    ...(lost.blocks.size + lost.members.size > 0 ? { lost } : {}),
+    ...(skipped.blocks.size + skipped.members.size > 0 ? { skipped } : {}),
   };
 }
 
@@ -160,14 +160,14 @@ function mergeDeclarations(
  */
 function checkReferences(
   declared: DeclaredObjects,
-  lost: SkippedDeclarations,
+  skipped: SkippedDeclarations,
   kinds: KindRegistry,
   { report, reportNew }: { readonly report: Report; readonly reportNew: Report },
 ): void {
   const expressions = collectAllExpressions(declared);
-  findUndeclared(declared, expressions, lost).forEach(reportNew);
-  findUndeclaredDependencies(declared, lost).forEach(report);
-  const completeResources = declared.resources.filter(({ name }) => !lost.members.has(name));
+  findUndeclared(declared, expressions, skipped).forEach(reportNew);
+  findUndeclaredDependencies(declared, skipped).forEach(report);
+  const completeResources = declared.resources.filter(({ name }) => !skipped.members.has(name));
   findInvalidInstanceReferences(expressions, completeResources, kinds).forEach(report);
   findMissingOutputs(expressions, declared.modules).forEach(report);
 }
@@ -202,11 +202,11 @@ const breakLocalCycle = (local: NamedExpression, { members }: Cycles): NamedExpr
   members.has(`local.${local.name}`) ? { ...local, expression: buildAt(local.range).broken() } : local;
 
 function compileCircuits(
-  { circuits: declared, variables, locals, lost }: Declarations,
+  { circuits: declared, variables, locals, skipped }: Declarations,
   { kinds, isModule = false }: CompileOptions,
   reportAll: Report,
 ): readonly LoweredCircuit[] {
-  const report = lost.blocks.size === 0 ? reportAll : suppressUnknownCircuits(reportAll);
+  const report = skipped.blocks.size === 0 ? reportAll : suppressUnknownCircuits(reportAll);
   const unique = removeDuplicateNames(declared, "circuit", report);
   const circuits = removeCircuitCycles(new Map(unique.map((circuit) => [circuit.name, circuit])), report);
   const values = {

@@ -47,7 +47,7 @@ export interface Configuration {
   /** The ranges that could not be parsed, including those in child modules. Follow-up errors in them are suppressed. */
   readonly gaps?: readonly SourceRange[];
   /** The declarations that were skipped because of errors that are already reported. Absent if nothing was skipped. */
-  readonly lost?: SkippedDeclarations;
+  readonly skipped?: SkippedDeclarations;
 }
 
 /** The declarations that were skipped because of errors. References to them are not reported as undeclared. */

@@ -29,7 +29,7 @@ export function createCallScope(
     where: `module "${call.name}"`,
     ...findMembersBefore(call, circuit),
     facts,
-    carrier: generatedHostVariable,
+    hostRoot: generatedHostVariable,
     host,
     hostName,
     each:
@@ -53,9 +53,9 @@ export function resolveForAllHosts(
 ): Expression {
   const scope = createCallScope(call, circuit, (build) => build.broken());
   const hasEach = call.forEach !== undefined && argument !== "for_each";
-  const checked = rewriteExpression(expression, (node, hidden) => {
+  const checked = rewriteExpression(expression, (node, bound) => {
     const root = node.kind === "attributeAccess" ? node.object : node;
-    if (root.kind !== "variable" || hidden.has(root.name)) return undefined;
+    if (root.kind !== "variable" || bound.has(root.name)) return undefined;
     const problem =
       root.name === "each" && !hasEach
         ? eachUnavailableError(node)

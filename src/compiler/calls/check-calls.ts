@@ -81,8 +81,8 @@ export function checkCallable({ name, source, configuration, range }: ModuleCall
   );
 }
 
-const isFullyParsed = ({ incomplete, gaps, lost }: Configuration): boolean =>
-  !incomplete && gaps === undefined && (lost?.blocks.size ?? 0) === 0;
+const isFullyParsed = ({ incomplete, gaps, skipped }: Configuration): boolean =>
+  !incomplete && gaps === undefined && (skipped?.blocks.size ?? 0) === 0;
 
 /**
  * Returns the name of the circuit that a module call runs.

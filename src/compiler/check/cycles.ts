@@ -117,10 +117,10 @@ function buildGraph(resources: readonly Resource[], locals: Iterable<NamedExpres
 
 function findReferenceEdges(expression: Expression, known: ReadonlyMap<string, unknown>): readonly Edge[] {
   const found: Edge[] = [];
-  visitExpression(expression, (node, hidden) => {
+  visitExpression(expression, (node, bound) => {
     if (node.kind !== "attributeAccess" || node.object.kind !== "variable") return;
     const to = `${node.object.name}.${node.name}`;
-    if (known.has(to) && !hidden.has(node.object.name)) found.push({ to, range: node, source: "expression" });
+    if (known.has(to) && !bound.has(node.object.name)) found.push({ to, range: node, source: "expression" });
   });
   return found;
 }

@@ -27,18 +27,18 @@ export function findInvalidInstanceReferences(
     const kind = kinds.get(resource.type);
     if (kind !== undefined) targets.set(resource.address, { resource, kind });
   }
-  const findTarget = (node: Expression, hidden: ReadonlySet<string>): ReferenceTarget | undefined =>
-    node.kind === "attributeAccess" && node.object.kind === "variable" && !hidden.has(node.object.name)
+  const findTarget = (node: Expression, bound: ReadonlySet<string>): ReferenceTarget | undefined =>
+    node.kind === "attributeAccess" && node.object.kind === "variable" && !bound.has(node.object.name)
       ? targets.get(`${node.object.name}.${node.name}`)
       : undefined;
   const found: Diagnostic[] = [];
   for (const expression of expressions) {
-    visitExpression(expression, (node, hidden) => {
+    visitExpression(expression, (node, bound) => {
       const problem =
         node.kind === "attributeAccess"
-          ? checkAttribute(node, (part) => findTarget(part, hidden))
+          ? checkAttribute(node, (part) => findTarget(part, bound))
           : node.kind === "index"
-            ? checkIndex(node, findTarget(node.collection, hidden))
+            ? checkIndex(node, findTarget(node.collection, bound))
             : undefined;
       if (problem !== undefined) found.push(problem);
     });

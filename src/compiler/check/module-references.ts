@@ -14,8 +14,8 @@ export function findMissingOutputs(
 ): readonly Diagnostic[] {
   const found: Diagnostic[] = [];
   for (const expression of expressions) {
-    visitExpression(expression, (node, hidden) => {
-      if (node.kind !== "attributeAccess" || hidden.has("module")) return;
+    visitExpression(expression, (node, bound) => {
+      if (node.kind !== "attributeAccess" || bound.has("module")) return;
       const problem = checkOutputReference(node, modules);
       if (problem !== undefined) found.push(problem);
     });
@@ -38,8 +38,8 @@ function checkOutputReference(
   }
   const call =
     whole ?? (node.object.kind === "index" ? findModuleCall(node.object.collection, modules) : undefined);
-  const { outputs, lost } = call?.configuration ?? {};
-  if (lost?.blocks.has("anything")) return undefined;
+  const { outputs, skipped } = call?.configuration ?? {};
+  if (skipped?.blocks.has("anything")) return undefined;
   if (call === undefined || outputs === undefined || outputs.has(node.name)) return undefined;
   return errorDiagnostic(
     "unknown-output",

@@ -14,11 +14,11 @@ export function dependsOnProvider(expression: Expression, locals: LocalValues): 
   const queue = [expression];
   let found = false;
   for (let next = queue.pop(); next !== undefined && !found; next = queue.pop()) {
-    visitExpression(next, (node, hidden) => {
+    visitExpression(next, (node, bound) => {
       if (node.kind === "call" && node.name.startsWith("provider::conn3x::")) found = true;
       if (node.kind !== "attributeAccess" || node.object.kind !== "variable") return;
       const root = node.object.name;
-      if (hidden.has(root)) return;
+      if (bound.has(root)) return;
       if ((root === "data" ? node.name : root).startsWith("conn3x_") || root === "step") found = true;
       const local = root === "local" && !seen.has(node.name) ? locals.get(node.name) : undefined;
       if (local === undefined) return;

@@ -41,27 +41,27 @@ export function mayBeSkippedDeclaration(
 /**
  * Returns an error for each reference to an undeclared object.
  *
- * @param lost the declarations that were skipped because of errors. References to them are not reported.
+ * @param skipped the declarations that were skipped because of errors. References to them are not reported.
  */
 export function findUndeclared(
   declared: DeclaredObjects,
   expressions: readonly Expression[],
-  lost: SkippedDeclarations,
+  skipped: SkippedDeclarations,
 ): readonly Diagnostic[] {
   const resources = groupResourceNames(declared);
   const iterators = new Set(declared.resources.flatMap(({ body }) => collectIteratorNames(body)));
   const found: Diagnostic[] = [];
   for (const expression of expressions) {
-    visitExpression(expression, (node, hidden) => {
+    visitExpression(expression, (node, bound) => {
       if (
         node.kind === "variable" &&
-        ![hidden, iterators].some((own) => own.has(node.name)) &&
+        ![bound, iterators].some((own) => own.has(node.name)) &&
         !isRoot(node.name)
       )
         found.push(unknownRootError(node));
       const root = node.kind === "attributeAccess" ? getRootName(node) : undefined;
-      if (node.kind !== "attributeAccess" || root === undefined || hidden.has(root)) return;
-      if (mayBeSkippedDeclaration(root, node.name, lost)) return;
+      if (node.kind !== "attributeAccess" || root === undefined || bound.has(root)) return;
+      if (mayBeSkippedDeclaration(root, node.name, skipped)) return;
       const problem = checkReference(node, root, declared, resources);
       if (problem !== undefined) found.push(problem);
     });
@@ -115,11 +115,11 @@ function getRootName({ object }: AttributeAccess): string | undefined {
 /**
  * Returns an error for each `depends_on` element that names an undeclared module or resource.
  *
- * @param lost the declarations that were skipped because of errors. References to them are not reported.
+ * @param skipped the declarations that were skipped because of errors. References to them are not reported.
  */
 export function findUndeclaredDependencies(
   declared: DeclaredObjects,
-  lost: SkippedDeclarations,
+  skipped: SkippedDeclarations,
 ): readonly Diagnostic[] {
   const resources = groupResourceNames(declared);
   const found: Diagnostic[] = [];
@@ -127,7 +127,7 @@ export function findUndeclaredDependencies(
     for (const [address, range] of dependsOnRanges ?? []) {
       const names = address.split(".");
       const [type, name] = [names.slice(0, -1).join("."), names.at(-1)!];
-      if (mayBeSkippedDeclaration(type, name, lost)) continue;
+      if (mayBeSkippedDeclaration(type, name, skipped)) continue;
       const problem =
         type === "module"
           ? checkModuleDeclared(name, declared.modules, range)

@@ -16,11 +16,11 @@ import { checkNumberStrings } from "./number-strings.ts";
 
 export interface SettingsContext {
   /** The name of the block as it appears in messages, such as `file`. */
-  readonly what: string;
+  readonly blockName: string;
   /** The block that an error about a missing setting points to. */
   readonly block: Block;
   /** Advice for the schema's settings that must not be set in this block, keyed by setting name. */
-  readonly elsewhere?: Readonly<Record<string, string>>;
+  readonly misplacedAdvice?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -57,12 +57,12 @@ export function checkSettings(
   }
   for (const [name, attribute] of Object.entries(schema.attributes)) {
     if (!attribute.required || present.has(name) || intendedNames.has(name)) continue;
-    if (context.elsewhere?.[name] !== undefined) continue;
+    if (context.misplacedAdvice?.[name] !== undefined) continue;
     items.push(build.attribute(name, build.broken()));
     report(
       errorDiagnostic(
         "missing-argument",
-        `Missing required setting ${quoted(name)} in ${ensureQuoted(context.what)}`,
+        `Missing required setting ${quoted(name)} in ${ensureQuoted(context.blockName)}`,
         attribute.description,
         {
           range: context.block.header,
@@ -78,7 +78,7 @@ export function checkSettings(
     : { ...body, items: validItems };
 }
 
-const ensureQuoted = (what: string): string => (what.includes('"') ? what : `"${what}"`);
+const ensureQuoted = (blockName: string): string => (blockName.includes('"') ? blockName : `"${blockName}"`);
 
 /** Validates one argument against the schema. Returns undefined if the argument is not allowed in this block. */
 function checkAttribute(
@@ -92,16 +92,16 @@ function checkAttribute(
     report(errorDiagnostic(code, summary, detail, { range }));
     return undefined;
   };
-  const elsewhere = getOwnProperty(context.elsewhere, name);
-  if (elsewhere !== undefined)
-    return fail("misplaced-setting", `Misplaced setting ${quoted(name)}`, elsewhere);
+  const misplacedAdvice = getOwnProperty(context.misplacedAdvice, name);
+  if (misplacedAdvice !== undefined)
+    return fail("misplaced-setting", `Misplaced setting ${quoted(name)}`, misplacedAdvice);
   const attribute = getOwnProperty(schema.attributes, name);
   if (attribute === undefined) {
     return getOwnProperty(schema.blocks, name) === undefined
       ? fail(
           "unsupported-argument",
           `Unknown setting ${quoted(name)}`,
-          `${ensureQuoted(context.what)} has no setting with this name. ${suggestion(name, listAllowedNames(schema, context))}`,
+          `${ensureQuoted(context.blockName)} has no setting with this name. ${suggestion(name, listAllowedNames(schema, context))}`,
         )
       : fail(
           "block-written-as-argument",
@@ -133,15 +133,15 @@ function checkBlock(
     report(errorDiagnostic(code, summary, detail, { range }));
     return undefined;
   };
-  const elsewhere = getOwnProperty(context.elsewhere, type);
-  if (elsewhere !== undefined)
-    return fail("misplaced-setting", `Misplaced setting ${quoted(type)}`, elsewhere);
+  const misplacedAdvice = getOwnProperty(context.misplacedAdvice, type);
+  if (misplacedAdvice !== undefined)
+    return fail("misplaced-setting", `Misplaced setting ${quoted(type)}`, misplacedAdvice);
   const generatedSchema =
     type === "dynamic" ? getOwnProperty(schema.blocks, getEffectiveBlockType(item)) : undefined;
   if (generatedSchema?.repeated) {
     const content = readDynamicBlock(item, report)?.content;
     if (content === undefined) return undefined;
-    const context = { what: getEffectiveBlockType(item), block: content };
+    const context = { blockName: getEffectiveBlockType(item), block: content };
     return withContentBody(item, content, checkSettings(content.body, generatedSchema, context, report));
   }
   const block = getOwnProperty(schema.blocks, type);
@@ -150,7 +150,7 @@ function checkBlock(
       ? fail(
           "unsupported-block",
           `Unknown block ${quoted(type)}`,
-          `${ensureQuoted(context.what)} does not support blocks of this type. ${suggestion(type, listAllowedNames(schema, context))}`,
+          `${ensureQuoted(context.blockName)} does not support blocks of this type. ${suggestion(type, listAllowedNames(schema, context))}`,
         )
       : fail(
           "argument-written-as-block",
@@ -170,7 +170,7 @@ function checkBlock(
       `Unexpected label on ${quoted(type)} block`,
       `Blocks of this type have no labels. Use ${type} { … }.`,
     );
-  const body = checkSettings(item.body, block, { what: type, block: item }, report);
+  const body = checkSettings(item.body, block, { blockName: type, block: item }, report);
   return body === item.body ? item : { ...item, body };
 }
 
@@ -191,18 +191,18 @@ function checkExclusiveGroups(
   report: Report,
 ): ReadonlySet<Attribute | Block> {
   const excluded = new Set<Attribute | Block>();
-  const first = new Map<string, { readonly name: string; readonly certain: boolean }>();
+  const first = new Map<string, { readonly name: string; readonly nonNull: boolean }>();
   for (const item of body.items) {
     if (item.kind === "attribute" && isNullLiteral(item.expression)) continue;
     const name = item.kind === "attribute" ? item.name : item.type;
     const group =
       getOwnProperty(schema.attributes, name)?.oneOf ?? getOwnProperty(schema.blocks, name)?.oneOf;
     if (group === undefined) continue;
-    const certain = item.kind === "block" || isNeverNull(item.expression);
+    const nonNull = item.kind === "block" || isNeverNull(item.expression);
     const other = first.get(group);
-    if (other === undefined || other.name === name) first.set(group, { name, certain });
+    if (other === undefined || other.name === name) first.set(group, { name, nonNull });
     // If both values may be null, the conflict can be detected only after they are evaluated.
-    else if (certain || other.certain) {
+    else if (nonNull || other.nonNull) {
       excluded.add(item);
       report(
         errorDiagnostic(
@@ -220,8 +220,8 @@ function checkExclusiveGroups(
 }
 
 /** Returns the names of the settings and blocks that are allowed in this context. */
-const listAllowedNames = (schema: BlockSchema, { elsewhere }: SettingsContext): readonly string[] =>
-  listConfigurableNames(schema).filter((name) => getOwnProperty(elsewhere, name) === undefined);
+const listAllowedNames = (schema: BlockSchema, { misplacedAdvice }: SettingsContext): readonly string[] =>
+  listConfigurableNames(schema).filter((name) => getOwnProperty(misplacedAdvice, name) === undefined);
 
 const listConfigurableNames = (schema: BlockSchema): readonly string[] =>
   [

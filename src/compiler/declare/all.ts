@@ -55,7 +55,7 @@ export interface Declarations {
   readonly providers: Block[];
   readonly foreign: { readonly block: Block; readonly why: string }[];
   /** The declarations that were skipped because of errors, all of which have been reported. */
-  readonly lost: {
+  readonly skipped: {
     readonly [Key in keyof SkippedDeclarations]: SkippedDeclarations[Key] extends ReadonlySet<infer Name>
       ? Set<Name>
       : never;
@@ -87,12 +87,12 @@ export function declareAll(sources: readonly ParsedFile[], context: DeclarationC
     backends: [],
     providers: [],
     foreign: [],
-    lost: { blocks: new Set(), members: new Set() },
+    skipped: { blocks: new Set(), members: new Set() },
   };
   for (const { body } of sources) {
     const blocks = readTopLevelBlocks(body, report);
     if (blocks.length < body.items.filter(({ kind }) => kind === "block").length || body.gaps !== undefined)
-      found.lost.blocks.add("anything");
+      found.skipped.blocks.add("anything");
     for (const block of blocks) declare(block, found, context);
   }
   return found;
@@ -116,7 +116,7 @@ const alwaysReadBlockTypes: readonly string[] = [
 
 function declare(block: Block, found: Declarations, context: DeclarationContext): void {
   if (!checkLabelCount(block, context.report)) {
-    if (block.type !== "provider") found.lost.blocks.add("resource");
+    if (block.type !== "provider") found.skipped.blocks.add("resource");
     return;
   }
   const unsupported = findUnsupported(block);
@@ -131,11 +131,11 @@ type BlockReader = (block: Block, found: Declarations, context: DeclarationConte
 const readerByBlockType: Readonly<Record<string, BlockReader>> = {
   circuit: addCircuit,
   variable: (block, found, { report }) => {
-    if (!pushIfDefined(found.variables, declareVariable(block, report))) found.lost.blocks.add("variable");
+    if (!pushIfDefined(found.variables, declareVariable(block, report))) found.skipped.blocks.add("variable");
   },
   locals: (block, found, { report }) => {
     found.locals.push(...declareLocals(block, report));
-    if (block.body.gaps !== undefined) found.lost.blocks.add("local");
+    if (block.body.gaps !== undefined) found.skipped.blocks.add("local");
   },
   output: (block, found, { report }) => void pushIfDefined(found.outputs, declareOutput(block, report)),
   provider: (block, found, { report }) => {
@@ -144,11 +144,12 @@ const readerByBlockType: Readonly<Record<string, BlockReader>> = {
   },
   resource: (block, found, { kinds, report }) => {
     if (!pushIfDefined(found.resources, declareResource(block, kinds, report)))
-      found.lost.blocks.add("resource");
-    if (hasGap(block)) found.lost.members.add(block.labels[1]!.value);
+      found.skipped.blocks.add("resource");
+    if (hasGap(block)) found.skipped.members.add(block.labels[1]!.value);
   },
   module: (block, found, { modules, report }) => {
-    if (!pushIfDefined(found.modules, declareModule(block, modules, report))) found.lost.blocks.add("module");
+    if (!pushIfDefined(found.modules, declareModule(block, modules, report)))
+      found.skipped.blocks.add("module");
   },
   moved: (block, found, { report }) => void pushIfDefined(found.moved, declareMoved(block, report)),
   removed: (block, found, { report }) => void pushIfDefined(found.removed, declareRemoved(block, report)),
@@ -162,7 +163,7 @@ const readerByBlockType: Readonly<Record<string, BlockReader>> = {
   tofu: (block, found) => void found.backends.push(...findBackends(block)),
   data: (block, found, { kinds, report }) => {
     if (!pushIfDefined(found.resources, declareResource(block, kinds, report)))
-      found.lost.blocks.add("resource");
+      found.skipped.blocks.add("resource");
   },
 };
 
@@ -177,7 +178,7 @@ function addCircuit(block: Block, found: Declarations, { kinds, modules, report 
   checkInCircuitFile(block, "A circuit", report);
   const circuit = declareCircuit(block, kinds, modules, report);
   if (circuit === undefined) {
-    found.lost.blocks.add("resource");
+    found.skipped.blocks.add("resource");
     return;
   }
   found.circuits.push(circuit);
@@ -221,14 +222,15 @@ function checkLabelCount(block: Block, report: Report): boolean {
 }
 
 /** Records the steps and handlers whose resources are missing or incomplete because of errors. */
-function recordSkippedMembers(circuit: CircuitDeclaration, { lost }: Declarations): void {
+function recordSkippedMembers(circuit: CircuitDeclaration, { skipped }: Declarations): void {
   const { name, steps, handlers } = circuit;
   for (const member of [...steps, ...handlers]) {
-    if (member.kind === undefined || hasGap(member.block)) lost.members.add(resourceName(name, member.name));
+    if (member.kind === undefined || hasGap(member.block))
+      skipped.members.add(resourceName(name, member.name));
   }
   const { labels, isOpen } = findSkippedNames(circuit);
-  for (const label of labels) lost.members.add(resourceName(name, label));
-  if (isOpen) lost.blocks.add("resource");
+  for (const label of labels) skipped.members.add(resourceName(name, label));
+  if (isOpen) skipped.blocks.add("resource");
 }
 
 /** The arguments of a provider block that the engine handles itself. */
@@ -238,7 +240,7 @@ function checkProvider(block: Block, report: Report): void {
   const items = block.body.items.filter(
     (item) => item.kind === "block" || !providerMetaArguments.includes(item.name),
   );
-  checkSettings({ ...block.body, items }, providerBlock, { what: 'provider "conn3x"', block }, report);
+  checkSettings({ ...block.body, items }, providerBlock, { blockName: 'provider "conn3x"', block }, report);
 }
 
 function findUnsupported(block: Block): Declarations["foreign"] {

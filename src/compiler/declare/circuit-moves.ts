@@ -59,13 +59,13 @@ export function declareCircuitMove(block: Block, report: Report): CircuitMove | 
     );
     return undefined;
   }
-  const { type: what } = from;
-  if (what === "host") return { of: "host", from: from.name, to: to.name, block };
-  if (what === "circuit") {
+  const { type } = from;
+  if (type === "host") return { of: "host", from: from.name, to: to.name, block };
+  if (type === "circuit") {
     const ranges = { fromRange: from.range, toRange: to.range };
     return { of: "circuit", from: from.name, to: to.name, ...ranges, block };
   }
-  const member = ({ name, range }: MoveEndpoint) => ({ role: what, name, range });
+  const member = ({ name, range }: MoveEndpoint) => ({ role: type, name, range });
   return { of: "member", from: member(from), to: member(to), block };
 }
 
@@ -73,8 +73,8 @@ function readEndpoint(attribute: Attribute | undefined, report: Report): MoveEnd
   if (attribute === undefined) return undefined;
   const { expression } = attribute;
   const [root, name] = splitAddress(expression) ?? [];
-  const what = movableTypes.find((one) => one === root);
-  if (name !== undefined && what !== undefined) return { type: what, name, range: expression };
+  const type = movableTypes.find((one) => one === root);
+  if (name !== undefined && type !== undefined) return { type, name, range: expression };
   report(
     errorDiagnostic(
       "invalid-move-address",
@@ -201,13 +201,13 @@ function checkCircuitRename(
 }
 
 const stillDeclaredError = (
-  what: string,
+  type: string,
   name: string,
   range: MoveEndpoint["range"] | CircuitRename["fromRange"],
 ) =>
   errorDiagnostic(
     "moved-object-still-declared",
-    `${what} "${name}" is still declared`,
+    `${type} "${name}" is still declared`,
     'The "from" address must be an old name that is no longer in use. Remove either the moved block or the declaration with the old name.',
     { range },
   );

@@ -29,7 +29,7 @@ export function checkDrift(drift: Block, kind: KindDeclaration, report: Report):
     );
     return undefined;
   }
-  const body = checkSettings(drift.body, schema, { what: "drift", block: drift }, report);
+  const body = checkSettings(drift.body, schema, { blockName: "drift", block: drift }, report);
   checkIgnored(drift, kind, report);
   return { ...drift, body };
 }

@@ -38,7 +38,7 @@ export function declareResource(block: Block, kinds: KindRegistry, report: Repor
     return undefined;
   }
   const { meta, lifecycle, items } = splitResourceBody(block, report);
-  const body = checkSettings({ ...block.body, items }, kind.schema, { what: type.value, block }, report);
+  const body = checkSettings({ ...block.body, items }, kind.schema, { blockName: type.value, block }, report);
   const dependsOn = meta.get("depends_on");
   const dependencies: ReadonlyMap<string, Expression> =
     dependsOn === undefined ? new Map() : findDirectDependencies(readReferenceList(dependsOn, report));

@@ -68,15 +68,15 @@ export function resolveRunOn(
     setting: (name, build) => ({
       expression: build.call(
         "try",
-        build.attributeOf(hosts.areGiven ? resolved : target, name),
+        build.attributeOf(hosts.areInherited ? resolved : target, name),
         build.nullValue(),
       ),
-      certain: false,
+      nonNull: false,
     }),
-    ...(hosts.areGiven && {
-      given: (name, build) => {
-        const fromNamedHost = circuitHostTarget(hosts, () => named).given!(name, build);
-        const otherwise = outside.given!(name, build);
+    ...(hosts.areInherited && {
+      inheritedSetting: (name, build) => {
+        const fromNamedHost = circuitHostTarget(hosts, () => named).inheritedSetting!(name, build);
+        const otherwise = outside.inheritedSetting!(name, build);
         return {
           ...otherwise,
           expression: build.call("try", fromNamedHost.expression, otherwise.expression),
@@ -114,7 +114,7 @@ function resolveRunOnObject(
         ? undefined
         : {
             expression: resolved.get(name)!,
-            certain: isNeverNull(written),
+            nonNull: isNeverNull(written),
             jumpHostSettings: findJumpHostSettings(written),
           };
     },

@@ -9,7 +9,12 @@ import { isNullLiteral } from "../hosts/literal.ts";
 import { buildAt } from "../lower/build.ts";
 
 export function convertTemplateToFile(block: Block, report: Report): Block {
-  const body = checkSettings(block.body, templateStep.schema, { what: templateStep.name, block }, report);
+  const body = checkSettings(
+    block.body,
+    templateStep.schema,
+    { blockName: templateStep.name, block },
+    report,
+  );
   const own = ["source", "vars", "secret"].map((name) =>
     body.items.find((item): item is Attribute => item.kind === "attribute" && item.name === name),
   );

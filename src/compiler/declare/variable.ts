@@ -98,8 +98,8 @@ function checkDefault(written: Expression, report: Report): void {
         { range },
       ),
     );
-  visitExpression(written, (node, hidden) => {
-    if (node.kind === "variable" && !hidden.has(node.name))
+  visitExpression(written, (node, bound) => {
+    if (node.kind === "variable" && !bound.has(node.name))
       fail("reference-in-constant", "References are not allowed in a default value", node);
     else if (node.kind === "call")
       fail("function-call-in-constant", "Function calls are not allowed in a default value", node.nameRange);

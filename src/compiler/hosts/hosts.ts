@@ -32,11 +32,11 @@ import type { ValueShape } from "./type-shapes.ts";
 export interface NormalisedHosts {
   readonly expression: Expression;
   /** Whether the hosts are inherited from a calling circuit, with their logins in `ssh` and `circuit_ssh`. */
-  readonly areGiven?: boolean;
+  readonly areInherited?: boolean;
   /** The names of the login settings that at least one host may set, excluding the address. */
   readonly settings: ReadonlySet<string>;
   /** The names of the login settings that are known to be non-null on every host. */
-  readonly certain: ReadonlySet<string>;
+  readonly nonNull: ReadonlySet<string>;
   /** The expressions of the login secrets that appear directly in the host definitions. */
   readonly secrets: readonly Expression[];
   /** The names of the settings that the hosts' bastions may have. */
@@ -88,7 +88,7 @@ function normaliseObjectLiteral(
   return {
     expression: { ...hosts, items },
     settings: new Set(settings),
-    certain: findNonNullSettings(settings, all),
+    nonNull: findNonNullSettings(settings, all),
     secrets: all.flatMap(findSecrets),
     jumpHostSettings: new Set(all.flatMap((one) => [...findJumpHostSettings(one.get("bastion"))])),
     names: literalNames(hosts),
@@ -113,7 +113,7 @@ function normaliseForExpression(
   return {
     expression,
     settings: new Set(settings),
-    certain: findNonNullSettings(settings, [host.settings]),
+    nonNull: findNonNullSettings(settings, [host.settings]),
     secrets: findSecrets(host.settings),
     jumpHostSettings: findJumpHostSettings(host.settings.get("bastion")),
     names: undefined,
@@ -152,7 +152,7 @@ function normaliseDynamicHosts(hosts: Expression, shape: ValueShape | undefined)
   return {
     expression,
     settings: new Set(names),
-    certain: new Set(),
+    nonNull: new Set(),
     secrets: hosts.kind === "object" ? hosts.items.flatMap((item) => findHostSecrets(item.value)) : [],
     jumpHostSettings: new Set(names.includes("bastion") ? jumpHostSettingNames : []),
     names: hosts.kind === "object" ? literalNames(hosts) : undefined,
@@ -163,7 +163,7 @@ function buildAddress(host: Expression, shape: ValueShape | undefined, build: Bu
   const own = build.attributeOf(host, "address");
   if (shape === undefined) return build.call("try", own, build.call("tostring", host));
   if (shape.attributes.size === 0) return host;
-  return shape.mayBeText ? build.call("try", own, build.call("tostring", host)) : own;
+  return shape.mayBeString ? build.call("try", own, build.call("tostring", host)) : own;
 }
 
 const findSecrets = (settings: ReadonlyMap<string, Expression>): readonly Expression[] => [
@@ -201,7 +201,7 @@ const hasPlainShape = (value: Expression, shape?: ValueShape): boolean =>
         value.kind === "tuple";
 
 const isAddress = (shape: ValueShape | undefined): boolean =>
-  shape?.mayBeText === true && shape.attributes.size === 0;
+  shape?.mayBeString === true && shape.attributes.size === 0;
 
 function buildHostObject(
   name: Expression,
@@ -268,8 +268,8 @@ function buildValidatedName(name: Expression): Expression {
 /** Reports names in a `hosts` expression that are available only in steps and handlers, such as `host` and `each`. */
 export function checkHostsScope(hosts: Expression, report: Report): void {
   const roots = new Set(["each", "host", "step", "handler", "circuit"]);
-  visitExpression(hosts, (node, hidden) => {
-    if (node.kind !== "variable" || hidden.has(node.name) || !roots.has(node.name)) return;
+  visitExpression(hosts, (node, bound) => {
+    if (node.kind !== "variable" || bound.has(node.name) || !roots.has(node.name)) return;
     report(
       errorDiagnostic(
         "reference-not-allowed",

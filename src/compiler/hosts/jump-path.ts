@@ -19,7 +19,7 @@ import { isNullLiteral, literalKey } from "./literal.ts";
 export interface SettingCandidate {
   readonly expression: Expression;
   /** Whether the value is known to be non-null, so that outer levels can be ignored. */
-  readonly certain: boolean;
+  readonly nonNull: boolean;
   /** Whether the user wrote the expression for this setting alone, so that errors in the value can point to it. */
   readonly isWritten?: boolean;
   /** The names of the settings that the jump hosts may have. This applies only to `bastion`. */
@@ -41,7 +41,7 @@ export interface JumpHosts {
 /** Returns the levels that set a jump path, up to and including the first whose value is known to be non-null. */
 export function selectRelevantLevels(levels: readonly JumpPathLevel[]): readonly JumpPathLevel[] {
   const nonEmpty = levels.filter((level) => listSetSettings(level).length > 0);
-  const end = nonEmpty.findIndex((level) => listSetSettings(level).some((name) => level[name]!.certain));
+  const end = nonEmpty.findIndex((level) => listSetSettings(level).some((name) => level[name]!.nonNull));
   return end === -1 ? nonEmpty : nonEmpty.slice(0, end + 1);
 }
 
@@ -81,7 +81,7 @@ export function resolveJumpHosts(levels: readonly JumpPathLevel[], build: Builde
   if (jumpHosts !== undefined) return { jumpHosts, list: only.expression, names };
   const none = build.tuple([]);
   const list =
-    only.certain && second === undefined && !hasMixedJumpPaths(levels)
+    only.nonNull && second === undefined && !hasMixedJumpPaths(levels)
       ? only.expression
       : buildInnermostValue("bastion", levels, none, build);
   return { jumpHosts: undefined, list, names };
@@ -93,7 +93,7 @@ function buildInnermostValue(
   otherwise: Expression,
   build: Builder,
 ): Expression {
-  const isCertain = levels.at(-1)?.[name]?.certain ?? false;
+  const isCertain = levels.at(-1)?.[name]?.nonNull ?? false;
   const probed = buildProbes(name, levels, otherwise, build);
   // Errors in a host's own value are reported for that host, so attribute this expression to the setting in the `ssh`
   // block.
@@ -125,10 +125,10 @@ function buildProbes(
 
 const buildProbe = (
   name: JumpPathSetting,
-  { expression, certain }: SettingCandidate,
+  { expression, nonNull }: SettingCandidate,
   build: Builder,
 ): Expression =>
-  certain
+  nonNull
     ? expression
     : name === "bastion"
       ? build.forTuple({ valueName: "hop", collection: expression, value: build.path("hop") })

@@ -51,7 +51,7 @@ export interface LoginTarget {
    * Returns the value inherited from the calling circuit for `login` or a non-secret setting. Present only in called
    * circuits.
    */
-  readonly given?: (name: string, build: Builder) => SettingCandidate;
+  readonly inheritedSetting?: (name: string, build: Builder) => SettingCandidate;
 }
 
 /**
@@ -148,7 +148,7 @@ function collectJumpPathLevels(
     level((name) => getDeclaredSetting(member, name, scope, report)),
     level((name) => host?.setting(name, build)),
     level((name) => getDeclaredSetting(circuit, name, createCircuitScope(scope), () => undefined)),
-    level((name) => host?.given?.(name, build)),
+    level((name) => host?.inheritedSetting?.(name, build)),
   ];
 }
 
@@ -164,7 +164,7 @@ export function resolveLoginSetting(
     getDeclaredSetting(member, name, scope, report),
     host?.setting(name, build),
     getDeclaredSetting(circuit, name, createCircuitScope(scope), () => undefined),
-    plainSettings.includes(name) ? host?.given?.(name, build) : undefined,
+    plainSettings.includes(name) ? host?.inheritedSetting?.(name, build) : undefined,
   ];
   return buildFirstNonNull(
     candidates.filter((candidate) => candidate !== undefined),
@@ -195,14 +195,14 @@ function getDeclaredSetting(
     const object = resolveExpression(ssh.object, scope, report);
     return {
       expression: build.call("try", build.attributeOf(object, name), build.nullValue()),
-      certain: false,
+      nonNull: false,
     };
   }
   const expression = ssh.settings.get(name);
   if (expression === undefined || isNullLiteral(expression)) return undefined;
   return {
     expression: resolveExpression(expression, scope, report),
-    certain: isNeverNull(expression),
+    nonNull: isNeverNull(expression),
     isWritten: true,
     jumpHostSettings: findJumpHostSettings(expression),
   };
@@ -222,14 +222,14 @@ export const circuitHostTarget = (
     hosts.settings.has(name)
       ? {
           expression: build.attributeOf(host(build), name),
-          certain: hosts.certain.has(name),
+          nonNull: hosts.nonNull.has(name),
           jumpHostSettings: hosts.jumpHostSettings,
         }
       : undefined,
-  ...(hosts.areGiven && {
-    given: (name, build) => ({
+  ...(hosts.areInherited && {
+    inheritedSetting: (name, build) => ({
       expression: build.attributeOf(build.attributeOf(host(build), "ssh"), name),
-      certain: name === "bastion",
+      nonNull: name === "bastion",
       jumpHostSettings: hosts.jumpHostSettings,
     }),
   }),
@@ -246,14 +246,14 @@ export const externalHostTarget = (
 ): LoginTarget => ({
   address: (build) => build.broken(),
   setting: () => undefined,
-  ...(hosts.areGiven && {
-    given: (name, build) => ({
+  ...(hosts.areInherited && {
+    inheritedSetting: (name, build) => ({
       expression: build.call(
         "try",
         build.attributeOf(build.attributeOf(host(build), "circuit_ssh"), name),
         build.nullValue(),
       ),
-      certain: false,
+      nonNull: false,
       jumpHostSettings: hosts.jumpHostSettings,
     }),
   }),
@@ -264,7 +264,7 @@ export const externalHostTarget = (
  * candidates.
  */
 function buildFirstNonNull(candidates: readonly SettingCandidate[], build: Builder): Expression | undefined {
-  const end = candidates.findIndex((candidate) => candidate.certain);
+  const end = candidates.findIndex((candidate) => candidate.nonNull);
   const relevant = end === -1 ? candidates : candidates.slice(0, end + 1);
   const [first, second] = relevant;
   if (second === undefined) return first?.expression;

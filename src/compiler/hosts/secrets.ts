@@ -122,7 +122,7 @@ function buildModuleEntryName(
   build: Builder,
   report: Report,
 ): Expression | undefined {
-  const inheritedEntry = sources.host?.given?.("login", build).expression;
+  const inheritedEntry = sources.host?.inheritedSetting?.("login", build).expression;
   const secrets = buildSecretsObject(sources, scope, build, report);
   if (secrets.kind === "object" && secrets.items.length === 0) return inheritedEntry;
   const isUnset = build.equal(build.path("secret"), build.nullValue());
@@ -192,8 +192,8 @@ function hasPerHostSecrets(ssh: SshDeclaration | undefined): boolean {
   const expressions = ssh?.form === "object" ? [ssh.object] : findSecretExpressions(ssh);
   let found = false;
   for (const expression of expressions) {
-    visitExpression(expression, (node, hidden) => {
-      if (node.kind !== "variable" || hidden.has(node.name)) return;
+    visitExpression(expression, (node, bound) => {
+      if (node.kind !== "variable" || bound.has(node.name)) return;
       found ||= node.name === "host" || node.name === "each";
     });
   }

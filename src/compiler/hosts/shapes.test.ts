@@ -39,7 +39,7 @@ const values = {
 const formatShape = (shape: ReturnType<typeof inferShape>): string =>
   shape === undefined
     ? "?"
-    : [...(shape.mayBeText ? ["text"] : []), ...[...shape.attributes].sort()].join(" ") || "nothing";
+    : [...(shape.mayBeString ? ["text"] : []), ...[...shape.attributes].sort()].join(" ") || "nothing";
 
 describe("inferring the shape of a value", () => {
   it.each([

@@ -53,7 +53,7 @@ export const inferElementShape = (expression: Expression, values: NamedValues): 
 export const inferForValueShape = (expression: For, values: NamedValues): ValueShape | undefined =>
   inferValueShape(expression.value, bindForVariables(expression, createContext(values)));
 
-const stringShape: ValueShape = { mayBeText: true, attributes: new Set() };
+const stringShape: ValueShape = { mayBeString: true, attributes: new Set() };
 
 /** Functions whose result is always a string. */
 const stringFunctions: readonly string[] = [
@@ -88,7 +88,7 @@ function inferValueShape(expression: Expression, context: InferenceContext): Val
     case "object": {
       const names = expression.items.map((item) => literalKey(item.key));
       return names.every((name) => name !== undefined)
-        ? { mayBeText: false, attributes: new Set(names) }
+        ? { mayBeString: false, attributes: new Set(names) }
         : undefined;
     }
     case "attributeAccess":

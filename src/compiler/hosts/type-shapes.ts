@@ -4,7 +4,7 @@ import { literalKey } from "./literal.ts";
 
 /** The possible forms of a value: a string, an object with certain attributes, or either. */
 export interface ValueShape {
-  readonly mayBeText: boolean;
+  readonly mayBeString: boolean;
   /** The attributes that the value may have if it is an object. Empty if it cannot be an object. */
   readonly attributes: ReadonlySet<string>;
 }
@@ -14,7 +14,7 @@ export function unionShapes(shapes: readonly (ValueShape | undefined)[]): ValueS
   const known = shapes.filter((shape) => shape !== undefined);
   if (known.length < shapes.length) return undefined;
   return {
-    mayBeText: known.some((shape) => shape.mayBeText),
+    mayBeString: known.some((shape) => shape.mayBeString),
     attributes: new Set(known.flatMap((shape) => [...shape.attributes])),
   };
 }
@@ -22,13 +22,13 @@ export function unionShapes(shapes: readonly (ValueShape | undefined)[]): ValueS
 /** Returns the shape of the type `string` or `object({ … })`, or undefined for any other type. */
 export function shapeFromType(type: Expression): ValueShape | undefined {
   if (type.kind === "variable") {
-    return type.name === "string" ? { mayBeText: true, attributes: new Set() } : undefined;
+    return type.name === "string" ? { mayBeString: true, attributes: new Set() } : undefined;
   }
   if (type.kind !== "call") return undefined;
   const [inner] = type.args;
   if (type.name === "optional") return inner && shapeFromType(inner);
   const names = type.name === "object" ? readAttributeTypes(inner) : undefined;
-  return names && { mayBeText: false, attributes: new Set(names.map(([name]) => name)) };
+  return names && { mayBeString: false, attributes: new Set(names.map(([name]) => name)) };
 }
 
 /** Returns the shape of the elements of the type `map(…)` or `object({ … })`, or undefined for any other type. */

@@ -82,9 +82,9 @@ function findFirstFactsReference({ steps, calls, handlers }: CircuitDeclaration)
 
 function findFactsReference(expression: Expression): SourceRange | undefined {
   let found: SourceRange | undefined;
-  visitExpression(expression, (node, hidden) => {
+  visitExpression(expression, (node, bound) => {
     if (found !== undefined || node.kind !== "attributeAccess" || node.name !== "facts") return;
-    if (node.object.kind === "variable" && node.object.name === "host" && !hidden.has("host")) found = node;
+    if (node.object.kind === "variable" && node.object.name === "host" && !bound.has("host")) found = node;
   });
   return found;
 }

@@ -184,7 +184,7 @@ function collectOtherCircuitPaths(
 
 const withHostVariable = (scope: Scope): Scope => ({
   ...scope,
-  carrier: generatedHostVariable,
+  hostRoot: generatedHostVariable,
   host: (build) => build.path(generatedHostVariable),
   hostName: (build) => build.path(generatedHostVariable, "name"),
 });

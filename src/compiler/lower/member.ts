@@ -56,7 +56,7 @@ export interface MemberPosition {
   readonly dependsOn: readonly string[];
 }
 
-const elsewhere = {
+const misplacedAdvice = {
   ssh: "Login settings belong in the enclosing step or handler. Move them out of the kind block.",
   when: "The condition belongs in the enclosing step. Move it out of the kind block.",
   drift: "Drift settings belong in the enclosing step. Move them out of the kind block.",
@@ -80,7 +80,12 @@ export function lowerStep(
   const setting = createScopeBase(context, `step "${step.name}"`, position);
   const scope = step.forEach === undefined ? createHostScope(setting) : createHostKeyScope(setting);
   const written = withOnRemove(settings.body, step, kind, report);
-  const body = checkSettings(written, kind.schema, { what: kind.name, block: settings, elsewhere }, report);
+  const body = checkSettings(
+    written,
+    kind.schema,
+    { blockName: kind.name, block: settings, misplacedAdvice },
+    report,
+  );
   const drift = withIgnoredSettings(
     step.drift && checkDrift(step.drift, kind, report),
     step.lifecycle,
@@ -187,8 +192,8 @@ export function lowerHandler(
   if (kind === undefined || settings === undefined) return undefined;
   const { circuit, hosts, report } = context;
   const scope = createHostScope(createScopeBase(context, `handler "${handler.name}"`, position));
-  const advice = { ...elsewhere, triggers: "A handler is triggered by the steps that notify it." };
-  const setting = { what: kind.name, block: settings, elsewhere: advice };
+  const advice = { ...misplacedAdvice, triggers: "A handler is triggered by the steps that notify it." };
+  const setting = { blockName: kind.name, block: settings, misplacedAdvice: advice };
   const written = checkSettings(settings.body, kind.schema, setting, report);
   const build = buildAt(handler.nameRange);
   const triggers = build.attribute(

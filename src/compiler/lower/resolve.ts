@@ -29,12 +29,12 @@ export const resolveBody = (body: Body, scope: Scope, report: Report): Body =>
   rewriteBody(body, (expression) => resolveExpression(expression, scope, report));
 
 function createResolver(scope: Scope, report: Report): Replacer {
-  const replace: Replacer = (node, hidden) => {
+  const replace: Replacer = (node, bound) => {
     const root = getRoot(node);
-    if (root === undefined || hidden.has(root.name)) return undefined;
-    const resolved = resolve(node, scope, report, (inner) => rewriteExpression(inner, replace, hidden));
-    if (resolved !== undefined && root.name !== "module" && hidden.has(scope.carrier))
-      report(shadowedRootError(root, scope.carrier));
+    if (root === undefined || bound.has(root.name)) return undefined;
+    const resolved = resolve(node, scope, report, (inner) => rewriteExpression(inner, replace, bound));
+    if (resolved !== undefined && root.name !== "module" && bound.has(scope.hostRoot))
+      report(shadowedRootError(root, scope.hostRoot));
     return resolved;
   };
   return replace;
@@ -288,11 +288,11 @@ const notAValueError = (root: "handler" | "circuit", range: SourceRange): Diagno
 
 const shadowedRootError = (
   root: { readonly name: string; readonly range: SourceRange },
-  carrier: string,
+  hostRoot: string,
 ): Diagnostic =>
   errorDiagnostic(
     "reference-not-allowed",
     `"${root.name}" cannot be used here`,
-    `This reference compiles to an expression that uses "${carrier}", but an enclosing for expression declares a variable with the same name. Rename that variable.`,
+    `This reference compiles to an expression that uses "${hostRoot}", but an enclosing for expression declares a variable with the same name. Rename that variable.`,
     { range: root.range },
   );

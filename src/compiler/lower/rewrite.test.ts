@@ -7,8 +7,8 @@ import { rewriteExpression } from "./rewrite.ts";
 /** Replaces every reference to `host` with `each`, unless a `for` variable shadows it. */
 const rewritten = (text: string): string =>
   printExpression(
-    rewriteExpression(parseExpression(new SourceFile("test", text)).expression, (node, hidden) =>
-      node.kind === "variable" && node.name === "host" && !hidden.has("host")
+    rewriteExpression(parseExpression(new SourceFile("test", text)).expression, (node, bound) =>
+      node.kind === "variable" && node.name === "host" && !bound.has("host")
         ? { ...node, name: "each" }
         : undefined,
     ),

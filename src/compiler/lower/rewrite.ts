@@ -20,7 +20,7 @@ import type {
 /**
  * A callback that may replace a node. It is called for every subexpression, outermost first.
  *
- * @param hidden the names that enclosing `for` expressions bind at this node
+ * @param bound the names that enclosing `for` expressions bind at this node
  * @returns the replacement, which is not traversed, or undefined to continue with the node's children
  */
 export type Replacer = (expression: Expression, bound: BoundNames) => Expression | undefined;

@@ -33,7 +33,7 @@ export interface Scope {
   /** The names of the earlier modules that expressions may refer to. Absent in the circuit's login and in secrets. */
   readonly modules?: ReadonlySet<string> | undefined;
   /** The root name that the expressions from {@link host} and {@link hostName} refer to. */
-  readonly carrier: "each" | "host" | typeof generatedHostVariable;
+  readonly hostRoot: "each" | "host" | typeof generatedHostVariable;
   /** Builds a reference to the current host object, `{ name, address, port, …, vars }`. */
   readonly host: (build: Builder) => Expression;
   /** Builds a reference to the name of the current host. */
@@ -69,7 +69,7 @@ export const findMembersBefore = ({ block }: StepOrCall, circuit: CircuitDeclara
 export function createHostScope(base: ScopeBase): Scope {
   const host = (build: Builder) => build.path("each", "value");
   const hostName = (build: Builder) => build.path("each", "key");
-  return { ...base, carrier: "each", host, hostName, each: { key: hostName, value: host } };
+  return { ...base, hostRoot: "each", host, hostName, each: { key: hostName, value: host } };
 }
 
 /**
@@ -78,7 +78,7 @@ export function createHostScope(base: ScopeBase): Scope {
  */
 export const createHostKeyScope = (base: ScopeBase): Scope => ({
   ...base,
-  carrier: "each",
+  hostRoot: "each",
   host: (build) => build.path("each", "value", "host"),
   hostName: (build) => build.path("each", "value", "host", "name"),
   each: {
@@ -88,7 +88,7 @@ export const createHostKeyScope = (base: ScopeBase): Scope => ({
 });
 
 const hostVariable = {
-  carrier: "host",
+  hostRoot: "host",
   host: (build: Builder) => build.path("host"),
   hostName: (build: Builder) => build.path("host", "name"),
 } as const;

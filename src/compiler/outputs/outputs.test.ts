@@ -164,14 +164,14 @@ describe("output paths that are not ordinary writable files", () => {
     ],
     ["a directory", () => mkdir(path("main.circuit.tf")), "a directory"],
     ["a device", () => symlink("/dev/zero", path("main.circuit.tf")), "not a regular file"],
-  ])("reports an error if the path is %s", async (_, make, why) => {
+  ])("reports an error if the path is %s", async (_, make, reason) => {
     await make();
     const { actions, diagnostics } = await writeOutputs(directory, outputs);
     expect(actions).toEqual([]);
     expect(diagnostics).toMatchObject([
       { severity: "error", summary: `Failed to read ${path("main.circuit.tf")}` },
     ]);
-    expect(diagnostics[0]!.detail).toContain(why);
+    expect(diagnostics[0]!.detail).toContain(reason);
   });
 
   it.skipIf(process.getuid?.() === 0)("reports an error if the file is not readable", async () => {

@@ -25,7 +25,7 @@ function listUnknownNameErrors(blocks: string): readonly string[] {
 
 const nope = ['Unknown step "nope"', 'Unknown handler "nope"', 'Undeclared conn3x_file "web__nope"'];
 
-it.each<[what: string, blocks: string, ...wanted: string[]]>([
+it.each<[title: string, blocks: string, ...wanted: string[]]>([
   ["assumes that a misspelt block type may be a step or a handler", `  stpe "lost" {\n${file}  }\n`, ...nope],
   [
     "does not report references to a step with two labels",

@@ -22,8 +22,8 @@ import { unknownValue } from "../../../values/value.ts";
 export function unknownNames(
   configuration: Configuration,
 ): (root: string, steps: readonly PathStep[]) => Resolution | undefined {
-  const { foreign, lost } = configuration;
-  const isMissing = lost === undefined ? () => false : missingNames(configuration, lost);
+  const { foreign, skipped } = configuration;
+  const isMissing = skipped === undefined ? () => false : missingNames(configuration, skipped);
   const addresses = new Set(foreign.flatMap(({ block }) => addressOf(block) ?? []));
   const types = new Set(foreign.flatMap(({ block }) => otherType(block) ?? []));
   const declared = new Set(configuration.resources.map(({ type }) => type));
@@ -52,17 +52,17 @@ const ownRoots: ReadonlySet<string> = new Set(["each", "count", "self", "path", 
  */
 function missingNames(
   { variables, locals, modules, resources }: Configuration,
-  lost: SkippedDeclarations,
+  skipped: SkippedDeclarations,
 ): (root: string, name: string) => boolean {
   const values: Readonly<Record<string, ReadonlyMap<string, unknown>>> = {
     var: variables,
     local: locals,
     module: modules,
   };
-  const understood = resources.filter(({ name }) => !lost.members.has(name));
+  const understood = resources.filter(({ name }) => !skipped.members.has(name));
   const addresses = new Set(understood.map(({ address }) => address));
   return (root, name) => {
-    if (ownRoots.has(root) || !mayBeSkippedDeclaration(root, name, lost)) return false;
+    if (ownRoots.has(root) || !mayBeSkippedDeclaration(root, name, skipped)) return false;
     return Object.hasOwn(values, root) ? !values[root]!.has(name) : !addresses.has(`${root}.${name}`);
   };
 }
