@@ -182,7 +182,7 @@ export function createProvider({
     series: {
       familyOf(type, planned) {
         const kind = kindOf(type);
-        return kind.role === "step" ? kind.series?.family(plainObject(planned)) : undefined;
+        return kind.role === "step" ? kind.batch?.family(plainObject(planned)) : undefined;
       },
       apply(requests, { begin, ended }) {
         const finish = requests.map(applying);

@@ -4,13 +4,13 @@
 
 import { expect, test } from "vitest";
 import { sshBlock } from "../host/login/index.ts";
-import { hostResource } from "../resources/framework/settings.ts";
+import { buildHostResourceSchema } from "../resources/framework/settings.ts";
 import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
 import { schemaType } from "../values/schema/schema.ts";
 import { upgradeState } from "./stored/upgrade-state.ts";
 import { validateBlock } from "./validate/validate.ts";
 
-const schema = hostResource("", {});
+const schema = buildHostResourceSchema("", {});
 const stored = (ssh: unknown) => upgradeState("conn3x_x", schema, 0, JSON.stringify({ id: "x", ssh }));
 const sshOf = (ssh: unknown) => (toPlain(stored(ssh).value!) as PlainObject).ssh;
 

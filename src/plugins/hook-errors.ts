@@ -5,7 +5,7 @@ import { ForeignFault, unexpectedLocation } from "../diagnostics/defect.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
 import type { Kind } from "../resources/framework/kind.ts";
-import { isAnswerError } from "../resources/framework/reading.ts";
+import { isResponseError } from "../resources/framework/reading.ts";
 
 /**
  * Returns a copy of the kind whose hooks throw a `ForeignFault` that names the plug-in. The error gives the location of the
@@ -27,7 +27,7 @@ export function attributeHookErrors(plugin: string, kind: Kind): Kind {
           return member.apply(this, args);
         } catch (error) {
           // This is how a parser reports an unreadable object.
-          throw isAnswerError(error) ? error : fault(error);
+          throw isResponseError(error) ? error : fault(error);
         }
       };
     if (Array.isArray(member)) return member.map(guard);

@@ -81,7 +81,7 @@ import { fileData } from "./data/sources/file.ts";
  * Returns the kind with its `id` marked as revealing the settings that it is built from, so that it inherits their
  * sensitivity.
  */
-function withShownId<K extends Kind>(kind: K): K {
+function withIdSensitivity<K extends Kind>(kind: K): K {
   const { schema } = kind;
   const id = { ...schema.attributes.id!, reveals: kind.id.from };
   return { ...kind, schema: { ...schema, attributes: { ...schema.attributes, id } } };
@@ -174,7 +174,7 @@ const registered = new Map<string, Kind>(
     // Handlers
     serviceActionKind,
     commandActionKind,
-  ].map((kind) => [kind.type, withShownId(kind)]),
+  ].map((kind) => [kind.type, withIdSensitivity(kind)]),
 );
 
 /** All registered kinds, keyed by resource type (such as `conn3x_file`). */
@@ -199,7 +199,7 @@ export const kindsGeneration = (): number => generation;
  * process works with only one configuration directory.
  */
 export function addKind(kind: Kind): void {
-  registered.set(kind.type, withShownId(kind));
+  registered.set(kind.type, withIdSensitivity(kind));
   generation++;
 }
 

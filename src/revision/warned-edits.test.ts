@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { hostResource } from "../resources/framework/settings.ts";
+import { buildHostResourceSchema } from "../resources/framework/settings.ts";
 import { fromPlain } from "../values/plain.ts";
 import { bool, schemaType, string } from "../values/schema/schema.ts";
 import { settingsOfOthers } from "./ownership.ts";
 import { fieldsOf } from "./proposal.ts";
 
-const schema = hostResource("", {
+const schema = buildHostResourceSchema("", {
   pattern: string({ required: true, description: "" }),
   matches: bool({ computed: true, observed: true, follows: ["pattern"], description: "" }),
 });

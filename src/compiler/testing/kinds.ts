@@ -1,5 +1,5 @@
 /** @module Defines a few minimal kinds, so that compiler tests do not depend on the real ones. */
-import { hostResource, onRemove } from "../../resources/framework/settings.ts";
+import { buildHostResourceSchema, onRemove } from "../../resources/framework/settings.ts";
 import { dynamic, string } from "../../values/schema/schema.ts";
 import type { KindDeclaration, KindRegistry } from "../declare/declaration.ts";
 
@@ -7,7 +7,7 @@ const file: KindDeclaration = {
   role: "step",
   name: "file",
   type: "conn3x_file",
-  schema: hostResource("A file.", {
+  schema: buildHostResourceSchema("A file.", {
     path: string({ required: true, identity: true, description: "Absolute path." }),
     content: string({ optional: true, oneOf: "body", description: "Text." }),
     content_base64: string({ optional: true, oneOf: "body", description: "Bytes." }),
@@ -22,11 +22,11 @@ const widget: KindDeclaration = {
   name: "widget",
   type: "conn3x_widget",
   schema: {
-    ...hostResource("A thing with a block of its own.", {
+    ...buildHostResourceSchema("A thing with a block of its own.", {
       name: string({ required: true, description: "Name." }),
     }),
     blocks: {
-      ...hostResource("", {}).blocks,
+      ...buildHostResourceSchema("", {}).blocks,
       limits: {
         description: "Limits.",
         attributes: { soft: string({ required: true, description: "Soft limit." }) },
@@ -40,7 +40,7 @@ const service: KindDeclaration = {
   role: "action",
   name: "service",
   type: "conn3x_service_action",
-  schema: hostResource("An action.", {
+  schema: buildHostResourceSchema("An action.", {
     name: string({ required: true, description: "Unit." }),
     action: string({ required: true, description: "The action to perform." }),
     triggers: dynamic({ optional: true, description: "The values that trigger the action." }),
@@ -53,7 +53,7 @@ const command: KindDeclaration = {
   role: "step",
   name: "command",
   type: "conn3x_command",
-  schema: hostResource("A command.", {
+  schema: buildHostResourceSchema("A command.", {
     ...commandSettings,
     stdout: string({ computed: true, description: "The output of the command." }),
   }),
@@ -63,7 +63,7 @@ const commandAction: KindDeclaration = {
   role: "action",
   name: "command",
   type: "conn3x_command_action",
-  schema: hostResource("A command of a handler.", {
+  schema: buildHostResourceSchema("A command of a handler.", {
     ...commandSettings,
     triggers: dynamic({ optional: true, description: "The values that trigger the action." }),
   }),
@@ -73,7 +73,7 @@ const facts: KindDeclaration = {
   role: "step",
   name: "facts",
   type: "conn3x_facts",
-  schema: hostResource("Host facts.", {
+  schema: buildHostResourceSchema("Host facts.", {
     os: dynamic({ computed: true, description: "Operating system." }),
   }),
 };

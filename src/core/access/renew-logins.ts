@@ -5,11 +5,11 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { HostError, type Session, type SessionAccess } from "../../host/ssh/index.ts";
-import type { RenewLogins } from "../../resources/framework/operation.ts";
+import type { RenewLoginsOperation } from "../../resources/framework/operation.ts";
 
 export type Note = Report | undefined;
 
-export const renewLogins = (session: Session, { user }: RenewLogins, note: Note): Promise<void> =>
+export const renewLogins = (session: Session, { user }: RenewLoginsOperation, note: Note): Promise<void> =>
   renewWhere(session, (access) => user === undefined || access.actsAs(user), note);
 
 /**

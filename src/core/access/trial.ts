@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { abortTrial, beginTrial, confirmTrial } from "../../host/shell/trial.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
-import type { ScriptOperation, TrialOperation } from "../../resources/framework/operation.ts";
+import type { ScriptOperation, UnconfirmedChangeOperation } from "../../resources/framework/operation.ts";
 import { Failure } from "../context.ts";
 import { type Note, renewWhere } from "./renew-logins.ts";
 
@@ -15,7 +15,7 @@ import { type Note, renewWhere } from "./renew-logins.ts";
  */
 export async function runTrial(
   session: Session,
-  { change, undo, purpose, ports = [] }: TrialOperation,
+  { change, undo, purpose, ports = [] }: UnconfirmedChangeOperation,
   note: Note,
   run: (operation: ScriptOperation) => Promise<unknown>,
 ): Promise<void> {

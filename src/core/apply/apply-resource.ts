@@ -4,7 +4,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
-import { runsLast } from "../../resources/framework/triggers.ts";
+import { needsFinalRun } from "../../resources/framework/triggers.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { isNull } from "../../values/value.ts";
@@ -52,7 +52,9 @@ async function applyAction(
   const notes: Diagnostic[] = [];
   try {
     const plain = plainObject(planned);
-    const hasToRun = isNull(prior) ? !wasSkipped(fieldsOf(planned)) : runsLast(plainObject(prior), plain);
+    const hasToRun = isNull(prior)
+      ? !wasSkipped(fieldsOf(planned))
+      : needsFinalRun(plainObject(prior), plain);
     if (hasToRun) await runAction(context, kind, request, notes);
     const object = withPlain(kind.schema, planned, { ...plain, id: idOf(kind, plain) });
     return { state: complete(object, context.mint), private: new Uint8Array(), diagnostics: notes };

@@ -3,7 +3,7 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf, isElsewhere } from "../../host/login/index.ts";
-import type { Found } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
 import { ownershipOf, settingsOfOthers } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
@@ -77,7 +77,7 @@ export function hasMoved(kind: AnyStep, request: ApplyRequest): boolean {
 
 /** The host before a step's operations. */
 interface Before {
-  readonly found: Found<unknown>;
+  readonly found: ReadResult<unknown>;
   readonly machine: string | undefined;
   /** Whether the instance has moved to a machine where its object is yet to be made. */
   readonly anew?: boolean;
@@ -161,7 +161,7 @@ function privateOf({ kind, request, want }: Work, before: Before | undefined): P
   const { begun = false } = decodePlanned(request.plannedPrivate);
   const isMade =
     begun || (takesOver !== undefined && decodePrivate(kind.schema, takesOver).existedBefore === false);
-  const holderMade = (begun && planned.holderMade === true) || kind.makesHolder?.(found) === true;
+  const holderMade = (begun && planned.holderMade === true) || kind.createsContainer?.(found) === true;
   return { ...data, holderMade, existedBefore: (anew || !isMade) && existed(kind, found, want) };
 }
 
@@ -189,7 +189,7 @@ export function reportBegin(work: Work, before: Before): void {
 }
 
 /** Whether the host that an instance has moved to is not the one where it was made, as far as that is known. */
-function isNotThere(data: PrivateData, machine: string | undefined, found: Found<unknown>): boolean {
+function isNotThere(data: PrivateData, machine: string | undefined, found: ReadResult<unknown>): boolean {
   const cannotKnow = data.machine === undefined || machine === undefined;
   return isAnotherMachine(data, machine) || (cannotKnow && found.state !== "present");
 }
@@ -217,7 +217,7 @@ function privateAfter(kind: AnyStep, request: ApplyRequest): PrivateData {
 }
 
 /** Whether the object existed before; true when that is unknown, so that it is not deleted later. */
-const existed = (kind: AnyStep, found: Found<unknown>, want: PlainObject): boolean =>
+const existed = (kind: AnyStep, found: ReadResult<unknown>, want: PlainObject): boolean =>
   found.state === "present" ? isOurs(kind, found.facts, want) : found.state === "unreadable";
 
 /** Whether a failed create has left something; true when the host cannot be asked. */

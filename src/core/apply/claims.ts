@@ -39,7 +39,11 @@ export const claimedIn = (
   );
 
 /** The object with the configured values of settings that are no part of what is wanted: see `StepKind.advice`. */
-export function withAdvice({ advice = [] }: AnyStep, object: PlainObject, config: Value): PlainObject {
+export function withAdvice(
+  { permissionOnly: advice = [] }: AnyStep,
+  object: PlainObject,
+  config: Value,
+): PlainObject {
   const fields = fieldsOf(config);
   if (advice.length === 0 || fields === undefined) return object;
   return { ...object, ...Object.fromEntries(advice.map((name) => [name, toPlain(fields.get(name)!)])) };

@@ -4,9 +4,9 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
-import type { Effect } from "../../resources/framework/kind.ts";
-import type { CommandAnswer, Operation } from "../../resources/framework/operation.ts";
-import type { Found } from "../../resources/framework/reading.ts";
+import type { OperationOutcome } from "../../resources/framework/kind.ts";
+import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
 import { settingsOfOthers } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
@@ -53,7 +53,7 @@ export interface After {
   readonly facts: unknown;
   readonly exact: ReadonlyMap<string, string>;
   readonly observed: PlainObject;
-  readonly outcome: Effect | undefined;
+  readonly outcome: OperationOutcome | undefined;
   readonly idle?: boolean;
 }
 
@@ -62,7 +62,7 @@ export const storedOf = (kind: AnyStep, request: ApplyRequest): PlainObject | un
     ? undefined
     : withClaims(kind, plainObject(request.prior), decodePrivate(kind.schema, request.plannedPrivate));
 
-export async function converge(work: Work, before: Found<unknown>): Promise<After> {
+export async function converge(work: Work, before: ReadResult<unknown>): Promise<After> {
   const first = await decideOperations(work, before);
   const isLate = await outwaitLeftRunning(work.session, first.operations, work.progress);
   const { found, want, operations } = isLate ? await decideOperations(work, await readFirst(work)) : first;
@@ -72,13 +72,15 @@ export async function converge(work: Work, before: Found<unknown>): Promise<Afte
   return afterOperations(work, want, answers, after);
 }
 
-export const readFirst = ({ context, session, kind, want }: Work): Promise<Found<unknown>> =>
+export const readFirst = ({ context, session, kind, want }: Work): Promise<ReadResult<unknown>> =>
   context.facts.read(session, kind, want, "act");
 
-export const readAgain = ({ context, session, kind }: Work, want: PlainObject): Promise<Found<unknown>> =>
-  context.facts.read(session, kind, want, "verify");
+export const readAgain = (
+  { context, session, kind }: Work,
+  want: PlainObject,
+): Promise<ReadResult<unknown>> => context.facts.read(session, kind, want, "verify");
 
-export async function decideOperations(work: Work, found: Found<unknown>) {
+export async function decideOperations(work: Work, found: ReadResult<unknown>) {
   const { context, session, kind, request } = work;
   const stored = storedOf(kind, request);
   const prior = stored && withoutSharedMembers(work, stored);
@@ -104,7 +106,7 @@ export async function decideOperations(work: Work, found: Found<unknown>) {
  * `makesHolder` identifies these kinds, and the lock stands for the file. That also includes a few kinds such as `alternatives`.
  */
 function isPartOfChangedFile({ context, session, kind, want }: Work): boolean {
-  const key = kind.makesHolder && lockKey(context, session, kind, want);
+  const key = kind.createsContainer && lockKey(context, session, kind, want);
   return key !== undefined && context.changedLocks.has(key);
 }
 
@@ -124,8 +126,8 @@ export function asFound({ kind, request }: Work, want: PlainObject, facts: unkno
 export const afterOperations = (
   { kind, request, progress }: Work,
   want: PlainObject,
-  answers: readonly CommandAnswer[],
-  after: Found<unknown>,
+  answers: readonly CommandResponse[],
+  after: ReadResult<unknown>,
 ): After => ({
   ...verified(kind, want, after, progress.isQuiet ? hideValues : showValues),
   outcome: kind.outcome?.(want, answers, storedOf(kind, request)),
@@ -140,11 +142,11 @@ async function carryOut(
   work: Work,
   want: PlainObject,
   operations: readonly Operation[],
-): Promise<{ readonly answers: readonly CommandAnswer[]; readonly after: Found<unknown> }> {
+): Promise<{ readonly answers: readonly CommandResponse[]; readonly after: ReadResult<unknown> }> {
   const { context, session, kind, progress } = work;
   const read = () => readAgain(work, want);
   if (operations.length === 0) return { answers: [], after: await read() };
-  let early: Promise<Found<unknown>> | undefined;
+  let early: Promise<ReadResult<unknown>> | undefined;
   beginWriting(context, session);
   const act = () =>
     perform(session, operations, progress, () => {
@@ -166,7 +168,7 @@ function withoutOthers({ kind, want, request }: Work, facts: unknown): PlainObje
   const theirs = othersIn(kind, request);
   if (theirs.size === 0) return want;
   const seen = kind.observe(facts, want);
-  const left = (name: string) => (kind.asFound?.includes(name) ? seen[name]! : null);
+  const left = (name: string) => (kind.inheritsHostValue?.includes(name) ? seen[name]! : null);
   const settings = Object.entries(want).map(([name, value]) => [name, theirs.has(name) ? left(name) : value]);
   return { ...Object.fromEntries(settings), drift: { ...(want.drift as PlainObject), ignore: [...theirs] } };
 }

@@ -12,8 +12,8 @@ import {
   type Session,
 } from "../../host/ssh/index.ts";
 import type {
-  CommandAnswer,
   CommandOperation,
+  CommandResponse,
   Operation,
   ScriptOperation,
 } from "../../resources/framework/operation.ts";
@@ -64,8 +64,8 @@ export async function perform(
   operations: readonly Operation[],
   progress: Progress,
   onLastQueued?: () => void,
-): Promise<readonly CommandAnswer[]> {
-  const answers: CommandAnswer[] = [];
+): Promise<readonly CommandResponse[]> {
+  const answers: CommandResponse[] = [];
   for (const group of concurrentGroups(operations)) {
     const onQueued =
       group.length === 1 && answers.length === operations.length - 1 ? onLastQueued : undefined;
@@ -93,11 +93,11 @@ export function performAtOnce(
   jobs: readonly Job[],
   chain: RequestPipeline | undefined,
   onQueued?: () => void,
-): readonly Promise<readonly CommandAnswer[]>[] {
+): readonly Promise<readonly CommandResponse[]>[] {
   const all = jobs.flatMap(({ operations, progress }) =>
     operations.map((operation) => ({ operation, progress })),
   );
-  const sent = requestsOf(all).flatMap((request): readonly Promise<CommandAnswer | undefined>[] => {
+  const sent = requestsOf(all).flatMap((request): readonly Promise<CommandResponse | undefined>[] => {
     const link = chain?.();
     return "files" in request
       ? putNew(session, request.files, link)
@@ -108,22 +108,22 @@ export function performAtOnce(
 
 /** All are waited for, so that nothing is still being written when a failure is reported. */
 async function allAnswers(
-  sent: readonly Promise<CommandAnswer | undefined>[],
+  sent: readonly Promise<CommandResponse | undefined>[],
   progress: Progress,
-): Promise<readonly CommandAnswer[]> {
+): Promise<readonly CommandResponse[]> {
   const results = await Promise.allSettled(sent);
   progress.done += results.filter(({ status }) => status === "fulfilled").length;
   return results.map((result) => resultOf(result) ?? success);
 }
 
-const success: CommandAnswer = { status: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
+const success: CommandResponse = { status: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
 
 async function performOne(
   session: Session,
   operation: Operation,
   progress: Progress,
   queueing: Queueing,
-): Promise<CommandAnswer | undefined> {
+): Promise<CommandResponse | undefined> {
   const { stopping, isQuiet = false, instance } = progress;
   switch (operation.do) {
     case "put":
@@ -157,8 +157,8 @@ function noting(
   { login }: Session,
   { warns }: ScriptOperation,
   { note, isQuiet = false }: Progress,
-  answer: CommandAnswer,
-): CommandAnswer {
+  answer: CommandResponse,
+): CommandResponse {
   const complaint = answer.stderr.toString("utf8").trim();
   if (warns !== undefined && complaint !== "") {
     const reported = shownLines(shownUnless(isQuiet, complaint));
@@ -178,7 +178,7 @@ async function runScript(
   operation: ScriptOperation,
   isQuiet: boolean,
   { onQueued, link }: Queueing,
-): Promise<CommandAnswer> {
+): Promise<CommandResponse> {
   const { script, purpose, advice, endsConnection } = operation;
   const request = requestOf(operation);
   try {
@@ -208,7 +208,7 @@ async function runCommand(
   operation: CommandOperation,
   isQuiet: boolean,
   instance: string | undefined,
-): Promise<CommandAnswer> {
+): Promise<CommandResponse> {
   const { purpose, subject, accept, shown } = operation;
   const written = { text: operation.written, output: shown, ...writtenUnless(isQuiet, purpose) };
   const answer = await session.run({ ...requestOf(operation, instance)!, written });
@@ -258,7 +258,7 @@ const sharedOf = (work: string | undefined): Pick<RunRequest, "sharedWork"> =>
   work === undefined ? {} : { sharedWork: [work] };
 
 /** What a script of ours wrote: its errors, or where it wrote none, its output. */
-function reported({ stdout, stderr }: CommandAnswer): string {
+function reported({ stdout, stderr }: CommandResponse): string {
   const complaint = stderr.toString("utf8").trim();
   return complaint === "" ? stdout.toString("utf8").trim() : complaint;
 }
@@ -280,7 +280,7 @@ function shownLines(output: string): readonly string[] {
 }
 
 /** Returns the status and the cause of a failure. Hidden output hides its cause too, so that no advice reveals it. */
-const outcomeOf = ({ status, cause }: CommandAnswer, isQuiet: boolean) => ({
+const outcomeOf = ({ status, cause }: CommandResponse, isQuiet: boolean) => ({
   status,
   cause: isQuiet ? undefined : cause,
 });

@@ -4,7 +4,7 @@
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
-import { keptAnswer } from "../../resources/framework/operation.ts";
+import { keptResponse } from "../../resources/framework/operation.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -106,7 +106,9 @@ async function remove(
   );
   if (kind.program !== undefined)
     expectGone(kind, prior, await context.facts.read(session, kind, prior, "verify"));
-  return answers.some(({ stdout }) => stdout.toString() === keptAnswer) ? leftBehind(kind, prior) : undefined;
+  return answers.some(({ stdout }) => stdout.toString() === keptResponse)
+    ? leftBehind(kind, prior)
+    : undefined;
 }
 
 const writtenByAnother = ({ login }: Session, kind: AnyStep, prior: PlainObject): Diagnostic =>

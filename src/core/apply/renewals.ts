@@ -2,7 +2,7 @@
  * @module Tracks services that this run has just started or restarted, so that redundant handlers are skipped: a reload after
  * either, and a restart after a start. Any later change on the host ends that.
  */
-import type { Renewal, Start } from "../../resources/framework/kind.ts";
+import type { ServiceRestart, ServiceStart } from "../../resources/framework/kind.ts";
 
 export interface Renewals {
   /**
@@ -10,9 +10,9 @@ export interface Renewals {
    *
    * @param renewal what of the host reads everything anew by it; undefined where it changes anything else there
    */
-  during<T>(host: string, renewal: Renewal | undefined, work: () => Promise<T>): Promise<T>;
+  during<T>(host: string, renewal: ServiceRestart | undefined, work: () => Promise<T>): Promise<T>;
   /** Whether it would do again what was done, and nothing is there that it could bring. */
-  isSuperfluous(host: string, renewal: Renewal | undefined): boolean;
+  isSuperfluous(host: string, renewal: ServiceRestart | undefined): boolean;
   /** A number that grows by whatever is begun or ended on a host by {@link during}, without a renewal. */
   changes(host: string): number;
   /**
@@ -20,9 +20,9 @@ export interface Renewals {
    *
    * @param before the changes there were before it was seen not to run
    */
-  started(host: string, start: Start, before: number): void;
+  started(host: string, start: ServiceStart, before: number): void;
   /** Its start by a step, if nothing else was done on the host since it was seen not to run. */
-  fresh(host: string, renewal: Renewal | undefined): Start | undefined;
+  fresh(host: string, renewal: ServiceRestart | undefined): ServiceStart | undefined;
 }
 
 interface Host {
@@ -31,7 +31,7 @@ interface Host {
   /** What has read everything, and the changes that there were when it began to. */
   readonly renewed: Map<string, number>;
   /** What was started, and the changes that there were when it was. */
-  readonly started: Map<string, { readonly start: Start; readonly changes: number }>;
+  readonly started: Map<string, { readonly start: ServiceStart; readonly changes: number }>;
 }
 
 /** A step is begun and ended once. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Found } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
 import { kinds } from "../../resources/index.ts";
 import { hideValues, showValues } from "../../values/schema/schema.ts";
 import { diagnosticOf } from "../context.ts";
@@ -17,7 +17,7 @@ const stopped = {
   canEnable: true,
 };
 
-function failure(setting: string, after: Found<unknown>, show = showValues, kind = service) {
+function failure(setting: string, after: ReadResult<unknown>, show = showValues, kind = service) {
   try {
     verified(kind, { ...unset, name: "shop", [setting]: true }, after, show);
   } catch (error) {
@@ -55,14 +55,16 @@ test("does not blame another process for a failed read", () => {
 
 describe("a service that is down after its start", () => {
   const times = "ExecMainStartTimestampMonotonic=1000000\nExecMainExitTimestampMonotonic=1300000";
-  function lastRun(properties: string): Found<unknown> {
+  function lastRun(properties: string): ReadResult<unknown> {
     const response = {
       status: 0,
       stdout: Buffer.from(`${properties}\n\nno such port\n`),
       stderr: Buffer.alloc(0),
     };
-    expect(service.closer!.ask(stopped, { ...unset, name: "shop", running: true }, "verify")).toBeDefined();
-    return { state: "present", facts: service.closer!.parse(response, stopped) };
+    expect(
+      service.followUp!.buildProbe(stopped, { ...unset, name: "shop", running: true }, "verify"),
+    ).toBeDefined();
+    return { state: "present", facts: service.followUp!.parse(response, stopped) };
   }
 
   test.each([

@@ -8,7 +8,7 @@ import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { visible } from "../../diagnostics/visible.ts";
 import { type Difference, describeDifferences, displayName } from "../../resources/framework/differences.ts";
-import type { Found } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { attributesOf, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
 import { Failure } from "../context.ts";
@@ -18,7 +18,7 @@ import { type AnyStep, exactNames, isOurs } from "../read/ours.ts";
  * @returns the object as the host has it, with its facts and exact names
  * @throws Failure when it is not as wanted
  */
-export function verified(kind: AnyStep, want: PlainObject, after: Found<unknown>, show: Show) {
+export function verified(kind: AnyStep, want: PlainObject, after: ReadResult<unknown>, show: Show) {
   const mismatch = mismatchOf(kind, want, after, show);
   if (after.state === "unreadable") throw mismatch(`the object ${after.why}`);
   if (after.state === "absent" || !isOurs(kind, after.facts, want))
@@ -67,7 +67,7 @@ function formatValue(value: Plain | undefined): string {
 }
 
 /** @throws Failure unless the object is gone */
-export function expectGone(kind: AnyStep, prior: PlainObject, after: Found<unknown>): void {
+export function expectGone(kind: AnyStep, prior: PlainObject, after: ReadResult<unknown>): void {
   const mismatch = mismatchOf(kind, prior, after, hideValues);
   if (after.state === "unreadable") throw mismatch(`the object ${after.why}`);
   if (after.state === "present" && isOurs(kind, after.facts, prior))
@@ -75,7 +75,7 @@ export function expectGone(kind: AnyStep, prior: PlainObject, after: Found<unkno
 }
 
 const mismatchOf =
-  (kind: AnyStep, want: PlainObject, after: Found<unknown>, show: Show) =>
+  (kind: AnyStep, want: PlainObject, after: ReadResult<unknown>, show: Show) =>
   (problem: string, withoutValues = problem): Failure => {
     // The reason for a failed read is already the best known cause.
     const fallback =

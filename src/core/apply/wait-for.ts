@@ -3,7 +3,7 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
-import type { CommandAnswer, Question, WaitOperation } from "../../resources/framework/operation.ts";
+import type { CommandResponse, Probe, WaitOperation } from "../../resources/framework/operation.ts";
 import { pause as standardPause } from "../concurrency.ts";
 import { Failure } from "../context.ts";
 import { askHost, writtenUnless } from "../hosts/ask-host.ts";
@@ -29,7 +29,7 @@ export async function waitFor(
   session: Session,
   operation: WaitOperation,
   { isQuiet = false, pause = standardPause, ...waiting }: Waiting,
-): Promise<CommandAnswer> {
+): Promise<CommandResponse> {
   // A reboot has been begun, and would be begun again by the next run if its end were not seen.
   const stopping = operation.reconnect ? undefined : waiting.stopping;
   const deadline = performance.now() + operation.timeout * 1000;
@@ -37,7 +37,7 @@ export async function waitFor(
     const answer = await ask(session, operation, deadline, isQuiet, stopping);
     if (!(answer instanceof HostError)) {
       if (answer.status === 0) return answer;
-      if (answer.status === operation.hopeless) throw new Failure(inVain(session, operation, answer));
+      if (answer.status === operation.fatalStatus) throw new Failure(inVain(session, operation, answer));
     }
     if (stopping?.aborted) throw new Failure(stopped(session, operation));
     const left = deadline - performance.now();
@@ -60,7 +60,7 @@ async function ask(
   deadline: number,
   isQuiet: boolean,
   stopping: AbortSignal | undefined,
-): Promise<CommandAnswer | HostError> {
+): Promise<CommandResponse | HostError> {
   if (reconnect) await session.reset();
   const left = Math.max(1, Math.ceil((deadline - performance.now()) / 1000));
   const limit = reconnect ? Math.min(left, longestAnswer) : left;
@@ -75,7 +75,7 @@ async function ask(
 }
 
 /** What the user wrote is ended on the host when its time is over. */
-function limited(question: Question, seconds: number): Question {
+function limited(question: Probe, seconds: number): Probe {
   if (question.ask === "script") return question;
   return { ...question, timeout: Math.min(question.timeout ?? seconds, seconds) };
 }
@@ -84,9 +84,9 @@ function limited(question: Question, seconds: number): Question {
 async function withinSeconds(
   seconds: number,
   { login }: Session,
-  answer: Promise<CommandAnswer>,
+  answer: Promise<CommandResponse>,
   stopping: AbortSignal | undefined,
-): Promise<CommandAnswer | HostError> {
+): Promise<CommandResponse | HostError> {
   const over = new AbortController();
   const none = standardPause(
     seconds * 1000,
@@ -110,7 +110,7 @@ const stopped = ({ login }: Session, { purpose }: WaitOperation): Diagnostic =>
     `${login.host}: the run was interrupted while waiting for ${purpose}.`,
   );
 
-const inVain = ({ login }: Session, { purpose }: WaitOperation, { stderr }: CommandAnswer): Diagnostic =>
+const inVain = ({ login }: Session, { purpose }: WaitOperation, { stderr }: CommandResponse): Diagnostic =>
   errorDiagnostic(
     "missing-wait-condition",
     "Wait condition cannot be met",
@@ -121,7 +121,7 @@ const inVain = ({ login }: Session, { purpose }: WaitOperation, { stderr }: Comm
 const linesShown = 10;
 
 /** The user's script may print anything and have any status; our own questions say what is wrong. */
-function lastSeen(last: CommandAnswer | HostError | undefined, isCommand: boolean): string {
+function lastSeen(last: CommandResponse | HostError | undefined, isCommand: boolean): string {
   if (last === undefined) return "";
   if (last instanceof HostError) return last.message;
   const text = (stream: Buffer) => {
@@ -140,7 +140,7 @@ function lastSeen(last: CommandAnswer | HostError | undefined, isCommand: boolea
 function tooLong(
   { login }: Session,
   { purpose, timeout, advice, question }: WaitOperation,
-  last: CommandAnswer | HostError | undefined,
+  last: CommandResponse | HostError | undefined,
 ) {
   const reported = lastSeen(last, question.ask === "command");
   return errorDiagnostic(

@@ -12,7 +12,7 @@ import {
   type Session,
   type SessionPool,
 } from "../../host/ssh/index.ts";
-import type { CommandAnswer, Question } from "../../resources/framework/operation.ts";
+import type { CommandResponse, Probe } from "../../resources/framework/operation.ts";
 import { askUrl } from "./ask-url.ts";
 
 export interface Asking {
@@ -27,15 +27,15 @@ export interface Asking {
 /** @throws HostError when the host cannot be asked */
 export function askHost(
   session: Session,
-  question: Question,
+  question: Probe,
   { written, stopping, reads = false }: Asking = {},
-): Promise<CommandAnswer> {
+): Promise<CommandResponse> {
   if (question.ask === "url") return askUrl(question, stopping);
   if (question.ask === "script")
     return session.ask(
       question.script,
-      question.hidesAnswer ? { ...withoutAnswer, ...written } : written,
-      question.most,
+      question.hidesResponse ? { ...withoutAnswer, ...written } : written,
+      question.maxResponseBytes,
     );
   const limit = question.timeout === undefined ? {} : { timeout: question.timeout };
   if (question.ask === "slow")

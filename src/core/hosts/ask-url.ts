@@ -1,7 +1,7 @@
 /**
  * @module Asks a URL from the controller.
  */
-import type { CommandAnswer, UrlQuestion } from "../../resources/framework/operation.ts";
+import type { CommandResponse, UrlProbe } from "../../resources/framework/operation.ts";
 
 /** Seconds for one answer. */
 const patience = 10;
@@ -12,9 +12,9 @@ const patience = 10;
  * @param stopping aborted when nobody waits for the answer any more
  */
 export async function askUrl(
-  { url, statuses, wanted, timeout = patience }: UrlQuestion,
+  { url, statuses, wanted, timeout = patience }: UrlProbe,
   stopping?: AbortSignal,
-): Promise<CommandAnswer> {
+): Promise<CommandResponse> {
   const late = AbortSignal.timeout(Math.min(timeout, patience) * 1000);
   const { status, answered } = await statusOf(url, stopping ? AbortSignal.any([late, stopping]) : late);
   const isSo = status !== undefined && statuses.includes(status);

@@ -75,7 +75,7 @@ async function importOne(
       `${kind.id.of(object)} ${found.why}. ${form}`,
     );
   const isThere =
-    found.state === "present" && isOurs(kind, found.facts, object) && (kind.isThere?.(found.facts) ?? true);
+    found.state === "present" && isOurs(kind, found.facts, object) && (kind.isPresent?.(found.facts) ?? true);
   if (!isThere)
     throw refusal(
       "import-object-not-found",

@@ -7,8 +7,8 @@
 import { hostOf } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import type { Found } from "../../resources/framework/reading.ts";
-import { sameSet } from "../../resources/framework/string-sets.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
+import { isSameSet } from "../../resources/framework/string-sets.ts";
 import { kinds } from "../../resources/index.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
@@ -95,8 +95,8 @@ export function withoutSharedMembers(scope: MemberScope, prior: PlainObject): Pl
 export function withDeclaredMembers(
   scope: MemberScope,
   prior: PlainObject,
-  found: Found<unknown>,
-): Found<unknown> {
+  found: ReadResult<unknown>,
+): ReadResult<unknown> {
   const withDeclared = scope.kind.members?.withDeclared;
   if (withDeclared === undefined || found.state !== "present") return found;
   const isDeclared = (member: string) => isShared(scope, prior, member);
@@ -112,7 +112,7 @@ export function withRemovableMembers(scope: MemberScope, prior: PlainObject, dat
   const isUnshared = (member: string) =>
     registryFor(scope)
       .otherLists(String(prior.revision), member)
-      .every((list) => sameSet(list, declared));
+      .every((list) => isSameSet(list, declared));
   return members.filter(prior, (member) => candidates.includes(member) && isUnshared(member));
 }
 
@@ -131,7 +131,7 @@ export function recordRemovedMembers(scope: MemberScope, prior: PlainObject): vo
 export function recordAppliedMembers(
   scope: MemberScope,
   { prior, plannedPrivate, takesOver }: ApplyRequest,
-  { before, state }: { readonly before: Found<unknown>; readonly state: Value },
+  { before, state }: { readonly before: ReadResult<unknown>; readonly state: Value },
   data: PrivateData,
 ): PrivateData {
   const { kind } = scope;
@@ -150,7 +150,7 @@ export function recordAppliedMembers(
       : !registry.hasWholePlan && !former.includes(member);
   const isSameObject = (member: string) =>
     isNull(prior) &&
-    registry.otherLists(String(object.revision), member).some((list) => sameSet(list, members));
+    registry.otherLists(String(object.revision), member).some((list) => isSameSet(list, members));
   const added = members.filter(
     (member) =>
       !existing.includes(member) ||

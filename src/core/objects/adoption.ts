@@ -4,7 +4,7 @@
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { jumpPathOf } from "../../host/login/index.ts";
-import type { Found } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Decision } from "../../revision/decision.ts";
 import { at } from "../../values/path.ts";
@@ -35,11 +35,11 @@ export function adoptionKeys(type: string, planned: Value): readonly string[] {
  *
  * @throws Failure if the object is missing
  */
-export function expectAdoptable(kind: AnyStep, want: PlainObject, found: Found<unknown>): void {
+export function expectAdoptable(kind: AnyStep, want: PlainObject, found: ReadResult<unknown>): void {
   // The kind itself reports an object that cannot be read.
   if (!("on_remove" in kind.schema.attributes) || found.state === "unreadable") return;
   const exists =
-    found.state === "present" && isOurs(kind, found.facts, want) && (kind.isThere?.(found.facts) ?? true);
+    found.state === "present" && isOurs(kind, found.facts, want) && (kind.isPresent?.(found.facts) ?? true);
   if (exists) return;
   throw new Failure(
     errorDiagnostic(

@@ -7,8 +7,8 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { endpointText } from "../../host/login/index.ts";
 import { compileFnmatch } from "../../lang/regexp/glob.ts";
-import { excludedBy } from "../../resources/framework/local-tree.ts";
-import { badGlob } from "../../resources/framework/regexp.ts";
+import { createExcludeMatcher } from "../../resources/framework/local-tree.ts";
+import { checkGlob } from "../../resources/framework/regexp.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { at } from "../../values/path.ts";
@@ -70,8 +70,8 @@ function purgedBy(claim: Claim): readonly Purged[] {
   // What is not known yet may name it.
   if (managed === undefined || keep === undefined) return [];
   const isKept = sparing(claim.written, texts(managed), setting === "keep" ? texts(keep) : []);
-  const isExcluded = excludedBy(
-    setting === "exclude" ? texts(keep).filter((one) => !badGlob(one, hideValues)) : [],
+  const isExcluded = createExcludeMatcher(
+    setting === "exclude" ? texts(keep).filter((one) => !checkGlob(one, hideValues)) : [],
   );
   return [
     {

@@ -60,6 +60,6 @@ export function keptOnRemoval(
   if (prior.on_remove === undefined) return "no_object";
   if (prior.on_remove === "keep") return "on_remove";
   if (prior.on_remove === "delete") return undefined;
-  if (kind.keepsUnlessAsked === true) return "default";
+  if (kind.keepsByDefault === true) return "default";
   return existedBefore === false || added.length > 0 ? undefined : "there_before";
 }

@@ -11,11 +11,11 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
 import { raw } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
-import type { HostLook, Kind, LocalFiles, Need } from "../../resources/framework/kind.ts";
-import { type NeedFacts, needFacts } from "../../resources/framework/needs/facts.ts";
-import { unmet } from "../../resources/framework/needs/need.ts";
-import { reportedInPlan, showingUnsafePath } from "../../resources/framework/obstacles.ts";
-import type { Found } from "../../resources/framework/reading.ts";
+import type { HostCheck, Kind, LocalFiles, Requirement } from "../../resources/framework/kind.ts";
+import { type RequirementFacts, requirementsQuery } from "../../resources/framework/needs/facts.ts";
+import { reportUnmetRequirement } from "../../resources/framework/needs/need.ts";
+import { ensureUnsafePathReported, selectPlanDiagnostics } from "../../resources/framework/obstacles.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
 import type { Outcome } from "../../revision/decide.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
@@ -67,7 +67,7 @@ export async function checkPlan(
     return checkAction(context, session, look, context.plannedChanges.hasOthers(host, instance));
   }
   if (object.id instanceof Unknown) return entering(context, session);
-  context.plannedChanges.takeAway(host, kind.type, kind.takesAway?.(object) ?? []);
+  context.plannedChanges.takeAway(host, kind.type, kind.removedNames?.(object) ?? []);
   context.plannedChanges.provide(host, kind.type, kind.provides?.(object) ?? []);
   const isEnabledNow = wasSkipped(fieldsOf(prior)) && !(object.when instanceof Unknown);
   const creating = (decision.action === "create" || isEnabledNow) && readsHost(kind);
@@ -91,15 +91,15 @@ export async function checkPlan(
           ...(isNull(prior)
             ? {}
             : { prior: withClaims(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate)) }),
-          going,
-          others,
+          removals: going,
+          hasOtherChanges: others,
           ...run,
         }) ?? [],
       ),
-      ...needs.flatMap((need, i) => unmet(need, needed[i]!, found, others, run.provided)),
+      ...needs.flatMap((need, i) => reportUnmetRequirement(need, needed[i]!, found, others, run.provided)),
     ];
     return {
-      diagnostics: reportedInPlan(showingUnsafePath(checked, String(object.id), found), others),
+      diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(checked, String(object.id), found), others),
       ...besidesIn(kind, found, object, going),
       ...(found.state === "present" && { facts: found.facts }),
       contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,
@@ -129,12 +129,12 @@ const isNewObject = (action: Outcome["decision"]["action"], prior: Value, { id }
 async function checkAction(
   context: Context,
   session: Session,
-  look: HostLook,
+  look: HostCheck,
   others: boolean,
 ): Promise<PlanOutlook> {
   context.entered.add(session);
   try {
-    return { diagnostics: reportedInPlan(await lookAt(context, session, look), others) };
+    return { diagnostics: selectPlanDiagnostics(await lookAt(context, session, look), others) };
   } catch (error) {
     return unseen(context, session, error);
   }
@@ -184,10 +184,14 @@ async function entering(context: Context, session: Session): Promise<PlanOutlook
   }
 }
 
-const readNeed = (context: Context, session: Session, need: Need): Promise<Found<NeedFacts>> =>
+const readNeed = (
+  context: Context,
+  session: Session,
+  need: Requirement,
+): Promise<ReadResult<RequirementFacts>> =>
   context.facts.read(
     session,
-    { type: "needs", facts: needFacts },
+    { type: "needs", facts: requirementsQuery },
     need.what === "space" ? { what: need.what, name: need.path } : { what: need.what, name: need.name },
     "plan_check",
   );
@@ -213,12 +217,12 @@ function foundAlready(
   kind: AnyStep,
   config: Value,
   object: PlainObject,
-  found: Found<unknown>,
+  found: ReadResult<unknown>,
   planned: Value,
 ): Pick<PlanOutlook, "existedBefore" | "found" | "removing" | "existing"> {
   if (found.state === "unreadable") return {};
   if (found.state === "absent" || !isOurs(kind, found.facts, object)) return { existedBefore: false };
-  if (!(kind.isThere?.(found.facts) ?? true)) return { existedBefore: true };
+  if (!(kind.isPresent?.(found.facts) ?? true)) return { existedBefore: true };
   // It cannot be compared yet, but it is not new either.
   if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
   const want = Object.fromEntries(

@@ -4,8 +4,8 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
-import type { HostLook, PlanContext, PlannedRemovals, SideEffects } from "../../resources/framework/kind.ts";
-import type { Found, RealNames } from "../../resources/framework/reading.ts";
+import type { HostCheck, PlanContext, PlannedRemovals, SideEffects } from "../../resources/framework/kind.ts";
+import type { ReadResult, RealNames } from "../../resources/framework/reading.ts";
 import type { Decision } from "../../revision/decision.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
@@ -28,7 +28,7 @@ export interface PlanOutlook {
   readonly facts?: unknown;
   /** Whether the host did not answer. */
   readonly unseen?: boolean;
-  /** See {@link Found}. */
+  /** See {@link ReadResult}. */
   readonly realNames?: RealNames;
 }
 
@@ -37,11 +37,11 @@ export const nothingSeen: PlanOutlook = { diagnostics: [] };
 /** What the facts show of other objects. */
 export function besidesIn(
   kind: AnyStep,
-  found: Found<unknown>,
+  found: ReadResult<unknown>,
   object: PlainObject,
   going: PlannedRemovals,
 ): Pick<PlanOutlook, "besides"> {
-  const besides = found.state === "present" ? kind.besides?.(found.facts, object, going) : undefined;
+  const besides = found.state === "present" ? kind.sideEffects?.(found.facts, object, going) : undefined;
   return besides === undefined ? {} : { besides };
 }
 
@@ -72,7 +72,7 @@ export function aroundRun(
 export async function lookAt(
   { facts, plannedChanges }: Pick<Context, "facts" | "plannedChanges">,
   session: Session,
-  { kind, object, about, means }: HostLook,
+  { kind, object, about, means }: HostCheck,
 ): Promise<readonly Diagnostic[]> {
   const found = await facts.read(session, kind, object, "plan_check");
   // What other instances take away is known by now: they are planned at the same time.

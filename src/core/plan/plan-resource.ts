@@ -100,7 +100,7 @@ function applyDeletesData(
 
 /** What the plan shows to go besides goes with it; what an earlier one showed does not count. */
 function withShown(kind: Kind, bytes: Uint8Array, shown: readonly string[] | undefined): Uint8Array {
-  if (kind.role === "action" || kind.besides === undefined) return bytes;
+  if (kind.role === "action" || kind.sideEffects === undefined) return bytes;
   const { shown: before, ...planned } = decodePlanned(bytes);
   if (before === undefined && shown === undefined) return bytes;
   return encodePlanned(kind.schema, decodePrivate(kind.schema, bytes), {

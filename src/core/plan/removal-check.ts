@@ -5,7 +5,7 @@
 import { hostOf } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { lastingAsWarnings } from "../../resources/framework/obstacles.ts";
+import { downgradePersistentErrors } from "../../resources/framework/obstacles.ts";
 import type { Decision } from "../../revision/decision.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
@@ -32,7 +32,8 @@ export async function checkRemoval(
   decision: Decision,
   planned: Value,
 ): Promise<PlanOutlook> {
-  if (kind.role === "action" || (kind.gone === undefined && kind.leftover === undefined)) return nothingSeen;
+  if (kind.role === "action" || (kind.removalSettings === undefined && kind.leftover === undefined))
+    return nothingSeen;
   if (forgets || isNull(prior) || wasSkipped(fieldsOf(prior)) || !ends(decision, planned)) return nothingSeen;
   const stored = plainObject(prior);
   const data = decodePrivate(kind.schema, priorPrivate);
@@ -68,22 +69,22 @@ async function checkGone(
   session: Session,
   { stored, data, mayFollow }: Stored,
 ): Promise<PlanOutlook> {
-  if (kind.gone === undefined) return nothingSeen;
-  const gone = kind.gone(stored);
+  if (kind.removalSettings === undefined) return nothingSeen;
+  const gone = kind.removalSettings(stored);
   const host = hostOf(session);
-  context.plannedChanges.takeAway(host, kind.type, kind.takesAway?.(gone) ?? []);
+  context.plannedChanges.takeAway(host, kind.type, kind.removedNames?.(gone) ?? []);
   if (kind.planCheck === undefined) return nothingSeen;
   const found = await context.facts.read(session, kind, gone, "plan_check");
   const going = goingOf(context, host, kind);
   const prior = withClaims(kind, stored, data);
   const checked = kind.planCheck(gone, found, {
     prior,
-    going,
-    others: mayFollow,
+    removals: going,
+    hasOtherChanges: mayFollow,
     ...aroundRun(context, session),
   });
   return {
-    diagnostics: lastingAsWarnings(checked, mayFollow),
+    diagnostics: downgradePersistentErrors(checked, mayFollow),
     ...besidesIn(kind, found, gone, going),
   };
 }

@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { raw, script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import { AnswerError, type FollowUpQuery } from "../../resources/framework/reading.ts";
-import { hostResource } from "../../resources/framework/settings.ts";
+import { type FollowUpQuery, ResponseError } from "../../resources/framework/reading.ts";
+import { buildHostResourceSchema } from "../../resources/framework/settings.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createFactReader } from "./fact-reader.ts";
 
@@ -13,18 +13,18 @@ function kindOf(closer?: FollowUpQuery<string>): StepKind<string> {
     role: "step",
     name: "word",
     type: "conn3x_word",
-    schema: hostResource("A word", {}),
+    schema: buildHostResourceSchema("A word", {}),
     id: { from: ["name"], of: ({ name }) => String(name) },
     facts: {
       subject: ({ name }) => String(name),
-      ask: (names) => script`words ${names}`,
+      buildScript: (names) => script`words ${names}`,
       parse(stdout, names) {
         const words = stdout.toString().trim().split(" ");
-        if (words.length !== names.length) throw new AnswerError("another number of words");
+        if (words.length !== names.length) throw new ResponseError("another number of words");
         return words.map((facts) => ({ state: "present", facts }));
       },
     },
-    ...(closer === undefined ? {} : { closer }),
+    ...(closer === undefined ? {} : { followUp: closer }),
     observe: (_, object) => object,
     operate: () => [],
     remove: () => [],
@@ -89,7 +89,7 @@ describe("createFactReader", () => {
   test("looks closer where the facts call for it", async () => {
     const session = scriptedSession([{ stdout: "A B" }, { stdout: "closer" }]);
     const closer: FollowUpQuery<string> = {
-      ask: (facts) => (facts === "B" ? { ask: "command", script: "look" } : undefined),
+      buildProbe: (facts) => (facts === "B" ? { ask: "command", script: "look" } : undefined),
       parse: ({ stdout }) => stdout.toString(),
     };
     const found = await read(session, kindOf(closer), "a", "b");
@@ -99,7 +99,7 @@ describe("createFactReader", () => {
 
   test("a closer look that takes too long is no fact", async () => {
     const closer: FollowUpQuery<string> = {
-      ask: () => ({ ask: "command", script: "look" }),
+      buildProbe: () => ({ ask: "command", script: "look" }),
       parse: () => "closer",
     };
     const slow = new HostError("timeout", "web1", "it took longer than 2 s", "", true);
@@ -109,9 +109,9 @@ describe("createFactReader", () => {
 
   test("a closer look that tells nothing is no fact", async () => {
     const closer: FollowUpQuery<string> = {
-      ask: () => ({ ask: "script", script: script`look` }),
+      buildProbe: () => ({ ask: "script", script: script`look` }),
       parse: () => {
-        throw new AnswerError("did not tell");
+        throw new ResponseError("did not tell");
       },
     };
     const found = await read(scriptedSession([{ stdout: "A" }]), kindOf(closer), "a");

@@ -9,18 +9,18 @@ import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { hostOf } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import type { CommandAnswer } from "../../resources/framework/operation.ts";
+import type { CommandResponse } from "../../resources/framework/operation.ts";
 import {
-  AnswerError,
-  type Found,
-  foundAs,
-  isAnswerError,
-  type Look,
+  isResponseError,
   type Lookup,
   lookup,
   type Query,
+  type ReadPurpose,
+  type ReadResult,
+  ResponseError,
   type SplitQuery,
   unreadable,
+  withRealNames,
 } from "../../resources/framework/reading.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { askHost, withoutAnswer, writtenUnless } from "../hosts/ask-host.ts";
@@ -36,8 +36,8 @@ export interface FactReader {
     session: Session,
     kind: Readable<F, S>,
     object: PlainObject,
-    look: Look,
-  ): Promise<Found<F>>;
+    look: ReadPurpose,
+  ): Promise<ReadResult<F>>;
 }
 
 /** The part of a kind that takes part in reading. */
@@ -52,7 +52,7 @@ interface Batch {
   readonly types: Set<string>;
   /** Subjects by their text: equal ones are asked about once. */
   readonly subjects: Map<string, Plain>;
-  readonly answer: Promise<ReadonlyMap<string, Found<unknown>>>;
+  readonly answer: Promise<ReadonlyMap<string, ReadResult<unknown>>>;
 }
 
 /** Turns of the event loop: several kinds' questions leave together, since the session collects by turn, too. */
@@ -66,8 +66,8 @@ export function createFactReader(names: KnownNames = createKnownNames()): FactRe
       session: Session,
       kind: Readable<F, S>,
       object: PlainObject,
-      look: Look,
-    ): Promise<Found<F>> {
+      look: ReadPurpose,
+    ): Promise<ReadResult<F>> {
       const subject = kind.facts.subject(object);
       const { type, facts } = kind;
       const acts = look === "act";
@@ -111,19 +111,19 @@ function createBatches() {
     const text = JSON.stringify(subject);
     batch.types.add(type);
     batch.subjects.set(text, subject);
-    return (await batch.answer).get(text) as Found<F>;
+    return (await batch.answer).get(text) as ReadResult<F>;
   };
 }
 
 async function joined<F>(
   { lookups, join }: SplitQuery<F>,
-  ask: (part: Lookup<unknown>) => Promise<Found<unknown>>,
-): Promise<Found<F>> {
+  ask: (part: Lookup<unknown>) => Promise<ReadResult<unknown>>,
+): Promise<ReadResult<F>> {
   const answers = await Promise.all(lookups.map(ask));
   try {
-    return join(<A>(part: Lookup<A>) => answers[lookups.indexOf(part)] as Found<A>);
+    return join(<A>(part: Lookup<A>) => answers[lookups.indexOf(part)] as ReadResult<A>);
   } catch (error) {
-    if (!isAnswerError(error)) throw error;
+    if (!isResponseError(error)) throw error;
     return asUnreadable(error);
   }
 }
@@ -140,11 +140,11 @@ async function askAll(
   facts: AnyFacts,
   subjects: Subjects,
   acts: boolean,
-): Promise<ReadonlyMap<string, Found<unknown>>> {
+): Promise<ReadonlyMap<string, ReadResult<unknown>>> {
   try {
     return await askTogether(session, type, facts, subjects, acts);
   } catch (error) {
-    if (!isAnswerError(error)) throw error;
+    if (!isResponseError(error)) throw error;
     const [first] = subjects;
     if (subjects.length === 1) return new Map([[first![0], asUnreadable(error)]]);
     const answers = await Promise.all(
@@ -155,13 +155,13 @@ async function askAll(
 }
 
 /** @param scriptCause the cause that the script has reported, which is more specific than that of the error */
-const asUnreadable = (error: AnswerError, scriptCause?: FailureCause): Found<never> =>
+const asUnreadable = (error: ResponseError, scriptCause?: FailureCause): ReadResult<never> =>
   unreadable(withoutEnd(error.message), scriptCause ?? error.failureCause);
 
 /** Converts a timeout into an error of the objects that were queried. Any other error is returned unchanged. */
 const timeoutAsAnswerError = (error: unknown): unknown =>
   error instanceof HostError && error.code === "timeout"
-    ? new AnswerError(`could not be read in time: ${withoutEnd(error.message)}`, {
+    ? new ResponseError(`could not be read in time: ${withoutEnd(error.message)}`, {
         cause: error,
         failureCause: "query-failed",
       })
@@ -184,8 +184,8 @@ async function askTogether(
     return new Map(subjects.map(([key], i) => [key, found[i]!]));
   } catch (error) {
     const complaint = answer.stderr.toString("utf8").trim();
-    if (!isAnswerError(error) || complaint === "") throw error;
-    throw new AnswerError(`could not be read: ${complaint.split("\n", 1)[0]}`, {
+    if (!isResponseError(error) || complaint === "") throw error;
+    throw new ResponseError(`could not be read: ${complaint.split("\n", 1)[0]}`, {
       cause: error,
       failureCause: answer.cause ?? "query-failed",
     });
@@ -199,13 +199,13 @@ async function send(
   subjects: readonly Plain[],
   acts: boolean,
 ) {
-  const script = facts.ask(subjects, acts);
+  const script = facts.buildScript(subjects, acts);
   if (script.text === "") return nothing;
   if (facts.ownChannel === undefined)
     return session.ask(
       script,
-      { purpose, ...(facts.hidesAnswer && withoutAnswer) },
-      facts.most?.(subjects.length),
+      { purpose, ...(facts.hidesResponse && withoutAnswer) },
+      facts.maxResponseBytes?.(subjects.length),
     );
   const { timeout } = facts.ownChannel(subjects);
   try {
@@ -220,30 +220,33 @@ async function send(
   }
 }
 
-const nothing: CommandAnswer = { status: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
+const nothing: CommandResponse = { status: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
 
 async function lookCloser<F, S extends Plain>(
   session: Session,
-  { type, closer }: Readable<F, S>,
+  { type, followUp: closer }: Readable<F, S>,
   object: PlainObject,
-  found: Found<F>,
-  look: Look,
-): Promise<Found<F>> {
+  found: ReadResult<F>,
+  look: ReadPurpose,
+): Promise<ReadResult<F>> {
   if (closer === undefined || found.state !== "present") return found;
-  const question = closer.ask(found.facts, object, look);
+  const question = closer.buildProbe(found.facts, object, look);
   if (question === undefined) return found;
-  let answer: CommandAnswer | undefined;
+  let answer: CommandResponse | undefined;
   try {
     answer = await askHost(session, question, {
       written: { purpose: `read details of ${type}` },
       reads: true,
     });
     const facts = closer.parse(answer, found.facts);
-    return foundAs({ state: "present", facts }, found.realNames);
+    return withRealNames({ state: "present", facts }, found.realNames);
   } catch (thrown) {
     const error = timeoutAsAnswerError(thrown);
-    if (!isAnswerError(error)) throw error;
+    if (!isResponseError(error)) throw error;
     // The cause belongs to the message on standard error, which the kinds quote.
-    return foundAs(asUnreadable(error, answer?.stderr.length ? answer.cause : undefined), found.realNames);
+    return withRealNames(
+      asUnreadable(error, answer?.stderr.length ? answer.cause : undefined),
+      found.realNames,
+    );
   }
 }

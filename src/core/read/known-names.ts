@@ -4,7 +4,7 @@
 
 import type { Identifier } from "../../resources/framework/kind.ts";
 import type { RealNames } from "../../resources/framework/reading.ts";
-import { type Found, foundAs } from "../../resources/framework/reading.ts";
+import { type ReadResult, withRealNames } from "../../resources/framework/reading.ts";
 import type { PlainObject } from "../../values/plain.ts";
 
 export interface KnownNames {
@@ -34,14 +34,14 @@ export const aliasKey = (id: string): string => `alias of ${id}`;
 export function withHostIds<F>(
   identifier: Identifier | undefined,
   object: PlainObject,
-  found: Found<F>,
-): Found<F> {
+  found: ReadResult<F>,
+): ReadResult<F> {
   const { id } = object;
   if (found.state !== "present" || typeof id !== "string") return found;
   const canonical = identifier?.canonical?.(object, found.facts);
   const alias = identifier?.alias?.(found.facts, object);
   if (canonical === undefined && alias === undefined) return found;
-  return foundAs(found, {
+  return withRealNames(found, {
     ...found.realNames,
     ...(canonical && { [id]: canonical }),
     ...(alias && { [aliasKey(id)]: alias }),

@@ -7,7 +7,7 @@ import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/boundary.ts";
 import { readRegular, sizeOfRegular, streamFile } from "../../platform/files/read-regular.ts";
 import type { Kind, LocalFile, LocalFiles } from "../../resources/framework/kind.ts";
-import { largestCompared } from "../../resources/framework/shown.ts";
+import { maxDiffBytes } from "../../resources/framework/shown.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import type { Value } from "../../values/value.ts";
 
@@ -24,7 +24,7 @@ async function lookAt(path: string): Promise<LocalFile> {
   try {
     checkConfiguredPath(path, "read");
     const size = await sizeOfRegular(path);
-    if (size > largestCompared) return { state: "file", size, sha256: await hashFile(path) };
+    if (size > maxDiffBytes) return { state: "file", size, sha256: await hashFile(path) };
     const bytes = await readRegular(path);
     const sha256 = createHash("sha256").update(bytes).digest("hex");
     return { state: "file", size, sha256, ...(isUtf8(bytes) && { text: bytes.toString("utf8") }) };

@@ -8,7 +8,7 @@ import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/boundary.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { LocalEntry, LocalTree, LocalTreeRequest } from "../../resources/framework/local-tree.ts";
-import { excludedBy } from "../../resources/framework/local-tree.ts";
+import { createExcludeMatcher } from "../../resources/framework/local-tree.ts";
 import type { Value } from "../../values/value.ts";
 import { plainObject } from "../objects.ts";
 import { hashFile } from "./local-files.ts";
@@ -27,7 +27,7 @@ export function localTreeOf(kind: Kind, config: Value): Promise<LocalTree> | und
 }
 
 async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTree> {
-  const isExcluded = excludedBy(exclude);
+  const isExcluded = createExcludeMatcher(exclude);
   const entries = new Map<string, LocalEntry>();
   const visit = async (prefix: string): Promise<void> => {
     checkConfiguredPath(join(root, prefix), "read");

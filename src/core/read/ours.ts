@@ -9,7 +9,7 @@ export type AnyStep = StepKind<unknown, Plain>;
 
 /** @param made whether Conn3x made the object, as far as is known */
 export const isOurs = (kind: AnyStep, facts: unknown, object: PlainObject, made = false): boolean =>
-  kind.isOurs?.(facts, object, made) ?? true;
+  kind.exists?.(facts, object, made) ?? true;
 
 /** The settings whose exact names differ from the observed values. */
 export const exactNames = (

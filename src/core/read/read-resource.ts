@@ -8,7 +8,7 @@ import { endpointOf, hostOf } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import { describeDifferences } from "../../resources/framework/differences.ts";
-import type { Found } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
 import { ownershipOf } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
@@ -143,12 +143,12 @@ const isPartlyMade = (
   kind: AnyStep,
   data: PrivateData,
   planned: PlannedData,
-  found: Found<unknown>,
+  found: ReadResult<unknown>,
 ): boolean =>
   planned.creating !== undefined &&
   data.holderMade === true &&
   found.state === "present" &&
-  kind.makesHolder?.(found) === false;
+  kind.createsContainer?.(found) === false;
 
 /** Only what is positively not there counts as gone; what cannot be read keeps what is stored. */
 async function observed(
@@ -156,7 +156,7 @@ async function observed(
   request: ReadRequest,
   kind: AnyStep,
   { applied, data }: { readonly applied: Value; readonly data: PrivateData },
-  found: Found<unknown>,
+  found: ReadResult<unknown>,
 ): Promise<ReadResponse> {
   const object = plainObject(applied);
   if (found.state === "unreadable") {
@@ -169,7 +169,7 @@ async function observed(
       ),
     );
   }
-  if (found.state === "present" && kind.isOnTrial?.(found.facts))
+  if (found.state === "present" && kind.isUnconfirmed?.(found.facts))
     return withWarning(unchanged(request), onTrial);
   // It is empty unless an interrupted run had started to create the object.
   const planned = decodePlanned(request.private);

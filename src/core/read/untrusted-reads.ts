@@ -7,7 +7,7 @@
 import { type Diagnostic, errorDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import type { SideEffects } from "../../resources/framework/kind.ts";
-import type { Found } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { Failure } from "../context.ts";
 import type { FactReader, Readable } from "./fact-reader.ts";
@@ -53,7 +53,7 @@ export function withholdContents<F, S extends Plain>(
   { facts }: Readable<F, S>,
   diagnostics: readonly Diagnostic[],
 ): readonly Diagnostic[] {
-  if (!isCheckoutUntrusted() || facts.hidesAnswer !== true) return diagnostics;
+  if (!isCheckoutUntrusted() || facts.hidesResponse !== true) return diagnostics;
   const detail = "Details are hidden with -untrusted, because they may quote a file on the host.";
   return diagnostics.map(({ withoutValues: _, ...diagnostic }) => ({
     ...withoutFailureCause(diagnostic),
@@ -65,7 +65,7 @@ export function withholdContents<F, S extends Plain>(
 export const visibleSideEffects = (besides: SideEffects | undefined): readonly string[] =>
   (isCheckoutUntrusted() ? besides?.textWithoutContents : undefined) ?? besides?.text ?? [];
 
-const notRun: Found<never> = {
+const notRun: ReadResult<never> = {
   state: "unreadable",
   why: "is read by a script or request, which -untrusted does not allow",
 };

@@ -39,7 +39,7 @@ async function applyLocked(works: readonly Work[], listener: SeriesListener): Pr
   }
   const members = await decideMembers(works, read.value);
   const changing = members.filter(({ operations }) => operations.length > 0).length;
-  const merges = kind.series!.merge !== undefined && changing > 0;
+  const merges = kind.batch!.merge !== undefined && changing > 0;
   if (members.length === 0 || (merges && changing === 1) || !(await listener.begin(members.length))) return;
   for (const { work, found } of members) reportBegin(work, { found, machine });
   const carryOut = () => report(members, (merges ? transaction : pipeline)(members), machine, listener);

@@ -1,8 +1,8 @@
 /**
  * @module Decides which steps at the head of a series go to the host together, and their operations.
  */
-import type { Found } from "../../resources/framework/reading.ts";
-import type { DecidedStep } from "../../resources/framework/series.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
+import type { PreparedBatchStep } from "../../resources/framework/series.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { hasMoved, workOn } from "../apply/apply-step.ts";
@@ -11,7 +11,7 @@ import { type Context, Failure } from "../context.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { chainable } from "./chain.ts";
 
-export interface Member extends DecidedStep {
+export interface Member extends PreparedBatchStep {
   readonly work: Work;
 }
 
@@ -33,7 +33,7 @@ function candidate(context: Context, request: ApplyRequest): Work | undefined {
   // A query on a channel of its own could overtake the operations that it verifies.
   if (kind.facts.ownChannel !== undefined) return undefined;
   // The messages of a merged transaction name the objects of all its steps.
-  if (request.sensitive === true && kind.series!.merge !== undefined) return undefined;
+  if (request.sensitive === true && kind.batch!.merge !== undefined) return undefined;
   try {
     return workOn(context, kind, request);
   } catch (error) {
@@ -45,7 +45,7 @@ function candidate(context: Context, request: ApplyRequest): Work | undefined {
 /** @param found for each of the works, before any of them was applied */
 export async function decideMembers(
   works: readonly Work[],
-  found: readonly Found<unknown>[],
+  found: readonly ReadResult<unknown>[],
 ): Promise<readonly Member[]> {
   const members: Member[] = [];
   for (const [i, work] of works.entries()) {
@@ -60,10 +60,10 @@ export async function decideMembers(
 
 async function decideMember(
   work: Work,
-  read: Found<unknown>,
+  read: ReadResult<unknown>,
   earlier: readonly Member[],
 ): Promise<Member | undefined> {
-  const { type, series, exclusive } = work.kind;
+  const { type, batch: series, exclusive } = work.kind;
   const key = exclusive?.(work.want) ?? "";
   const found = series!.predict({ type, key, want: work.want, found: read }, earlier);
   if (found === undefined) return undefined;

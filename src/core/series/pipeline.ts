@@ -4,8 +4,8 @@
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { createRequestPipeline, HostError, PipelineAbortedError } from "../../host/ssh/index.ts";
-import type { CommandAnswer } from "../../resources/framework/operation.ts";
-import { resolvedKey } from "../../resources/framework/series.ts";
+import type { CommandResponse } from "../../resources/framework/operation.ts";
+import { resolveLockKey } from "../../resources/framework/series.ts";
 import { type After, afterOperations, asFound, readAgain } from "../apply/converge.ts";
 import { performAtOnce } from "../apply/perform.ts";
 import { settled } from "../concurrency.ts";
@@ -53,14 +53,17 @@ async function send(
   return results;
 }
 
-async function verify({ work, want }: Member, performed: Promise<readonly CommandAnswer[]>): Promise<After> {
+async function verify(
+  { work, want }: Member,
+  performed: Promise<readonly CommandResponse[]>,
+): Promise<After> {
   const after = readAgain(work, want);
   await Promise.allSettled([performed, after]);
   return afterOperations(work, want, await performed, await after);
 }
 
 /** For a member whose edit an earlier one writes. A write that is refused is the failure of that one alone. */
-async function along({ work }: Member, performed: Promise<readonly CommandAnswer[]>) {
+async function along({ work }: Member, performed: Promise<readonly CommandResponse[]>) {
   const answers = await performed.catch((error: unknown) => {
     throw error instanceof HostError && error.started
       ? error
@@ -74,7 +77,7 @@ async function along({ work }: Member, performed: Promise<readonly CommandAnswer
 function verifiedTogether(writes: readonly Write[]): readonly (readonly Write[])[] {
   const groups: Map<string, Write>[] = [];
   for (const write of writes) {
-    const key = resolvedKey(write.members[0]);
+    const key = resolveLockKey(write.members[0]);
     if (groups.at(-1)?.has(key) ?? true) groups.push(new Map());
     groups.at(-1)!.set(key, write);
   }

@@ -3,7 +3,7 @@
  * not as wanted afterwards are applied one by one, up to the first that fails.
  */
 
-import type { Found } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
 import {
   type After,
   afterOperations,
@@ -49,7 +49,7 @@ export async function* transaction(members: readonly Member[]): AsyncIterable<Ou
 /** @returns why the operations failed on the host, if they did */
 async function performMerged(members: readonly Member[]): Promise<Failure | undefined> {
   const { session, kind, progress } = members[0]!.work;
-  const operations = kind.series!.merge!(members);
+  const operations = kind.batch!.merge!(members);
   await outwaitLeftRunning(session, operations, progress);
   try {
     await perform(session, operations, progress);
@@ -63,7 +63,7 @@ async function performMerged(members: readonly Member[]): Promise<Failure | unde
 }
 
 /** Undefined where something is left to do. */
-async function ifDone({ work, want }: Member, after: Found<unknown>): Promise<After | undefined> {
+async function ifDone({ work, want }: Member, after: ReadResult<unknown>): Promise<After | undefined> {
   const { operations } = await decideOperations(work, after);
   return operations.length === 0 ? afterOperations(work, want, [], after) : undefined;
 }

@@ -38,7 +38,7 @@ async function asOne(members: Write["members"]): Promise<Write | undefined> {
   if (members.length === 1) return undefined;
   const [first, last] = [members[0], members.at(-1)!];
   const holds = async (member: Member): Promise<boolean> => {
-    const found = member.work.kind.series!.predict(member, [last]);
+    const found = member.work.kind.batch!.predict(member, [last]);
     return found !== undefined && (await decideOperations(member.work, found)).operations.length === 0;
   };
   // An edit that cannot be decided anew is written as it was decided.

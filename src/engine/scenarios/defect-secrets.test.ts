@@ -10,8 +10,8 @@ import { createProvider } from "../../core/create-provider.ts";
 import { scriptedSession } from "../../core/testing/session.ts";
 import { traceOf } from "../../diagnostics/defect.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
-import { nothingToRead } from "../../resources/framework/reading.ts";
-import { hostResource, onRemove } from "../../resources/framework/settings.ts";
+import { emptyQuery } from "../../resources/framework/reading.ts";
+import { buildHostResourceSchema, onRemove } from "../../resources/framework/settings.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { string } from "../../values/schema/schema.ts";
 import type { Event } from "../event.ts";
@@ -33,12 +33,12 @@ function breaking(phase: () => Phase | undefined): Kind {
     role: "step",
     name: "breaking",
     type: "test_breaking",
-    schema: hostResource("For tests.", {
+    schema: buildHostResourceSchema("For tests.", {
       content: string({ ...text, required: true, observed: true }),
       on_remove: onRemove,
     }),
     id: { from: [], of: () => "it" },
-    facts: nothingToRead,
+    facts: emptyQuery,
     check: (object) => {
       breakIn("check", object);
       return [];

@@ -9,8 +9,8 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { createProvider } from "../../core/create-provider.ts";
 import { scriptedSession } from "../../core/testing/session.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
-import { nothingToRead } from "../../resources/framework/reading.ts";
-import { hostResource } from "../../resources/framework/settings.ts";
+import { emptyQuery } from "../../resources/framework/reading.ts";
+import { buildHostResourceSchema } from "../../resources/framework/settings.ts";
 import type { Changing } from "../../revision/decide.ts";
 import type { ChangeAnswer } from "../../revision/decision.ts";
 import { formatPath } from "../../values/path.ts";
@@ -43,13 +43,13 @@ const kindNamed = (name: string, answer: ChangeAnswer): StepKind<null, null> => 
   role: "step",
   name,
   type: `test_${name}`,
-  schema: hostResource("For tests.", {
+  schema: buildHostResourceSchema("For tests.", {
     name: string({ ...describe, required: true, identity: true }),
     of: string({ ...describe, optional: true }),
     out: string({ ...describe, computed: true }),
   }),
   id: { from: ["name"], of: ({ name: id }) => String(id) },
-  facts: nothingToRead,
+  facts: emptyQuery,
   observe: (_, object) => object,
   plan: (diff) => {
     if (diff.hasChange("of")) diff.setNewComputed("out");

@@ -13,8 +13,8 @@ import type { CommandResult, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
 import { askFacts, factsKind } from "../../resources/data/facts/facts.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
-import { nothingToRead } from "../../resources/framework/reading.ts";
-import { hostResource, onRemove } from "../../resources/framework/settings.ts";
+import { emptyQuery } from "../../resources/framework/reading.ts";
+import { buildHostResourceSchema, onRemove } from "../../resources/framework/settings.ts";
 import { stepTriggers } from "../../resources/framework/triggers.ts";
 import { serviceActionKind } from "../../resources/services/service_action/service-action.ts";
 import { string } from "../../values/schema/schema.ts";
@@ -26,7 +26,7 @@ const thingKind: StepKind<string> = {
   role: "step",
   name: "thing",
   type: "conn3x_thing",
-  schema: hostResource("For tests.", {
+  schema: buildHostResourceSchema("For tests.", {
     name: string({ ...text, required: true, identity: true }),
     content: string({ ...text, required: true, observed: true }),
     on_remove: onRemove,
@@ -34,7 +34,7 @@ const thingKind: StepKind<string> = {
   id: { from: ["name"], of: ({ name }) => String(name) },
   facts: {
     subject: ({ name }) => String(name),
-    ask: (names) => script`look ${names}`,
+    buildScript: (names) => script`look ${names}`,
     parse: (stdout, names) => {
       const found = new Map(Object.entries(JSON.parse(stdout.toString("utf8")) as Record<string, string>));
       return names.map((name) => {
@@ -63,12 +63,12 @@ const runnerKind: StepKind<null, null> = {
   role: "step",
   name: "runner",
   type: "conn3x_runner",
-  schema: hostResource("For tests.", {
+  schema: buildHostResourceSchema("For tests.", {
     name: string({ ...text, required: true }),
     triggers: stepTriggers,
   }),
   id: { from: ["name"], of: ({ name }) => String(name) },
-  facts: nothingToRead,
+  facts: emptyQuery,
   observe: (_, object) => object,
   operate: ({ name, triggers }, _, prior) =>
     prior !== undefined && isDeepStrictEqual(triggers, prior.triggers)

@@ -4,7 +4,11 @@
 import { quoted } from "../../diagnostics/quoted.ts";
 import { visible } from "../../diagnostics/visible.ts";
 import type { Identifier } from "../../resources/framework/kind.ts";
-import { hostResource, onRemove, reservedSettingNames } from "../../resources/framework/settings.ts";
+import {
+  buildHostResourceSchema,
+  onRemove,
+  reservedSettingNames,
+} from "../../resources/framework/settings.ts";
 import { typeFromJson } from "../../values/json/json.ts";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -38,7 +42,7 @@ export function declarationOf(answer: GetSchemaResponse): Declaration {
   const identities = namesOf(({ identity }) => identity);
   checkNames(answer, own, identities);
   const schema: ResourceSchema = {
-    ...hostResource(visible(answer.description), {
+    ...buildHostResourceSchema(visible(answer.description), {
       ...Object.fromEntries(own),
       ...intactAttributes(answer.attributes),
       on_remove: onRemove,

@@ -25,7 +25,9 @@ export function programKind(program: string, send: Send): Kind {
     program,
     schema,
     id,
-    asFound: [...own].filter(([, { writeOnly }]) => writeOnly === undefined).map(([setting]) => setting),
+    inheritsHostValue: [...own]
+      .filter(([, { writeOnly }]) => writeOnly === undefined)
+      .map(([setting]) => setting),
     explainMismatch: () =>
       `Either the plug-in ${program} did not return all of the required operations, or another process is changing the object.`,
     ...(exclusive && { exclusive }),

@@ -7,7 +7,7 @@ import { quoted } from "../../diagnostics/quoted.ts";
 import { visibleLine } from "../../diagnostics/visible.ts";
 import { script } from "../../host/shell/script.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import { AnswerError, type FactQuery, type Found } from "../../resources/framework/reading.ts";
+import { type FactQuery, type ReadResult, ResponseError } from "../../resources/framework/reading.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type OwnAttributes, settingsIn, shellText } from "./answers.ts";
 import { BadAnswer, type Call } from "./client.ts";
@@ -37,7 +37,7 @@ export function readingParts(call: Call, declaration: Declaration) {
       ...missingSecrets(schema, facts, object),
     }),
     fingerprint,
-    isOurs: (facts, object) => observed(facts, object) !== undefined,
+    exists: (facts, object) => observed(facts, object) !== undefined,
     ...(has("Import") && { imported }),
   } satisfies Partial<ProgramKind>;
 }
@@ -47,7 +47,7 @@ const factsOf = (call: Call, { schema, queried }: Declaration): FactQuery<string
     wireObject(schema, Object.fromEntries(queried.map((name) => [name, object[name] ?? null]))),
   // Not in the shell that other kinds share, where a script that hangs or exits would fail them all.
   ownChannel: () => ({ timeout: 60 }),
-  ask: (subjects, acts = false) =>
+  buildScript: (subjects, acts = false) =>
     call(
       service.query,
       { subjects: [...subjects], acts },
@@ -58,7 +58,7 @@ const factsOf = (call: Call, { schema, queried }: Declaration): FactQuery<string
     ),
   parse(output, subjects) {
     if (output.subarray(-complete.length).toString() !== complete)
-      throw new AnswerError("could not be read because the plug-in's query failed", {
+      throw new ResponseError("could not be read because the plug-in's query failed", {
         failureCause: "query-failed",
       });
     const request = { subjects: [...subjects], stdout: output.subarray(0, -complete.length) };
@@ -70,7 +70,7 @@ const factsOf = (call: Call, { schema, queried }: Declaration): FactQuery<string
   },
 });
 
-function foundOf({ state }: WireFound): Found<string> {
+function foundOf({ state }: WireFound): ReadResult<string> {
   if (state.case === "unreadable") return { state: "unreadable", why: visibleLine(state.value) };
   if (state.case === "factsJson") return { state: "present", facts: state.value };
   if (state.case === "absent" && state.value) return { state: "absent" };

@@ -3,7 +3,7 @@
  */
 import { secretSettings } from "../../host/login/index.ts";
 import type { PlanContext } from "../../resources/framework/kind.ts";
-import type { Found } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/reading.ts";
 import { kinds } from "../../resources/index.ts";
 import { topName } from "../../revision/comparison.ts";
 import type { Changing } from "../../revision/decide.ts";
@@ -54,7 +54,7 @@ export function wireObject({ attributes }: BlockSchema, object: PlainObject): Wi
   return wireValue(Object.fromEntries(settings));
 }
 
-export function wireFound(found: Found<string>): Pick<WireFound, "state"> {
+export function wireFound(found: ReadResult<string>): Pick<WireFound, "state"> {
   if (found.state === "present") return { state: { case: "factsJson", value: found.facts } };
   if (found.state === "unreadable") return { state: { case: "unreadable", value: found.why } };
   return { state: { case: "absent", value: true } };
@@ -77,7 +77,7 @@ function wireChange({ path, before, after, sensitive }: Changing["changes"][numb
 /** Without `going`, which holds only what the kind itself has reported by `takesAway` and `besides`. */
 export function wireAround(
   schema: BlockSchema,
-  { prior, others = false, login, provided }: Partial<PlanContext> = {},
+  { prior, hasOtherChanges: others = false, login, provided }: Partial<PlanContext> = {},
 ) {
   const names = [...kinds.keys()].map((type) => [type, [...(provided?.(type) ?? [])].sort()] as const);
   return {

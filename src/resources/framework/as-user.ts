@@ -4,8 +4,8 @@
  */
 import { raw, type Script, script } from "../../host/shell/script.ts";
 
-/** The options of {@link asUser}. */
-export interface AsUser {
+/** The options of {@link runAsUser}. */
+export interface RunAsUserOptions {
   /** The user name, or shell code that expands to a single word. */
   readonly user: string | Script;
   /** The command for `/bin/sh`. It is passed as an argument, so every user on the host can see it. */
@@ -33,12 +33,12 @@ const terminalWriteOnly = raw(
  * Returns a script that runs a command as another user and has the command's exit status. The command inherits no file
  * descriptor above 3. The script overwrites the positional parameters, so `user` and `input` must not refer to them.
  */
-export function asUser({ user, command, input, ownSession, prefix = raw("") }: AsUser): Script {
-  const likeSu = script`-s /bin/sh -c ${command} ${user}`;
-  const inOurSession = script`{ true </dev/tty; } 2>/dev/null || set -- runuser -u ${user} -- /bin/sh -c ${command}`;
-  return script`if command -v runuser >/dev/null 2>&1; then set -- runuser ${likeSu}
-${ownSession ? raw("") : inOurSession}
-else set -- su ${likeSu}; fi
+export function runAsUser({ user, command, input, ownSession, prefix = raw("") }: RunAsUserOptions): Script {
+  const suArguments = script`-s /bin/sh -c ${command} ${user}`;
+  const keepSession = script`{ true </dev/tty; } 2>/dev/null || set -- runuser -u ${user} -- /bin/sh -c ${command}`;
+  return script`if command -v runuser >/dev/null 2>&1; then set -- runuser ${suArguments}
+${ownSession ? raw("") : keepSession}
+else set -- su ${suArguments}; fi
 ${terminalWriteOnly}
 ${input} | ${prefix} "$@" 4<&- 5<&- 6<&- 7<&- 8<&- 9<&-`;
 }

@@ -33,7 +33,7 @@ export const matching =
       : `must be ${expected}${show(`, not ${JSON.stringify(value)}`)}`;
 
 /** Rejects a string that contains a line break. */
-export const oneLine: Check<string> = (text) =>
+export const rejectLineBreaks: Check<string> = (text) =>
   hasLineBreak(text) ? "must not contain line breaks" : undefined;
 
 /** Requires a single line that is not blank. */
@@ -41,11 +41,11 @@ export const singleLine = matching(/^(?=.*\S).*$/, "a single non-empty line");
 
 /** Returns a check that requires an integer between the given minimum and 2³¹ − 1. */
 export const wholeNumber =
-  (least: number): Check<number> =>
+  (minimum: number): Check<number> =>
   (value) =>
-    Number.isInteger(value) && value >= least && value < 2 ** 31
+    Number.isInteger(value) && value >= minimum && value < 2 ** 31
       ? undefined
-      : `must be a whole number of at least ${least}`;
+      : `must be a whole number of at least ${minimum}`;
 
 /** Runs the checks in order and returns the first problem. A later check can rely on the earlier ones. */
 export const allOf =
@@ -94,7 +94,7 @@ export const rejectNullValues: Check<Readonly<Record<string, string>>> = entries
  *
  * @param instead advice on where the credentials belong
  */
-export function withoutPassword(url: string, instead: string): string | undefined {
+export function rejectUrlCredentials(url: string, instead: string): string | undefined {
   if (/^[a-z][a-z\d+.-]*:\/\/[^/@]*:[^/]*@/i.test(url)) return `must not contain a password: ${instead}`;
   return /^(?:[a-z]+\+)*https?:\/\/[^/?#]*@/i.test(url)
     ? `must not contain a token or user name before "@": ${instead}`
@@ -107,7 +107,7 @@ export function withoutPassword(url: string, instead: string): string | undefine
  * @param instead advice on where the credentials belong
  */
 export function checkHttpUrl(url: string, show: Show, instead: string): string | undefined {
-  const login = withoutPassword(url, instead);
+  const login = rejectUrlCredentials(url, instead);
   if (login !== undefined) return login;
   if (!/^https?:\/\/[^/]/.test(url)) return `must start with http:// or https://${show(`, not "${url}"`)}`;
   return /[\s"\\\p{Cc}]/u.test(url)

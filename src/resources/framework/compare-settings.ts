@@ -8,10 +8,10 @@ import {
   type Desired,
   type Ignored,
   ignored,
+  type PartialValues,
   type Planned,
   type SettingDeclarations,
   type SettingName,
-  type SomeValues,
 } from "./typed-settings.ts";
 
 type Comparable<S> = NoInfer<Partial<Planned<S>> | Partial<Desired<S>>>;
@@ -24,36 +24,38 @@ type AnyValues = Readonly<Record<string, Plain | Ignored | undefined>>;
  * differs from any non-null value on the host. Ignored settings, and settings that are missing from `found`, never
  * differ.
  */
-export function differingFrom<S extends SettingDeclarations>(
+export function findDifferingSettings<S extends SettingDeclarations>(
   declarations: S,
   settings: Comparable<S>,
-  found: NoInfer<SomeValues<S>>,
+  found: NoInfer<PartialValues<S>>,
 ): readonly SettingName<S>[] {
   return Object.entries(found as AnyValues)
     .filter(([name, actual]) => {
-      const { default: standard = null, equivalent } = declarations[name]!;
-      const wanted = (settings as AnyValues)[name] ?? standard;
-      if (actual === undefined || wanted === ignored || isDeepStrictEqual(wanted, actual)) return false;
-      return wanted === null || actual === null || equivalent?.(wanted, actual as Plain) !== true;
+      const { default: defaultValue = null, equivalent } = declarations[name]!;
+      const desired = (settings as AnyValues)[name] ?? defaultValue;
+      if (actual === undefined || desired === ignored || isDeepStrictEqual(desired, actual)) return false;
+      return desired === null || actual === null || equivalent?.(desired, actual as Plain) !== true;
     })
     .map(([name]) => name);
 }
 
 /**
- * Returns the names of the managed settings that differ on the host. Unlike {@link differingFrom}, it skips null and
+ * Returns the names of the managed settings that differ on the host. Unlike {@link findDifferingSettings}, it skips null and
  * unknown settings, and treats a null value on the host as the setting's default.
  */
-export function unmetBy<S extends SettingDeclarations>(
+export function findUnmetSettings<S extends SettingDeclarations>(
   declarations: S,
   settings: Comparable<S>,
-  found: NoInfer<SomeValues<S>>,
+  found: NoInfer<PartialValues<S>>,
 ): readonly SettingName<S>[] {
   const managed = Object.entries(found as AnyValues).flatMap(([name, actual]) => {
-    const { default: standard = null } = declarations[name]!;
-    const wanted = (settings as AnyValues)[name] ?? standard;
-    return wanted === null || wanted === ignored || hasUnknown(wanted) ? [] : [[name, actual ?? standard]];
+    const { default: defaultValue = null } = declarations[name]!;
+    const desired = (settings as AnyValues)[name] ?? defaultValue;
+    return desired === null || desired === ignored || hasUnknown(desired)
+      ? []
+      : [[name, actual ?? defaultValue]];
   });
-  return differingFrom(declarations, settings, Object.fromEntries(managed));
+  return findDifferingSettings(declarations, settings, Object.fromEntries(managed));
 }
 
 /**
@@ -63,14 +65,14 @@ export function unmetBy<S extends SettingDeclarations>(
 export function observedValues<S extends SettingDeclarations>(
   declarations: S,
   settings: Comparable<S>,
-  found: NoInfer<SomeValues<S>>,
-): SomeValues<S> {
-  const open = Object.keys(found).filter(
+  found: NoInfer<PartialValues<S>>,
+): PartialValues<S> {
+  const unpopulated = Object.keys(found).filter(
     (name) =>
       (settings as AnyValues)[name] === null &&
       (declarations[name]!.computed || declarations[name]!.required),
   );
-  return pick(found, [...open, ...unmetBy(declarations, settings, found)]);
+  return pick(found, [...unpopulated, ...findUnmetSettings(declarations, settings, found)]);
 }
 
 /**
@@ -80,12 +82,14 @@ export function observedValues<S extends SettingDeclarations>(
 export const driftedValues = <S extends SettingDeclarations>(
   declarations: S,
   settings: Comparable<S>,
-  ...sources: readonly NoInfer<SomeValues<S>>[]
-): SomeValues<S> =>
+  ...sources: readonly NoInfer<PartialValues<S>>[]
+): PartialValues<S> =>
   Object.assign(
     {},
-    ...sources.toReversed().map((source) => pick(source, differingFrom(declarations, settings, source))),
+    ...sources
+      .toReversed()
+      .map((source) => pick(source, findDifferingSettings(declarations, settings, source))),
   );
 
-const pick = <S>(values: SomeValues<S>, names: readonly string[]): SomeValues<S> =>
-  Object.fromEntries(names.map((name) => [name, (values as AnyValues)[name]])) as SomeValues<S>;
+const pick = <S>(values: PartialValues<S>, names: readonly string[]): PartialValues<S> =>
+  Object.fromEntries(names.map((name) => [name, (values as AnyValues)[name]])) as PartialValues<S>;

@@ -8,9 +8,9 @@ import { sshBlock } from "../../host/login/index.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { definedMembers, RequestBuilder, withoutUndefined } from "./definition-members.ts";
-import type { CommandAnswer, Operation } from "./operation.ts";
+import type { CommandResponse, Operation } from "./operation.ts";
 import type { FactQuery } from "./reading.ts";
-import type { CommonDefinition, Explicitness, ReturnedValues } from "./step-definition.ts";
+import type { CommonDefinition, IsSetAccessor, ReturnedValues } from "./step-definition.ts";
 import type { SettingDeclarations, Settings } from "./typed-settings.ts";
 
 /**
@@ -33,11 +33,11 @@ export interface DataSource<F = unknown, S extends Plain = Plain> {
    *
    * @param responses the responses to the operations from {@link run}, in order
    */
-  readonly result: (config: PlainObject, facts: F, answers: readonly CommandAnswer[]) => PlainObject;
+  readonly result: (config: PlainObject, facts: F, responses: readonly CommandResponse[]) => PlainObject;
 }
 
 /** The request that the hooks of a data source receive. */
-export interface DataRequest<S, F> extends Explicitness<S> {
+export interface DataRequest<S, F> extends IsSetAccessor<S> {
   readonly settings: Settings<S>;
   readonly facts: F;
 }
@@ -55,7 +55,7 @@ export interface DataSourceDefinition<S, F, Q extends Plain, N extends string> e
    * {@link run}.
    */
   readonly result: (
-    request: DataRequest<NoInfer<S>, NoInfer<F>> & { readonly responses: readonly CommandAnswer[] },
+    request: DataRequest<NoInfer<S>, NoInfer<F>> & { readonly responses: readonly CommandResponse[] },
   ) => ReturnedValues<NoInfer<S>, N>;
 }
 

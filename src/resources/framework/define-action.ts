@@ -4,13 +4,13 @@
 
 import type { PlainObject } from "../../values/plain.ts";
 import { commonMembers, definedMembers, RequestBuilder } from "./definition-members.ts";
-import type { ActionKind, HostLook, Renewal, Start } from "./kind.ts";
+import type { ActionKind, HostCheck, ServiceRestart, ServiceStart } from "./kind.ts";
 import type { Operation } from "./operation.ts";
-import { hostResource } from "./settings.ts";
+import { buildHostResourceSchema } from "./settings.ts";
 import type {
   CommonDefinition,
   DisplayHooks,
-  Explicitness,
+  IsSetAccessor,
   ModifyRequest,
   PlanHooks,
   ValidateRequest,
@@ -18,13 +18,13 @@ import type {
 import type { SettingDeclarations, SettingName, Settings } from "./typed-settings.ts";
 
 /** The input of {@link ActionDefinition.run}. */
-export interface RunRequest<S> extends Explicitness<S> {
+export interface RunRequest<S> extends IsSetAccessor<S> {
   readonly settings: Settings<S>;
   /**
    * Set if this run has already started the service that the action would restart, and has not changed the host since
    * then.
    */
-  readonly started: Start | undefined;
+  readonly started: ServiceStart | undefined;
 }
 
 /**
@@ -46,7 +46,7 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
      */
     readonly decide?: NonNullable<PlanHooks<NoInfer<S>, never, never>["decide"]>;
     /** Returns a host check for a planned run of the action, or undefined if there is nothing to check yet. */
-    readonly check?: (request: ValidateRequest<NoInfer<S>>) => HostLook | undefined;
+    readonly check?: (request: ValidateRequest<NoInfer<S>>) => HostCheck | undefined;
   };
   /** Returns the operations of the action. */
   readonly run: (request: RunRequest<NoInfer<S>>) => readonly Operation[];
@@ -61,7 +61,7 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
    * Returns the service that the action restarts or reloads. Define it if that is the action's only effect, so that
    * redundant runs can be skipped.
    */
-  readonly restarts?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => Renewal;
+  readonly restarts?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => ServiceRestart;
   readonly display?: DisplayHooks<NoInfer<S>>;
 }
 
@@ -76,7 +76,7 @@ export function defineAction<S extends SettingDeclarations>(definition: ActionDe
   return definedMembers<ActionKind>({
     role: "action",
     type: `conn3x_${name}_action`,
-    schema: hostResource(description, settings),
+    schema: buildHostResourceSchema(description, settings),
     ...commonMembers(definition, requests),
     id: { from: id.from, of: (object) => id.format({ settings: typed(object) }) },
     planCheck: check && ((object) => check(requests.config(object))),

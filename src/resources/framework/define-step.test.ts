@@ -3,7 +3,7 @@ import { raw } from "../../host/shell/script.ts";
 import { bool, number, oneOf, type SettingReader, string, stringList } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import { defineStep } from "./define-step.ts";
-import { notKnownYet, obstacle, warningAt } from "./obstacles.ts";
+import { errorAt, notKnownYet, warningAt } from "./obstacles.ts";
 import type { Operation } from "./operation.ts";
 import { absolutePath } from "./paths/settings.ts";
 import type { FactQuery } from "./reading.ts";
@@ -32,7 +32,7 @@ type Facts = { readonly state: "on" | "off" };
 
 const query: FactQuery<Facts, string, Planned<S>> = {
   subject: ({ name }) => name,
-  ask: () => raw(""),
+  buildScript: () => raw(""),
   parse: () => [],
 };
 const operation: Operation = { do: "script", script: raw(":"), purpose: "test", own: false };
@@ -195,28 +195,32 @@ describe("settings", () => {
     expect(() => defineStep({ ...base, settings: { ...settings, [name]: declaration } })).toThrow(problem);
   });
 
-  function desiredFor(...[want, found, prior]: Parameters<ReturnType<typeof defineStep>["operate"]>) {
+  function captureDesired(...[planned, found, prior]: Parameters<ReturnType<typeof defineStep>["operate"]>) {
     let seen: Desired<S> | undefined;
     const apply: typeof base.apply = ({ desired }) => {
       seen = desired;
       return [];
     };
-    defineStep({ ...base, apply }).operate(want, found, prior);
+    defineStep({ ...base, apply }).operate(planned, found, prior);
     return seen;
   }
 
   test("are passed to hooks with their defaults applied", () => {
-    expect(desiredFor(object, on)).toMatchObject({ live: true, state: "on", owner: null });
-    expect(desiredFor({ ...object, live: false }, on)).toMatchObject({ live: false });
+    expect(captureDesired(object, on)).toMatchObject({ live: true, state: "on", owner: null });
+    expect(captureDesired({ ...object, live: false }, on)).toMatchObject({ live: false });
   });
 
   test("are marked as ignored in an update, unless null already means that they are not managed", () => {
-    const want = { ...object, value: null, drift: { mode: null, ignore: ["value", "state", "owner"] } };
-    expect(desiredFor(want, on, object)).toMatchObject({ value: ignored, state: ignored, owner: null });
+    const planned = { ...object, value: null, drift: { mode: null, ignore: ["value", "state", "owner"] } };
+    expect(captureDesired(planned, on, object)).toMatchObject({
+      value: ignored,
+      state: ignored,
+      owner: null,
+    });
   });
 
   test("are not ignored while the object is created", () => {
-    expect(desiredFor({ ...object, drift: { mode: null, ignore: ["state"] } }, on)).toMatchObject({
+    expect(captureDesired({ ...object, drift: { mode: null, ignore: ["state"] } }, on)).toMatchObject({
       state: "on",
     });
   });
@@ -267,7 +271,7 @@ describe("plan.decide", () => {
 describe("an unmet precondition", () => {
   const kind = defineStep({
     ...base,
-    preconditions: () => [obstacle("name", "test-error", "Error", "Detail.")],
+    preconditions: () => [errorAt("name", "test-error", "Error", "Detail.")],
     plan: { check: () => [warningAt("name", "test-warning", "Warning", "Detail.")] },
   });
 

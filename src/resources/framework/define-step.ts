@@ -8,21 +8,21 @@ import type { Plain, PlainObject } from "../../values/plain.ts";
 import { settingsOfPath } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import {
+  buildIdentifier,
   commonMembers,
   definedMembers,
-  idMember,
   KindDefinitionError,
   RequestBuilder,
   withoutUndefined,
 } from "./definition-members.ts";
 import type { DifferenceHooks } from "./differences.ts";
 import type { StepKind } from "./kind.ts";
-import { asRefusal, cannotRead, notKnownYet } from "./obstacles.ts";
+import { asRefusal, notKnownYet, readFailureRefusal } from "./obstacles.ts";
 import type { Refusal } from "./operation.ts";
 import type { PlanContext } from "./plan-context.ts";
-import type { Found } from "./reading.ts";
-import type { DecidedStep, InSeries, ReadStep } from "./series.ts";
-import { hostResource } from "./settings.ts";
+import type { ReadResult } from "./reading.ts";
+import type { BatchStep, PreparedBatchStep, StepBatching } from "./series.ts";
+import { buildHostResourceSchema } from "./settings.ts";
 import type { BatchHooks, ReadFailureRequest, ReadHooks, StepDefinition } from "./step-definition.ts";
 import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } from "./typed-settings.ts";
 
@@ -38,7 +38,7 @@ import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } 
  *   description: "The message of the day.",
  *   settings: { text: string({ required: true, observed: true, description: "The message." }) },
  *   occupies: { id: { from: [], format: () => "motd" } },
- *   read: { query: textFileFacts(() => ["/etc/motd", true]), values: ({ facts }) => ({ text: textOf(facts) }) },
+ *   read: { query: defineTextFileQuery(() => ["/etc/motd", true]), values: ({ facts }) => ({ text: textOf(facts) }) },
  *   apply: ({ desired, facts }) => (desired.text === ignored ? [] : writeText(facts, desired.text, systemFile("/etc/motd"))),
  * });
  */
@@ -62,9 +62,9 @@ export function defineStep<
     ...changeMembers(definition, requests),
     ...removalMembers(definition, requests),
     ...executionMembers(definition, requests, type),
-    asFound: requests.settings.flagged("inheritsHostValue"),
+    inheritsHostValue: requests.settings.flagged("inheritsHostValue"),
     explicitOnly: requests.settings.flagged("explicitOnly"),
-    advice: requests.settings.flagged("permissionOnly"),
+    permissionOnly: requests.settings.flagged("permissionOnly"),
   });
   // The type of the facts can be erased because the core only passes them from one hook to the next.
   return kind as unknown as StepKind<unknown, Plain>;
@@ -78,7 +78,7 @@ export function defineStep<
 export const reportReadFailure =
   (noun: string) =>
   ({ failure, phase }: Pick<ReadFailureRequest<unknown>, "failure" | "phase">): readonly Refusal[] =>
-    phase === "plan" && failure === notKnownYet ? [] : [cannotRead(`The ${noun}`, failure)];
+    phase === "plan" && failure === notKnownYet ? [] : [readFailureRefusal(`The ${noun}`, failure)];
 
 type Members<F, Q extends Plain> = { readonly [K in keyof StepKind<F, Q>]?: StepKind<F, Q>[K] | undefined };
 
@@ -95,7 +95,7 @@ function buildSchema<S extends SettingDeclarations, F, Q extends Plain, A>({
       `A path of the kind "${name}" contains {${undeclared}}, which is not one of its settings.`,
     );
   return {
-    ...hostResource(description, settings),
+    ...buildHostResourceSchema(description, settings),
     ...(paths && { paths }),
     ...(upgrade && {
       version: upgrade.version,
@@ -104,7 +104,7 @@ function buildSchema<S extends SettingDeclarations, F, Q extends Plain, A>({
   };
 }
 
-const factsIfPresent = <F>(found: Found<F>): F | undefined =>
+const factsIfPresent = <F>(found: ReadResult<F>): F | undefined =>
   found.state === "present" ? found.facts : undefined;
 
 function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
@@ -114,12 +114,12 @@ function occupancyMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   const { id, lock, members, provides, removes, displaces, createsContainer } = occupies;
   const withDeclared = members?.withDeclared;
   return {
-    id: idMember(name, settings, id, requests),
+    id: buildIdentifier(name, settings, id, requests),
     exclusive: lock && ((object) => lock(requests.object(object))),
     provides: provides && ((object) => provides(requests.object(object))),
-    takesAway: removes && ((object) => removes(requests.object(object))),
+    removedNames: removes && ((object) => removes(requests.object(object))),
     removes: displaces && ((object, facts) => displaces({ ...requests.object(object), facts })),
-    makesHolder:
+    createsContainer:
       createsContainer &&
       ((found) => createsContainer({ facts: factsIfPresent(found), isAbsent: found.state === "absent" })),
     members: members && {
@@ -143,28 +143,29 @@ function readMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   const readRequest = (facts: F, object: PlainObject) => ({
     settings: requests.stored(object),
     isSet: requests.isSet(object),
-    isIgnored: isIgnoredIn(object),
+    isIgnored: createIsIgnored(object),
     isImport: object.id === null,
     facts,
   });
   return {
     facts: { ...query, subject: (object) => query.subject(requests.settings.typed(object)) },
-    closer: followUp && {
-      ask: (facts, object, purpose) => followUp.ask({ ...requests.object(object), facts, purpose }),
+    followUp: followUp && {
+      buildProbe: (facts, object, purpose) =>
+        followUp.buildProbe({ ...requests.object(object), facts, purpose }),
       parse: (response, facts) => followUp.parse({ response, facts }),
     },
-    isOurs:
+    exists:
       exists &&
       ((facts, object, wasCreated) =>
         exists({ ...requests.object(object), facts, wasCreated, isImport: object.id === null })),
-    isThere: isPresent && ((facts) => isPresent({ facts })),
+    isPresent: isPresent && ((facts) => isPresent({ facts })),
     observe: (facts, object) => requests.settings.merge(object, values(readRequest(facts, object))),
     differences: read.differences && differenceHooks(read.differences, requests),
     exact:
       exactNames &&
       ((facts, observed) => exactNames(readRequest(facts, observed)) as Record<string, string | null>),
     fingerprint: fingerprint && ((facts, setting) => fingerprint({ facts, setting })),
-    isOnTrial: isUnconfirmed && ((facts) => isUnconfirmed({ facts })),
+    isUnconfirmed: isUnconfirmed && ((facts) => isUnconfirmed({ facts })),
     imported: importHooks && ((id) => withoutUndefined(importHooks.parse({ id }))),
     importForm: importHooks?.format,
   };
@@ -193,7 +194,7 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   return {
     localTree: localTree && ((config) => localTree(requests.config(config))),
     needs: needs && ((object, localFiles) => needs({ ...requests.plan(object), localFiles })),
-    besides:
+    sideEffects:
       sideEffects &&
       ((facts, object, removals) => {
         const effects = sideEffects({ ...requests.plan(object), facts, removals });
@@ -222,7 +223,7 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 
   /** Calls `proceed` with the facts if the read succeeded, and otherwise reports the problems from `read.onFailure`. */
   function withFacts<T>(
-    found: Found<F>,
+    found: ReadResult<F>,
     request: {
       object: PlainObject;
       phase: ReadFailureRequest<S>["phase"];
@@ -249,7 +250,7 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
         facts,
         realNames: found.realNames,
         prior,
-        isIgnored: isIgnoredIn(object),
+        isIgnored: createIsIgnored(object),
       };
       const unmet = preconditions?.({ ...request, known: request.known as Desired<S> | undefined }) ?? [];
       return [
@@ -275,7 +276,7 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
           realNames: found.realNames,
           prior,
           isSet: requests.isSet(object),
-          isIgnored: isIgnoredIn(object),
+          isIgnored: createIsIgnored(object),
         };
         const unmet = preconditions?.({
           ...request,
@@ -296,7 +297,8 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   };
 }
 
-const isIgnoredIn = (object: PlainObject) => (setting: string) => ignoredSettings(object).includes(setting);
+const createIsIgnored = (object: PlainObject) => (setting: string) =>
+  ignoredSettings(object).includes(setting);
 
 const asDiagnostic = (problem: Diagnostic | Refusal): Diagnostic =>
   "severity" in problem
@@ -310,8 +312,8 @@ function removalMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   const { keepsByDefault, asSettings, checkLeftovers, dataLoss } = removal;
   const { onDelete, onApply } = dataLoss ?? {};
   return {
-    keepsUnlessAsked: keepsByDefault,
-    gone:
+    keepsByDefault: keepsByDefault,
+    removalSettings:
       asSettings &&
       ((prior) => requests.settings.merge(prior, asSettings({ prior: requests.stored(prior) }))),
     leftover: checkLeftovers && ((prior) => checkLeftovers({ prior: requests.stored(prior) })),
@@ -334,7 +336,7 @@ function executionMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     prior: prior && requests.stored(prior),
   });
   return {
-    series: batch && batchMember(batch, requests, type),
+    batch: batch && batchMember(batch, requests, type),
     outcome:
       result &&
       ((object, responses, prior) => {
@@ -357,12 +359,12 @@ function batchMember<S extends SettingDeclarations, F>(
   { group, predict, merge }: BatchHooks<S, F>,
   requests: RequestBuilder<S>,
   type: string,
-): InSeries<F> {
-  const typed = <T extends ReadStep<F>>(step: T): Omit<T, "want"> & { want: Stored<S> } => ({
+): StepBatching<F> {
+  const typed = <T extends BatchStep<F>>(step: T): Omit<T, "want"> & { want: Stored<S> } => ({
     ...step,
     want: requests.stored(step.want),
   });
-  const isOfKind = (step: DecidedStep): step is DecidedStep<F> => step.type === type;
+  const isOfKind = (step: PreparedBatchStep): step is PreparedBatchStep<F> => step.type === type;
   return {
     family: (object) => group(requests.config(object)),
     predict: (step, earlier) =>

@@ -8,7 +8,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import { Unknown } from "../../values/value.ts";
 import type { Identifier, Kind } from "./kind.ts";
 import { reservedSettingNames } from "./settings.ts";
-import type { ShownInPlan } from "./shown.ts";
+import type { PlanDisplay } from "./shown.ts";
 import type {
   CommonDefinition,
   DisplayHooks,
@@ -21,9 +21,9 @@ import type {
 } from "./step-definition.ts";
 import {
   type Displayed,
+  type PartialValues,
   type SettingDeclarations,
   SettingsConverter,
-  type SomeValues,
   type Stored,
 } from "./typed-settings.ts";
 
@@ -94,7 +94,7 @@ export function definedMembers<T>(members: { readonly [K in keyof T]?: T[K] | un
 }
 
 /** Converts the values that a hook returned into a plain object without undefined entries. */
-export const withoutUndefined = <S>(values: SomeValues<S>): PlainObject =>
+export const withoutUndefined = <S>(values: PartialValues<S>): PlainObject =>
   definedMembers<PlainObject>(values as PlainObject);
 
 type CommonMembers = Pick<
@@ -143,12 +143,12 @@ export function commonMembers<S extends SettingDeclarations>(
 function displayMember<S extends SettingDeclarations>(
   { details, hidden, names, json, condition, drift, removal }: DisplayHooks<S>,
   requests: RequestBuilder<S>,
-): ShownInPlan {
+): PlanDisplay {
   const displayed = (object: PlainObject): Displayed<S> =>
     Object.keys(object).length === 0 ? {} : requests.settings.typed(object);
-  return definedMembers<ShownInPlan>({
+  return definedMembers<PlanDisplay>({
     hidden,
-    names: names as ShownInPlan["names"],
+    names: names as PlanDisplay["names"],
     json,
     details: details && ((before, after) => details({ before: displayed(before), after: displayed(after) })),
     condition: condition && ((object) => condition({ settings: displayed(object) })),
@@ -163,7 +163,7 @@ function displayMember<S extends SettingDeclarations>(
  * @throws KindDefinitionError if the id omits a required identity setting. The type `Planned` relies on such settings
  *   being known.
  */
-export function idMember<S extends SettingDeclarations, F>(
+export function buildIdentifier<S extends SettingDeclarations, F>(
   kindName: string,
   settings: S,
   { from, format, canonical, equivalent, alias, presumed }: IdHooks<S, F>,

@@ -8,7 +8,7 @@ import { lines, raw, type Script, script } from "../../host/shell/script.ts";
  * @param bodies the script for each variant
  * @param otherwise the script for all other variants. By default, nothing runs for them.
  */
-export function dispatch(
+export function buildCaseStatement(
   word: Script,
   bodies: Iterable<readonly [sort: string, body: Script]>,
   otherwise?: Script,

@@ -3,8 +3,8 @@
  */
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { stringList } from "../../values/schema/schema.ts";
-import { stringsOf } from "./plain-settings.ts";
-import type { Detail } from "./shown.ts";
+import { knownStrings } from "./plain-settings.ts";
+import type { PlanDetail } from "./shown.ts";
 
 /**
  * Declares a computed attribute that lists the drifted parts of an object. Its desired value is the empty list. The
@@ -17,24 +17,24 @@ export const driftList = <N extends string>(follows: readonly N[], description: 
  * Returns the plan lines for a {@link driftList} that the apply will empty. A string argument is the placeholder for a
  * hidden list.
  */
-export const listRevertedDrift = (before: DisplayedList, after: DisplayedList): readonly Detail[] =>
-  stringsOf(after).length > 0 ? [] : stringsOf(before).map((text) => ["~", text]);
+export const listRevertedDrift = (before: DisplayedList, after: DisplayedList): readonly PlanDetail[] =>
+  knownStrings(after).length > 0 ? [] : knownStrings(before).map((text) => ["~", text]);
 
 type DisplayedList = readonly string[] | string | null | undefined;
 
 /** The maximum number of entries in a {@link driftList} that are stored and displayed. */
-const mostListed = 15;
+const maxListedNames = 15;
 
 /** Truncates a list of names for a {@link driftList}, and appends the number of omitted names. */
-export const shortened = (names: readonly string[]): string[] =>
-  names.length <= mostListed
+export const truncateDriftList = (names: readonly string[]): string[] =>
+  names.length <= maxListedNames
     ? [...names]
-    : [...names.slice(0, mostListed), `(and ${names.length - mostListed} more)`];
+    : [...names.slice(0, maxListedNames), `(and ${names.length - maxListedNames} more)`];
 
 /**
  * Checks whether the object is being created or any of the named settings changes to a value that is not equivalent.
  */
-export const changesAny = <S>(
+export const hasAnyChange = <S>(
   diff: ResourceDiff<S>,
   names: readonly (keyof NoInfer<S> & string)[],
 ): boolean => diff.creating || names.some((name) => diff.hasEffectiveChange(name));

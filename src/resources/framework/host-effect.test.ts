@@ -9,20 +9,20 @@ import { kinds } from "../index.ts";
 /**
  * Returns the names of the settings that affect the host. Nested settings have dotted names, such as `bastion.address`.
  */
-const effective = ({ attributes, blocks }: BlockSchema): readonly string[] => [
+const listHostSettings = ({ attributes, blocks }: BlockSchema): readonly string[] => [
   ...Object.entries(attributes).flatMap(([name, { hostEffect }]) => (hostEffect === false ? [] : [name])),
   ...Object.entries(blocks).flatMap(([name, block]) =>
-    block.hostEffect === false ? [] : effective(block).map((inner) => `${name}.${inner}`),
+    block.hostEffect === false ? [] : listHostSettings(block).map((inner) => `${name}.${inner}`),
   ),
 ];
 
 describe.each([...kinds.values()])("C3: $type", ({ schema }) => {
   test("gives a host effect only to the SSH settings that identify the host", () => {
-    expect(effective(schema.blocks.ssh!).toSorted()).toEqual(["address", "port", "ssh_config_file"]);
+    expect(listHostSettings(schema.blocks.ssh!).toSorted()).toEqual(["address", "port", "ssh_config_file"]);
   });
 
   test("gives no host effect to on_remove or the drift settings", () => {
-    const counted = effective(schema);
+    const counted = listHostSettings(schema);
     expect(counted).not.toContain("on_remove");
     expect(counted.filter((name) => name.startsWith("drift"))).toEqual([]);
   });
@@ -30,5 +30,5 @@ describe.each([...kinds.values()])("C3: $type", ({ schema }) => {
 
 test.each(["conn3x_reboot", "conn3x_wait_for"])("C3: the timeout of %s has no host effect", (type) => {
   expect(kinds.get(type)!.schema.attributes.timeout).toBeDefined();
-  expect(effective(kinds.get(type)!.schema)).not.toContain("timeout");
+  expect(listHostSettings(kinds.get(type)!.schema)).not.toContain("timeout");
 });

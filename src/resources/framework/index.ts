@@ -10,21 +10,21 @@ export { type ActionDefinition, defineAction, type RunRequest } from "./define-a
 export { defineStep, reportReadFailure } from "./define-step.ts";
 export {
   type ActionKind,
-  hostLook,
-  type HostLook,
+  defineHostCheck,
+  type HostCheck,
   type Kind,
   type KindReference,
   type LocalFile,
   type LocalFiles,
-  type NamedNeed,
-  type Need,
-  type Renewal,
-  type Start,
+  type AccountRequirement,
+  type Requirement,
+  type ServiceRestart,
+  type ServiceStart,
   type StepKind,
 } from "./kind.ts";
-export { excludedBy, type LocalEntry, type LocalTree } from "./local-tree.ts";
+export { createExcludeMatcher, type LocalEntry, type LocalTree } from "./local-tree.ts";
 export type { PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
-export { type Detail, isPrivate, largestCompared } from "./shown.ts";
+export { type PlanDetail, isPrivateMode, maxDiffBytes } from "./shown.ts";
 export type {
   ApplyRequest,
   ApplyResult,
@@ -38,7 +38,7 @@ export type {
   DisplayHooks,
   ExecutionHooks,
   ExistsRequest,
-  Explicitness,
+  IsSetAccessor,
   FactsRequest,
   FollowUpHooks,
   IdHooks,
@@ -47,8 +47,8 @@ export type {
   MemberHooks,
   ModifyRequest,
   ObjectRequest,
-  Occupancy,
-  Ownership,
+  OccupancyHooks,
+  IsIgnoredAccessor,
   PlanHooks,
   PlanRequest,
   PreconditionRequest,
@@ -75,20 +75,25 @@ export {
   entries,
   hasLineBreak,
   matching,
-  oneLine,
+  rejectLineBreaks,
   singleLine,
   wholeNumber,
   rejectNullValues,
-  withoutPassword,
+  rejectUrlCredentials,
 } from "./checks.ts";
-export { differingFrom, driftedValues, observedValues, unmetBy } from "./compare-settings.ts";
-export { entriesOf, hasUnknown, knownSettings, stringsOf } from "./plain-settings.ts";
+export {
+  findDifferingSettings,
+  driftedValues,
+  observedValues,
+  findUnmetSettings,
+} from "./compare-settings.ts";
+export { knownEntries, hasUnknown, knownSettings, knownStrings } from "./plain-settings.ts";
 export { runsWhenChanged } from "./run-condition.ts";
-export { nameImport, onRemove, onRemoveUnused, presence } from "./settings.ts";
+export { nameImport, onRemove, onRemoveKeepByDefault, presence } from "./settings.ts";
 export { actionTriggers, runAgainOnTriggers, stepTriggers } from "./triggers.ts";
 export {
   type Config,
-  definite,
+  definiteValue,
   type Desired,
   type Displayed,
   ignored,
@@ -97,7 +102,7 @@ export {
   type SettingDeclarations,
   type SettingName,
   type Settings,
-  type SomeValues,
+  type PartialValues,
   type Stored,
   type WithValidReferences,
 } from "./typed-settings.ts";
@@ -139,34 +144,40 @@ export { numberValue, Unknown } from "../../values/value.ts";
 export { type Interpolated, lines, quote, raw, script, Script, tidy } from "../../host/shell/script.ts";
 export { reportSlowRead } from "../../host/shell/slowly.ts";
 export {
-  type CommandAnswer,
+  type CommandResponse,
   type CommandOperation,
-  keptAnswer,
+  keptResponse,
   type LocalContent,
   type Operation,
   type PutOperation,
-  type Question,
+  type Probe,
   quickScript,
   type Refusal,
   reportKept,
   type ScriptOperation,
   slowScript,
-  type TrialOperation,
+  type UnconfirmedChangeOperation,
   type WaitOperation,
 } from "./operation.ts";
 export {
   unreadable,
-  AnswerError,
+  ResponseError,
   type FactQuery,
-  type Found,
-  foundAs,
-  isOfPlan,
-  type Look,
-  nothingToRead,
+  type ReadResult,
+  withRealNames,
+  isPlanRead,
+  type ReadPurpose,
+  emptyQuery,
   type RealNames,
-  sharing,
+  useSharedQuery,
 } from "./reading.ts";
-export { askRecords, askSections, parseRecords, parseSections, type Sections } from "./sections.ts";
+export {
+  buildRecordsScript,
+  buildSectionsScript,
+  parseRecords,
+  parseSections,
+  type Sections,
+} from "./sections.ts";
 
 // Errors and warnings.
 export {
@@ -179,15 +190,15 @@ export { didYouMean, nearest, suggestion, suggestName } from "../../diagnostics/
 export { quoted } from "../../diagnostics/quoted.ts";
 export {
   asRefusal,
-  blocking,
-  cannotRead,
-  lasting,
-  lastingAsWarnings,
-  lastingIfMisspelled,
-  lastingObstacle,
+  markBlocking,
+  readFailureRefusal,
+  markPersistent,
+  downgradePersistentErrors,
+  markPersistentIfMisspelled,
+  persistentErrorAt,
   notKnownYet,
-  obstacle,
-  unknownNames,
+  errorAt,
+  reportUnknownNames,
   warningAt,
 } from "./obstacles.ts";
 

@@ -14,11 +14,11 @@ import type { Members } from "../../values/schema/members.ts";
 import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
 import type { DifferenceHooks } from "./differences.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
-import type { CommandAnswer, Operation } from "./operation.ts";
+import type { CommandResponse, Operation } from "./operation.ts";
 import type { DataLoss, PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
-import type { FactQuery, FollowUpQuery, Found } from "./reading.ts";
-import type { InSeries } from "./series.ts";
-import type { ShownInPlan } from "./shown.ts";
+import type { FactQuery, FollowUpQuery, ReadResult } from "./reading.ts";
+import type { StepBatching } from "./series.ts";
+import type { PlanDisplay } from "./shown.ts";
 
 /** Computes the `id` of an instance, which identifies its object on the host and names it in messages. */
 export interface Identifier {
@@ -69,10 +69,10 @@ export type LocalFiles = ReadonlyMap<string, LocalFile>;
  *
  * @template F the facts about the object
  */
-export type Need<F = unknown> = NamedNeed | SpaceNeed<F>;
+export type Requirement<F = unknown> = AccountRequirement | SpaceRequirement<F>;
 
 /** A requirement that a user or group exists on the host. */
-export interface NamedNeed {
+export interface AccountRequirement {
   readonly what: "user" | "group";
   readonly name: string;
   /** The name of the setting that refers to the user or group. */
@@ -84,18 +84,18 @@ export interface NamedNeed {
 }
 
 /** A requirement for free disk space on the host. */
-export interface SpaceNeed<F = unknown> {
+export interface SpaceRequirement<F = unknown> {
   readonly what: "space";
   /** The path of the file that will occupy the space. */
   readonly path: string;
   readonly bytes: number;
   readonly attribute: string;
   /** Returns whether the object's facts show that no additional space is needed. */
-  readonly isMet: (found: Found<F>) => boolean;
+  readonly isMet: (found: ReadResult<F>) => boolean;
 }
 
 /** The result of the operations of an apply. */
-export interface Effect {
+export interface OperationOutcome {
   /** Computed attributes that cannot be read back from the host, such as the output of a command. */
   readonly attributes: PlainObject;
   /** Whether the operations changed the host. If not, the instance keeps its revision. */
@@ -103,7 +103,7 @@ export interface Effect {
 }
 
 /** The members that step kinds and action kinds have in common. */
-interface AnyKind {
+interface KindBase {
   /** The name of the kind's block in a step or handler, such as `file`. */
   readonly name: string;
   /** The resource type, such as `conn3x_file`. */
@@ -118,7 +118,7 @@ interface AnyKind {
   /** Returns the label that follows the kind's name in a plan, such as `nginx reload`. Defaults to the id. */
   readonly title?: (object: PlainObject) => string;
   /** Options for displaying the object in a circuit plan. */
-  readonly shown?: ShownInPlan;
+  readonly shown?: PlanDisplay;
   /** Validates rules that the schema cannot express. It must accept unknown values. */
   readonly check?: (config: PlainObject) => readonly Diagnostic[];
   /** The names of the settings whose values are paths of files on the controller. */
@@ -131,14 +131,14 @@ interface AnyKind {
    * Chooses the action for an existing object. By default, an identity change forces replacement and any other change
    * is an update.
    */
-  readonly changed?: (question: ChangeQuestion) => ChangeAnswer;
+  readonly changed?: (request: ChangeQuestion) => ChangeAnswer;
 }
 
 /**
  * A kind whose objects exist on a host and can be read. `F` is the type of one object's facts, and `S` the type of the
  * query subject.
  */
-export interface StepKind<F, S extends Plain = string> extends AnyKind {
+export interface StepKind<F, S extends Plain = string> extends KindBase {
   readonly role: "step";
   /**
    * The plug-in program that implements the kind, if any. Its reports are not trusted, so the core reads the host again
@@ -146,7 +146,7 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
    */
   readonly program?: string;
   readonly facts: FactQuery<F, S>;
-  readonly closer?: FollowUpQuery<F>;
+  readonly followUp?: FollowUpQuery<F>;
   /**
    * Returns the object as it exists on the host. Values that are equivalent to those in `object` keep the spelling from
    * `object`.
@@ -168,12 +168,12 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
    * @param wasCreated whether Conn3x created the object. It is false if the object was adopted or has yet to be
    *   created.
    */
-  readonly isOurs?: (facts: F, object: PlainObject, made?: boolean) => boolean;
+  readonly exists?: (facts: F, object: PlainObject, wasCreated?: boolean) => boolean;
   /**
    * Returns whether the facts may reflect an unconfirmed change that the host will roll back. If so, a refresh keeps
    * the stored object.
    */
-  readonly isOnTrial?: (facts: F) => boolean;
+  readonly isUnconfirmed?: (facts: F) => boolean;
   /**
    * Converts an import ID into settings. Kinds whose objects cannot be identified by a single string leave it unset.
    *
@@ -187,18 +187,26 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
   readonly importForm?: string;
   /**
    * Returns whether any part of the object exists on the host, which affects the wording of the plan. Defaults to
-   * {@link isOurs}.
+   * {@link exists}.
    */
-  readonly isThere?: (facts: F) => boolean;
+  readonly isPresent?: (facts: F) => boolean;
   /** Whether removing an instance leaves the object on the host unless `on_remove` is `delete`. Defaults to false. */
-  readonly keepsUnlessAsked?: boolean;
+  readonly keepsByDefault?: boolean;
   /**
    * Detects problems during planning that would make the apply fail. Errors are only reported if no earlier change to
    * the host in the same run could resolve them. The object may contain unknown values.
    */
-  readonly planCheck?: (object: PlainObject, found: Found<F>, around?: PlanContext) => readonly Diagnostic[];
+  readonly planCheck?: (
+    object: PlainObject,
+    found: ReadResult<F>,
+    context?: PlanContext,
+  ) => readonly Diagnostic[];
   /** Returns the side effects on objects that the step does not name, so that the plan can show them. */
-  readonly besides?: (facts: F, object: PlainObject, going: PlannedRemovals) => SideEffects | undefined;
+  readonly sideEffects?: (
+    facts: F,
+    object: PlainObject,
+    removals: PlannedRemovals,
+  ) => SideEffects | undefined;
   /** Set for kinds whose objects contain data, such as a database or a volume. */
   readonly dataLoss?: DataLoss<F>;
   /**
@@ -214,7 +222,7 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
    * Returns the names of the objects that this instance removes explicitly. Other instances may then remove them as a
    * side effect.
    */
-  readonly takesAway?: (object: PlainObject) => readonly string[];
+  readonly removedNames?: (object: PlainObject) => readonly string[];
   /**
    * Returns the names that the object adds to the host. The plan checks of later steps assume that these names will
    * exist.
@@ -224,9 +232,9 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
    * Returns the desired object that represents a removal, for use with {@link planCheck}. If unset, removals are not
    * checked.
    */
-  readonly gone?: (prior: PlainObject) => PlainObject;
+  readonly removalSettings?: (prior: PlainObject) => PlainObject;
   /** Returns a check for anything that a removal would leave behind, such as a running unit whose file is deleted. */
-  readonly leftover?: (prior: PlainObject) => HostLook | undefined;
+  readonly leftover?: (prior: PlainObject) => HostCheck | undefined;
   /**
    * The computed settings for which a configured value must be distinguished from an observed one. They are null in the
    * prior object that {@link planCheck}, {@link operate} and {@link remove} receive if their value was only read from
@@ -237,19 +245,19 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
    * The settings that only grant a permission. The kind always receives their configured value, even if editing it
    * caused no change.
    */
-  readonly advice?: readonly string[];
+  readonly permissionOnly?: readonly string[];
   /** Returns the names of other objects that are deleted when this object is created. The plan must show them. */
   readonly removes?: (object: PlainObject, facts: F) => readonly string[];
   /** Returns the users, groups and disk space that the apply requires. The object may contain unknown values. */
-  readonly needs?: (object: PlainObject, local: LocalFiles) => readonly Need<F>[];
+  readonly needs?: (object: PlainObject, local: LocalFiles) => readonly Requirement<F>[];
   /** Returns the computed attributes of a new object that can already be determined from the facts. */
-  readonly predict?: (found: Found<F>, object: PlainObject) => PlainObject;
+  readonly predict?: (found: ReadResult<F>, object: PlainObject) => PlainObject;
   /**
    * The settings for which `operate` receives the observed value when they are externally managed, because null is
    * either invalid or selects a default. All other externally managed settings are passed as null, which leaves the
    * host's value unchanged.
    */
-  readonly asFound?: readonly string[];
+  readonly inheritsHostValue?: readonly string[];
   /**
    * Returns a lock key, such as the path of an edited file. Applies with the same key on the same host run one at a
    * time.
@@ -259,46 +267,55 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
    * Lets the embedded engine batch this step with adjacent steps to save round trips. If unset, the step is applied
    * separately.
    */
-  readonly series?: InSeries<F>;
+  readonly batch?: StepBatching<F>;
   /**
    * Returns the operations that bring the host to the desired state, or an empty list if it is up to date.
    *
    * @param desired the planned object, in which unknown values are null. In an update, its `drift.ignore` lists all
    *   externally managed settings, including those that drifted under `mode = "warn"`. Their values on the host must
-   *   not change. They are null, even if they are required, unless {@link asFound} lists them.
+   *   not change. They are null, even if they are required, unless {@link inheritsHostValue} lists them.
    * @param prior the stored object, or undefined if the object is being created
    * @param changing the changes that caused an update, with all values known
    */
   readonly operate: (
-    want: PlainObject,
-    found: Found<F>,
+    desired: PlainObject,
+    found: ReadResult<F>,
     prior?: PlainObject,
     changing?: Changing,
-    going?: PlannedRemovals,
+    removals?: PlannedRemovals,
   ) => readonly Operation[];
   /**
    * Explains in complete sentences why the object still differs after its operations succeeded. Returns undefined if
    * the cause is unknown.
    */
-  readonly explainMismatch?: (want: PlainObject, after: Found<F>, show: Show) => string | undefined;
+  readonly explainMismatch?: (desired: PlainObject, after: ReadResult<F>, show: Show) => string | undefined;
   /**
    * Returns the result of the operations, for kinds whose results cannot be read back from the host.
    *
    * @param responses the responses to the operations that ran, in order
    */
-  readonly outcome?: (want: PlainObject, answers: readonly CommandAnswer[], prior?: PlainObject) => Effect;
+  readonly outcome?: (
+    desired: PlainObject,
+    responses: readonly CommandResponse[],
+    prior?: PlainObject,
+  ) => OperationOutcome;
   /**
    * Returns the service that the apply started, which has therefore just read its configuration. Returns undefined if
    * nothing was started.
    *
    * @param before the read result that was passed to `operate`
    */
-  readonly starts?: (want: PlainObject, before: Found<F>, after: F, prior?: PlainObject) => Start | undefined;
+  readonly starts?: (
+    desired: PlainObject,
+    before: ReadResult<F>,
+    after: F,
+    prior?: PlainObject,
+  ) => ServiceStart | undefined;
   /**
    * Returns whether creating the object also creates its container, such as the file for a line. The result is stored
    * for {@link remove}.
    */
-  readonly makesHolder?: (found: Found<F>) => boolean;
+  readonly createsContainer?: (found: ReadResult<F>) => boolean;
   /**
    * Returns the operations that remove the object, or an empty list if it no longer exists.
    *
@@ -307,14 +324,14 @@ export interface StepKind<F, S extends Plain = string> extends AnyKind {
    */
   readonly remove: (
     prior: PlainObject,
-    found: Found<F>,
-    holderMade?: boolean,
-    going?: PlannedRemovals,
+    found: ReadResult<F>,
+    createdContainer?: boolean,
+    removals?: PlannedRemovals,
   ) => readonly Operation[];
 }
 
 /** A plan check that reads an object of another kind, such as the service that a handler restarts. */
-export interface HostLook {
+export interface HostCheck {
   /** The query to run. It is batched with the other queries of the same type for the host. */
   readonly kind: Pick<StepKind<unknown, Plain>, "type" | "facts">;
   /** The object to read. */
@@ -326,11 +343,11 @@ export interface HostLook {
    *
    * @param removals the objects that instances of the type {@link about} will remove
    */
-  readonly means: (found: Found<unknown>, going: PlannedRemovals) => readonly Diagnostic[];
+  readonly means: (found: ReadResult<unknown>, removals: PlannedRemovals) => readonly Diagnostic[];
 }
 
-/** Creates a {@link HostLook}, and verifies at compile time that `evaluate` accepts the query's facts. */
-export const hostLook = <F, S extends Plain, O>(
+/** Creates a {@link HostCheck}, and verifies at compile time that `evaluate` accepts the query's facts. */
+export const defineHostCheck = <F, S extends Plain, O>(
   kind: { readonly type: string; readonly facts: FactQuery<F, S, O> },
   {
     object,
@@ -339,12 +356,12 @@ export const hostLook = <F, S extends Plain, O>(
   }: {
     readonly object: NoInfer<O>;
     readonly about: string;
-    readonly means: (found: Found<F>, going: PlannedRemovals) => readonly Diagnostic[];
+    readonly means: (found: ReadResult<F>, removals: PlannedRemovals) => readonly Diagnostic[];
   },
-): HostLook => ({ kind, object, about, means }) as unknown as HostLook;
+): HostCheck => ({ kind, object, about, means }) as unknown as HostCheck;
 
 /** The service that an action restarts or reloads. */
-export interface Renewal {
+export interface ServiceRestart {
   /** A key that is the same for all actions on the service, such as `service nginx`. */
   readonly what: string;
   /** True for a restart. False for a reload, which is redundant immediately after a restart. */
@@ -352,37 +369,37 @@ export interface Renewal {
 }
 
 /** A service that a step has started and that was not running before. */
-export interface Start extends Pick<Renewal, "what"> {
+export interface ServiceStart extends Pick<ServiceRestart, "what"> {
   /** Whether a restart would be redundant because no part of the service, such as its socket, was running before. */
   readonly isComplete: boolean;
 }
 
 /** A kind that runs operations when an instance is created, and has no object to read on the host (C9, C10). */
-export interface ActionKind extends AnyKind {
+export interface ActionKind extends KindBase {
   readonly role: "action";
   /**
    * Returns the service that the action restarts or reloads. It is set if that is the only effect, so that redundant
    * runs can be skipped.
    */
-  readonly renewal?: (want: PlainObject) => Renewal;
+  readonly renewal?: (desired: PlainObject) => ServiceRestart;
   /**
    * Returns the host check for a planned run, or undefined if there is nothing to check or the settings are not known
    * yet.
    */
-  readonly planCheck?: (want: PlainObject) => HostLook | undefined;
+  readonly planCheck?: (desired: PlainObject) => HostCheck | undefined;
   /**
    * Returns the operations of the action.
    *
    * @param started set if this run has already started the action's service and has not changed the host since then
    */
-  readonly run: (want: PlainObject, fresh?: Start) => readonly Operation[];
+  readonly run: (desired: PlainObject, started?: ServiceStart) => readonly Operation[];
   /**
    * Like `run`, but returns the final monitoring operations separately, so that the next handler of this kind need not
    * wait for them.
    */
   readonly runInParts?: (
-    want: PlainObject,
-    fresh: Start | undefined,
+    desired: PlainObject,
+    started: ServiceStart | undefined,
   ) => Readonly<Record<"run" | "watch", readonly Operation[]>> | undefined;
 }
 

@@ -4,7 +4,7 @@ import { compileGlob } from "./regexp.ts";
 /** Specifies a directory on the controller to read. */
 export interface LocalTreeRequest {
   readonly path: string;
-  /** Glob patterns for the entries to skip. See {@link excludedBy}. */
+  /** Glob patterns for the entries to skip. See {@link createExcludeMatcher}. */
   readonly exclude: readonly string[];
 }
 
@@ -24,7 +24,7 @@ export type LocalTree = { readonly entries: ReadonlyMap<string, LocalEntry> } | 
  * Returns a function that checks whether a relative path, or one of its parents, matches any of the patterns. As in
  * gitignore(5), a pattern without a slash matches at any depth.
  */
-export function excludedBy(patterns: readonly string[]): (name: string) => boolean {
+export function createExcludeMatcher(patterns: readonly string[]): (name: string) => boolean {
   const globs = patterns.map((written) => {
     const pattern = written.replace(/\/+$/, "");
     return compileGlob(`${pattern.includes("/") ? pattern.replace(/^\.?\//, "") : `**/${pattern}`}{,/**}`);

@@ -13,19 +13,19 @@ import { didYouMean } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { at } from "../../values/path.ts";
 import type { Refusal } from "./operation.ts";
-import type { Found } from "./reading.ts";
+import type { ReadResult } from "./reading.ts";
 
 /**
  * The read result for an object that cannot be queried because its settings are still unknown. Plans do not report it
  * as an error.
  */
-export const notKnownYet: Found<never> = {
+export const notKnownYet: ReadResult<never> = {
   state: "unreadable",
   why: "depends on values that are not known yet",
 };
 
 /** Returns an error diagnostic that points at the named setting. */
-export const obstacle = (setting: string, code: string, summary: string, detail: string): Diagnostic =>
+export const errorAt = (setting: string, code: string, summary: string, detail: string): Diagnostic =>
   errorDiagnostic(code, summary, detail, { attribute: at(setting) });
 
 /** Returns a warning diagnostic that points at the named setting. */
@@ -41,28 +41,28 @@ export const asRefusal = ({
 }: Pick<Diagnostic, "code" | "summary" | "detail" | "failureCause">): Refusal =>
   withFailureCause({ do: "refuse", code, summary, detail }, failureCause);
 
-type MaybeLasting = Diagnostic & { readonly lasting?: true };
+type PersistentDiagnostic = Diagnostic & { readonly lasting?: true };
 
 /**
  * Marks an error as persistent, which means that an earlier step is unlikely to resolve it. See
- * {@link lastingAsWarnings}.
+ * {@link downgradePersistentErrors}.
  */
-export const lasting = (error: Diagnostic): MaybeLasting => ({ ...error, lasting: true });
+export const markPersistent = (error: Diagnostic): PersistentDiagnostic => ({ ...error, lasting: true });
 
 /**
  * Marks an error about an unknown name as persistent if a similar name exists. In that case the name is more likely to
  * be a typo than to refer to an object that an earlier step creates.
  */
-export const lastingIfMisspelled = (hasSimilarName: boolean, error: Diagnostic): Diagnostic =>
-  hasSimilarName ? lasting(error) : error;
+export const markPersistentIfMisspelled = (hasSimilarName: boolean, error: Diagnostic): Diagnostic =>
+  hasSimilarName ? markPersistent(error) : error;
 
-type MaybeBlocking = Diagnostic & { readonly blocking?: true };
+type BlockingDiagnostic = Diagnostic & { readonly blocking?: true };
 
 /**
  * Marks an error as blocking, so that it fails the plan even if other steps change the host. Use it if an apply that
  * stops at this step would cause harm.
  */
-export const blocking = (error: Diagnostic): MaybeBlocking => ({ ...error, blocking: true });
+export const markBlocking = (error: Diagnostic): BlockingDiagnostic => ({ ...error, blocking: true });
 
 /**
  * Selects the diagnostics from a plan check that the plan should report.
@@ -70,28 +70,32 @@ export const blocking = (error: Diagnostic): MaybeBlocking => ({ ...error, block
  * @param othersChange whether the run makes other changes to the host. An earlier step could then resolve an error, so
  *   only warnings and persistent or blocking errors are kept.
  */
-export const reportedInPlan = (
-  found: readonly MaybeBlocking[],
+export const selectPlanDiagnostics = (
+  found: readonly BlockingDiagnostic[],
   othersChange: boolean,
 ): readonly Diagnostic[] =>
   found.flatMap(({ blocking: isBlocking, ...one }) =>
     isBlocking
       ? [withoutFailureCause(one)]
-      : lastingAsWarnings([one], othersChange).filter(
+      : downgradePersistentErrors([one], othersChange).filter(
           ({ severity }) => !othersChange || severity === "warning",
         ),
   );
 
-/** Returns an error that points at the named setting and is marked as persistent. See {@link lasting}. */
-export const lastingObstacle = (setting: string, code: string, summary: string, detail: string): Diagnostic =>
-  lasting(obstacle(setting, code, summary, detail));
+/** Returns an error that points at the named setting and is marked as persistent. See {@link markPersistent}. */
+export const persistentErrorAt = (
+  setting: string,
+  code: string,
+  summary: string,
+  detail: string,
+): Diagnostic => markPersistent(errorAt(setting, code, summary, detail));
 
 /**
  * Downgrades persistent errors to warnings if the run makes other changes to the host. In that case a plan drops the
  * errors of a check because an earlier step may resolve them, but still shows its warnings.
  */
-export const lastingAsWarnings = (
-  found: readonly MaybeLasting[],
+export const downgradePersistentErrors = (
+  found: readonly PersistentDiagnostic[],
   othersChange: boolean,
 ): readonly Diagnostic[] =>
   found.map(({ lasting: isLasting, ...one }) =>
@@ -104,15 +108,16 @@ export const lastingAsWarnings = (
  *
  * @param subject the name of the object, which starts the message
  */
-export function showingUnsafePath(
+export function ensureUnsafePathReported(
   checked: readonly Diagnostic[],
-  what: string,
-  found: Found<unknown>,
+  subject: string,
+  found: ReadResult<unknown>,
 ): readonly Diagnostic[] {
   const isUnsafePath = ({ failureCause }: Diagnostic) => failureCause === "unsafe-path";
-  if (checked.some(isUnsafePath)) return checked.map((one) => (isUnsafePath(one) ? lasting(one) : one));
+  if (checked.some(isUnsafePath))
+    return checked.map((one) => (isUnsafePath(one) ? markPersistent(one) : one));
   if (found.state !== "unreadable" || found.cause !== "unsafe-path") return checked;
-  const detail = `${what} ${found.why}. The step will fail unless this is fixed first. Use a path without symbolic links, or choose another location.`;
+  const detail = `${subject} ${found.why}. The step will fail unless this is fixed first. Use a path without symbolic links, or choose another location.`;
   return [...checked, warningDiagnostic("unsafe-path", "Unsafe path", detail)];
 }
 
@@ -121,11 +126,11 @@ export function showingUnsafePath(
  *
  * @param subject the name of the object, which starts the message
  */
-export const cannotRead = (what: string, found: Found<unknown>): Refusal => ({
+export const readFailureRefusal = (noun: string, found: ReadResult<unknown>): Refusal => ({
   do: "refuse",
   code: "host-read-failed",
   summary: "Failed to read from the host",
-  detail: `${what} ${found.state === "unreadable" ? found.why : "does not exist"}.`,
+  detail: `${noun} ${found.state === "unreadable" ? found.why : "does not exist"}.`,
 });
 
 /**
@@ -133,7 +138,7 @@ export const cannotRead = (what: string, found: Found<unknown>): Refusal => ({
  *
  * @param noun the type of object in the message, such as `role` or `extension`
  */
-export const unknownNames = (
+export const reportUnknownNames = (
   setting: string,
   what: string,
   names: readonly string[],
@@ -142,7 +147,7 @@ export const unknownNames = (
   names
     .filter((name) => !existing.includes(name))
     .map((name) => ({
-      ...obstacle(
+      ...errorAt(
         setting,
         "referenced-object-not-found",
         `Unknown ${what}`,

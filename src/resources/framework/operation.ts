@@ -12,12 +12,12 @@ export type Operation =
   | ScriptOperation
   | CommandOperation
   | WaitOperation
-  | TrialOperation
-  | RenewLogins
+  | UnconfirmedChangeOperation
+  | RenewLoginsOperation
   | Refusal;
 
 /** The exit status and output of a script or command. */
-export interface CommandAnswer {
+export interface CommandResponse {
   /** The exit status, or 128 + N if the process was killed by signal N. */
   readonly status: number;
   readonly stdout: Buffer;
@@ -27,10 +27,10 @@ export interface CommandAnswer {
 }
 
 /** The exact output with which a removal script reports that it kept the object. */
-export const keptAnswer = "kept";
+export const keptResponse = "kept";
 
 /** A removal script that changes nothing and reports that the object was kept. */
-export const reportKept: Script = script`printf ${keptAnswer}`;
+export const reportKept: Script = script`printf ${keptResponse}`;
 
 /** Writes a complete file atomically and verifies its content. */
 export interface PutOperation extends PutRequest {
@@ -117,7 +117,7 @@ export interface CommandOperation {
 /** Repeats a request from the controller until it returns the status 0. */
 export interface WaitOperation {
   readonly do: "wait";
-  readonly question: Question;
+  readonly question: Probe;
   /** The delay in seconds between a response and the next request. */
   readonly interval: number;
   /** The time in seconds after which the wait fails. */
@@ -125,7 +125,7 @@ export interface WaitOperation {
   /** The awaited condition as it appears in error messages, such as `TCP port 80 to be open`. */
   readonly purpose: string;
   /** A response status that fails the wait immediately. If unset, every non-zero status is retried. */
-  readonly hopeless?: number;
+  readonly fatalStatus?: number;
   /** Troubleshooting advice in complete sentences, which is added to the error after a timeout. */
   readonly advice?: string;
   /**
@@ -140,7 +140,7 @@ export interface WaitOperation {
  * change is rolled back, either immediately or by a timer on the host if the controller is disconnected or killed.
  * Requires root.
  */
-export interface TrialOperation {
+export interface UnconfirmedChangeOperation {
   readonly do: "trial";
   readonly change: Script;
   /** The script that restores the previous state. It must also work if the change was only partly applied. */
@@ -157,7 +157,7 @@ export interface TrialOperation {
  * Makes the run's sessions to the host log in again. A session that cannot log in keeps its connection and reports a
  * warning.
  */
-export interface RenewLogins {
+export interface RenewLoginsOperation {
   readonly do: "renew_logins";
   /** Limits the operation to sessions with this login user or become user. If unset, all sessions are renewed. */
   readonly user?: string;
@@ -177,7 +177,7 @@ export interface Refusal {
 }
 
 /** An HTTP request from the controller. The response has the status 0 if the HTTP status meets the condition. */
-export interface UrlQuestion {
+export interface UrlProbe {
   readonly ask: "url";
   readonly url: string;
   readonly statuses: readonly number[];
@@ -191,15 +191,15 @@ export interface UrlQuestion {
  * A single request for a wait or a follow-up query: an HTTP request, a generated script, or a user-supplied command.
  * User-supplied commands always run on a dedicated channel.
  */
-export type Question =
-  | UrlQuestion
+export type Probe =
+  | UrlProbe
   /** A short generated script. Set `hidesResponse` if it prints file contents, which must not be logged. */
   | {
       readonly ask: "script";
       readonly script: Script;
-      readonly hidesAnswer?: true;
+      readonly hidesResponse?: true;
       /** The maximum response size in bytes. Set it if file contents can exceed the default limit. */
-      readonly most?: number;
+      readonly maxResponseBytes?: number;
     }
   /** A generated script that may take several seconds. */
   | { readonly ask: "slow"; readonly script: Script; readonly timeout?: number }
@@ -211,10 +211,14 @@ export type Question =
       readonly written?: string;
     };
 
-type Extras = Pick<ScriptOperation, "advice" | "warns" | "work">;
+type ScriptOptions = Pick<ScriptOperation, "advice" | "warns" | "work">;
 
 /** Returns an operation for a script that finishes quickly and can therefore run in the shared shell. */
-export const quickScript = (purpose: string, script: Script, extras: Extras = {}): ScriptOperation => ({
+export const quickScript = (
+  purpose: string,
+  script: Script,
+  extras: ScriptOptions = {},
+): ScriptOperation => ({
   do: "script",
   purpose,
   script,
@@ -226,7 +230,7 @@ export const quickScript = (purpose: string, script: Script, extras: Extras = {}
  * Returns an operation for a script that may be slow or leave a process running, and therefore needs a dedicated
  * channel.
  */
-export const slowScript = (purpose: string, script: Script, extras: Extras = {}): ScriptOperation => ({
+export const slowScript = (purpose: string, script: Script, extras: ScriptOptions = {}): ScriptOperation => ({
   ...quickScript(purpose, script, extras),
   own: true,
 });

@@ -27,11 +27,11 @@ export function knownSettings<O extends PlainObject, K extends keyof O & string>
 }
 
 /** Returns the known, non-null elements of a list of strings. Returns an empty list if the value is not a list. */
-export const stringsOf = (list: Plain | undefined): readonly string[] =>
+export const knownStrings = (list: Plain | undefined): readonly string[] =>
   Array.isArray(list) ? list.filter((element) => typeof element === "string") : [];
 
 /** Returns the known, non-null entries of a map of strings, sorted by key. */
-export const entriesOf = (map: Plain | undefined): readonly (readonly [string, string])[] =>
+export const knownEntries = (map: Plain | undefined): readonly (readonly [string, string])[] =>
   Object.entries(isPlainObject(map) ? map : {})
     .filter((entry): entry is [string, string] => typeof entry[1] === "string")
     .sort(([a], [b]) => (a < b ? -1 : 1));

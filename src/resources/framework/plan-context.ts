@@ -33,7 +33,7 @@ export interface DataLoss<F> {
    * @param desired the planned object, which may contain unknown values
    * @param facts undefined if the object could not be read during the plan
    */
-  readonly onApply?: (want: PlainObject, facts: F | undefined) => boolean;
+  readonly onApply?: (desired: PlainObject, facts: F | undefined) => boolean;
 }
 
 /** The other removals that this run plans on the host. */
@@ -48,11 +48,11 @@ export interface PlannedRemovals {
 export interface PlanContext {
   /** The object from the state. The settings in `StepKind.explicitOnly` are null unless they were configured. */
   readonly prior?: PlainObject;
-  readonly going: PlannedRemovals;
+  readonly removals: PlannedRemovals;
   /**
    * Whether other instances also change this host, in which case the facts may be outdated by the time of the apply.
    */
-  readonly others: boolean;
+  readonly hasOtherChanges: boolean;
   /**
    * Returns the names that previously planned instances of a resource type add to the host. See `StepKind.provides`.
    */

@@ -2,7 +2,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { raw, type Script } from "../../host/shell/script.ts";
-import { obstacle } from "./obstacles.ts";
+import { errorAt } from "./obstacles.ts";
 import programsLibrary from "./programs.sh";
 
 /**
@@ -10,8 +10,8 @@ import programsLibrary from "./programs.sh";
  *
  * @param from the package that usually provides the program, if it has a different name
  */
-export const missingProgram = (setting: string, program: string, from = "it"): Diagnostic =>
-  obstacle(
+export const missingProgramError = (setting: string, program: string, from = "it"): Diagnostic =>
+  errorAt(
     setting,
     "program-not-installed",
     "Program is not installed",
@@ -22,4 +22,4 @@ export const missingProgram = (setting: string, program: string, from = "it"): D
  * Defines three shell functions. `c3x_fail LINE…` exits with a message, `c3x_has PROGRAM` checks whether a program is
  * installed, and `c3x_need PROGRAM` exits with an error if it is not.
  */
-export const failures: Script = raw(programsLibrary);
+export const programCheckFunctions: Script = raw(programsLibrary);

@@ -7,7 +7,7 @@ import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Script } from "../../host/shell/script.ts";
 import { raw } from "../../host/shell/script.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
-import type { CommandAnswer, Question } from "./operation.ts";
+import type { CommandResponse, Probe } from "./operation.ts";
 
 /**
  * Maps queried names to their canonical names on the host, such as `/var/run/x` to `/run/x`, or `messagebus` to `dbus`.
@@ -15,7 +15,7 @@ import type { CommandAnswer, Question } from "./operation.ts";
 export type RealNames = Readonly<Record<string, string>>;
 
 /** The result of reading one object from a host. A failed read is always `unreadable`, never `absent`. */
-export type Found<F> = (
+export type ReadResult<F> = (
   | { readonly state: "present"; readonly facts: F }
   | { readonly state: "absent" }
   | { readonly state: "unreadable"; readonly why: string; readonly cause?: FailureCause }
@@ -30,14 +30,14 @@ export type Found<F> = (
  * @param why the reason, worded to follow the object's name in a sentence, such as "is not a regular file"
  * @param cause the machine-readable cause. If `why` quotes another failed read, pass on that read's cause.
  */
-export const unreadable = (why: string, cause?: FailureCause): Found<never> => ({
+export const unreadable = (why: string, cause?: FailureCause): ReadResult<never> => ({
   state: "unreadable",
   why,
   ...(cause && { cause }),
 });
 
 /** Adds the canonical names that the host reported to a read result. */
-export const foundAs = <F>(found: Found<F>, realNames: RealNames | undefined): Found<F> =>
+export const withRealNames = <F>(found: ReadResult<F>, realNames: RealNames | undefined): ReadResult<F> =>
   realNames === undefined ? found : { ...found, realNames };
 
 /**
@@ -58,14 +58,14 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
    * @param isApplying whether the objects are about to be changed. Only then may the script clean up after a killed
    *   run, because refreshing and planning must not change the host.
    */
-  readonly ask: (subjects: readonly S[], acts?: boolean) => Script;
+  readonly buildScript: (subjects: readonly S[], isApplying?: boolean) => Script;
   /**
    * Parses the output of the script.
    *
    * @returns one result per subject, in order
-   * @throws AnswerError if the output does not have the expected format
+   * @throws ResponseError if the output does not have the expected format
    */
-  readonly parse: (stdout: Buffer, subjects: readonly S[]) => readonly Found<F>[];
+  readonly parse: (stdout: Buffer, subjects: readonly S[]) => readonly ReadResult<F>[];
   /**
    * Derives the same facts from queries that are shared with other kinds, so that one process can read all files on a
    * host, for example. It is used instead of `buildScript` and `parse`, except immediately before a change.
@@ -75,9 +75,9 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
    * Returns the maximum response size in bytes for a number of subjects. Set it if file contents can exceed the default
    * limit.
    */
-  readonly most?: (subjects: number) => number;
+  readonly maxResponseBytes?: (subjects: number) => number;
   /** Whether the response contains file contents and must therefore not be logged. Defaults to false. */
-  readonly hidesAnswer?: true;
+  readonly hidesResponse?: true;
   /**
    * Runs the script on a dedicated channel with the host's environment, and keeps the script and its output out of
    * logs. Define it if the script runs user-supplied code. If the script exceeds `timeout` seconds, each subject is
@@ -99,7 +99,7 @@ export interface Lookup<F> {
 export interface SplitQuery<F> {
   readonly lookups: readonly Lookup<unknown>[];
   /** Combines the results into the object's facts. The callback returns the result for one of the {@link lookups}. */
-  readonly join: (answer: <A>(lookup: Lookup<A>) => Found<A>) => Found<F>;
+  readonly join: (getResult: <A>(lookup: Lookup<A>) => ReadResult<A>) => ReadResult<F>;
 }
 
 /**
@@ -112,10 +112,11 @@ export interface SplitQuery<F> {
  * - `act`: to determine the operations immediately before a change.
  * - `verify`: to verify the result after a change.
  */
-export type Look = "refresh" | "plan_check" | "plan_create" | "in_place" | "act" | "verify";
+export type ReadPurpose = "refresh" | "plan_check" | "plan_create" | "in_place" | "act" | "verify";
 
 /** Checks whether a read is part of a plan check. */
-export const isOfPlan = (look: Look): boolean => look === "plan_check" || look === "plan_create";
+export const isPlanRead = (purpose: ReadPurpose): boolean =>
+  purpose === "plan_check" || purpose === "plan_create";
 
 /**
  * A second query about one existing object, which is only sent if the first query's facts are not sufficient. Its cost
@@ -123,20 +124,20 @@ export const isOfPlan = (look: Look): boolean => look === "plan_check" || look =
  */
 export interface FollowUpQuery<F> {
   /** Returns the request to send, or undefined if the facts are sufficient. */
-  readonly ask: (facts: F, object: PlainObject, look: Look) => Question | undefined;
+  readonly buildProbe: (facts: F, object: PlainObject, purpose: ReadPurpose) => Probe | undefined;
   /**
    * Returns the facts with the information from the response added.
    *
-   * @throws AnswerError if the response does not have the expected format
+   * @throws ResponseError if the response does not have the expected format
    */
-  readonly parse: (answer: CommandAnswer, facts: F) => F;
+  readonly parse: (getResult: CommandResponse, facts: F) => F;
 }
 
 /**
  * Thrown by a parser if the host's output has an unexpected format. The object is then reported as unreadable with this
  * message.
  */
-export class AnswerError extends Error {
+export class ResponseError extends Error {
   override readonly name = "AnswerError";
   /**
    * The machine-readable cause, which becomes the `cause` of the read result. `Error.cause` remains the underlying
@@ -154,16 +155,16 @@ export class AnswerError extends Error {
 }
 
 /**
- * Checks whether an error is a {@link AnswerError}. It compares the name because each plug-in has its own copy of the
+ * Checks whether an error is a {@link ResponseError}. It compares the name because each plug-in has its own copy of the
  * class.
  */
-export const isAnswerError = (error: unknown): error is AnswerError =>
+export const isResponseError = (error: unknown): error is ResponseError =>
   error instanceof Error && error.name === "AnswerError";
 
 /** A query for kinds that read nothing from the host. Every object is reported as present with null facts. */
-export const nothingToRead: FactQuery<null, null, unknown> = {
+export const emptyQuery: FactQuery<null, null, unknown> = {
   subject: () => null,
-  ask: () => raw(""),
+  buildScript: () => raw(""),
   parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: null })),
 };
 
@@ -172,7 +173,7 @@ export const lookup = <F, S extends Plain>(query: Query<F, S>, subject: S): Look
   ({ query, subject }) as unknown as Lookup<F>;
 
 /** Returns a {@link FactQuery.split} function for a kind whose facts come directly from one shared query. */
-export const sharing =
+export const useSharedQuery =
   <F, S extends Plain>(query: Query<F, S>) =>
   (subject: S): SplitQuery<F> => {
     const only = lookup(query, subject);

@@ -14,15 +14,15 @@ import {
 } from "../../lang/regexp/go-regexp.ts";
 import type { Show } from "../../values/schema/schema.ts";
 
-/** Compiles a regular expression that {@link badRegexp} has already accepted. Throws if the expression is invalid. */
-export function compile(source: string): GoRegExp {
+/** Compiles a regular expression that {@link checkRegexp} has already accepted. Throws if the expression is invalid. */
+export function compileRegexp(source: string): GoRegExp {
   const regexp = compileGoRegExp(source);
   if (!isGoRegExp(regexp)) throw new Error(`unchecked regular expression ${source}: ${regexp.problem}`);
   return regexp;
 }
 
 /** Validates a regular expression. Returns the error message, or undefined if the expression is valid. */
-export function badRegexp(source: string, show: Show): string | undefined {
+export function checkRegexp(source: string, show: Show): string | undefined {
   const regexp = compileGoRegExp(source);
   return isGoRegExp(regexp) ? undefined : `must be a valid regular expression${show(`: ${regexp.problem}`)}`;
 }
@@ -37,7 +37,7 @@ const reference = /\\(?:([0-9])|g<(\w+)>|(\\))/g;
  * Replaces the backreferences in `text` with the groups from the first match in `subject`. An unmatched group expands
  * to an empty string.
  */
-export function expand(text: string, regexp: GoRegExp, subject: string): string {
+export function expandBackreferences(text: string, regexp: GoRegExp, subject: string): string {
   const [match] = regexp.matches(subject);
   return expandMatch(text, match);
 }
@@ -45,11 +45,11 @@ export function expand(text: string, regexp: GoRegExp, subject: string): string 
 /** Replaces the backreferences in `text` with the groups captured by a match. */
 export function expandMatch(text: string, match: GoMatch | undefined): string {
   return text.replace(reference, (_, digit: string | undefined, name: string | undefined, backslash) =>
-    backslash !== undefined ? "\\" : (groupOf(match, digit ?? name ?? "") ?? ""),
+    backslash !== undefined ? "\\" : (getCaptureGroup(match, digit ?? name ?? "") ?? ""),
   );
 }
 
-function groupOf(match: GoMatch | undefined, group: string): string | undefined {
+function getCaptureGroup(match: GoMatch | undefined, group: string): string | undefined {
   if (!/^\d+$/.test(group)) return match && getNamedGroup(match, group);
   return Number(group) === 0 ? match?.text : match?.groups[Number(group) - 1];
 }
@@ -58,7 +58,7 @@ function groupOf(match: GoMatch | undefined, group: string): string | undefined 
  * Returns the first backreference in `text` to a group that the regular expression does not define, or undefined if all
  * are valid.
  */
-export function unknownReference(text: string, regexp: GoRegExp): string | undefined {
+export function findUnknownBackreference(text: string, regexp: GoRegExp): string | undefined {
   for (const [whole, digit, name] of text.matchAll(reference)) {
     const group = digit ?? name;
     if (group === undefined) continue;
@@ -70,7 +70,7 @@ export function unknownReference(text: string, regexp: GoRegExp): string | undef
   return undefined;
 }
 
-/** Compiles a glob pattern that {@link badGlob} has already accepted. Throws if the pattern is invalid. */
+/** Compiles a glob pattern that {@link checkGlob} has already accepted. Throws if the pattern is invalid. */
 export function compileGlob(pattern: string): GoRegExp {
   const regexp = globRegExp(pattern);
   if (!isGoRegExp(regexp)) throw new Error(`unchecked pattern ${pattern}: ${regexp.problem}`);
@@ -78,7 +78,7 @@ export function compileGlob(pattern: string): GoRegExp {
 }
 
 /** Validates a glob pattern. Returns the error message, or undefined if the pattern is valid. */
-export const badGlob = (pattern: string, show: Show): string | undefined =>
+export const checkGlob = (pattern: string, show: Show): string | undefined =>
   pattern !== "" && isGoRegExp(globRegExp(pattern))
     ? undefined
     : `must be a glob pattern in the syntax of fileset, with all brackets closed${show(`, not "${pattern}"`)}`;

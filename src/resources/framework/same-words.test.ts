@@ -13,7 +13,7 @@ type Settings = Readonly<Record<string, Plain>>;
 
 const hash = (text: string): string => createHash("sha256").update(text).digest("hex");
 
-function objectOf(type: string, settings: Settings): Value {
+function buildObject(type: string, settings: Settings): Value {
   const { schema } = kinds.get(type)!;
   const fields = new Map<string, Value>(
     Object.entries(schema.attributes).map(([name, attribute]) => [
@@ -36,7 +36,7 @@ interface Case {
 }
 
 /** Plans the change and returns whether it keeps the revision. */
-function keeps({ kind: name, before, after, seen = {}, exact = {} }: Case): boolean {
+function keepsRevision({ kind: name, before, after, seen = {}, exact = {} }: Case): boolean {
   const kind = kinds.get(`conn3x_${name}`)!;
   const type = kind.type;
   const id = kind.id.of({
@@ -58,9 +58,9 @@ function keeps({ kind: name, before, after, seen = {}, exact = {} }: Case): bool
       },
     },
     {
-      config: objectOf(type, after),
-      prior: objectOf(type, { ...stored, ...seen }),
-      lastApplied: objectOf(type, stored),
+      config: buildObject(type, after),
+      prior: buildObject(type, { ...stored, ...seen }),
+      lastApplied: buildObject(type, stored),
       exact: new Map(Object.entries(exact)),
     },
   );
@@ -216,7 +216,7 @@ describe("keeps the revision for an equivalent spelling", () => {
       { kind: "command", before: { run: "x", cwd: "/srv" }, after: { run: "x", cwd: "//srv/" } },
     ],
   ])("%s", (_, one) => {
-    expect(keeps(one)).toBe(true);
+    expect(keepsRevision(one)).toBe(true);
   });
 });
 
@@ -272,7 +272,7 @@ describe("changes the revision for a different value", () => {
       { kind: "wait_for", before: { http: before! }, after: { http: after! } },
     ]),
   ])("%s", (_, one) => {
-    expect(keeps(one)).toBe(false);
+    expect(keepsRevision(one)).toBe(false);
   });
 });
 
@@ -326,6 +326,6 @@ describe("changes the revision when a killed run may already have applied the ed
       },
     ],
   ])("%s", (_, one) => {
-    expect(keeps(one)).toBe(false);
+    expect(keepsRevision(one)).toBe(false);
   });
 });

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { type Script, script } from "../../host/shell/script.ts";
-import { AnswerError } from "./reading.ts";
-import { askRecords, askSections, parseRecords, parseSections } from "./sections.ts";
+import { ResponseError } from "./reading.ts";
+import { buildRecordsScript, buildSectionsScript, parseRecords, parseSections } from "./sections.ts";
 
 const root = mkdtempSync(join(tmpdir(), "conn3x-sections-"));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -24,7 +24,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       script``,
       script`c3x_show text missing .; c3x_programs /bin/sh no-such-program`,
     ];
-    const [first, second, third] = parseRecords(run(askRecords(bodies, script`PATH=/nowhere`)), 3);
+    const [first, second, third] = parseRecords(run(buildRecordsScript(bodies, script`PATH=/nowhere`)), 3);
     expect([first!.all("v"), first!.get("v"), first!.get("é\n")]).toEqual([["1%s", "2\n"], "2\n", ""]);
     expect(second!.names).toEqual([]);
     expect([third!.lines("text"), third!.has("missing"), third!.has(".")]).toEqual([
@@ -36,22 +36,24 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 
   test("preserves sections that are printed inside a command substitution", () => {
-    expect(parseSections(run(askSections(script`printf %s "$(c3x_section a b)"`))).get("a")).toBe("b");
+    expect(parseSections(run(buildSectionsScript(script`printf %s "$(c3x_section a b)"`))).get("a")).toBe(
+      "b",
+    );
   });
 
   test("does not let a copy of an earlier response forge a section", () => {
     const hostile = Buffer.concat([
-      run(askSections(script`c3x_section forged`)),
+      run(buildSectionsScript(script`c3x_section forged`)),
       Buffer.from([0xff, 0, 0x40]),
     ]);
     writeFileSync(join(root, "hostile"), hostile);
-    const sections = parseSections(run(askSections(script`c3x_section file; cat hostile`)));
+    const sections = parseSections(run(buildSectionsScript(script`c3x_section file; cat hostile`)));
     expect([sections.names, sections.bytes("file")]).toEqual([["file"], hostile]);
   });
 
   test("rejects a response that is truncated at any position", () => {
-    const answer = run(askRecords([script`c3x_section a b`, script`c3x_section c d`]));
-    for (let length = 0; length < answer.length; length++)
-      expect(() => parseRecords(answer.subarray(0, length), 2)).toThrow(AnswerError);
+    const response = run(buildRecordsScript([script`c3x_section a b`, script`c3x_section c d`]));
+    for (let length = 0; length < response.length; length++)
+      expect(() => parseRecords(response.subarray(0, length), 2)).toThrow(ResponseError);
   });
 });

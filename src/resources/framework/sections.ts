@@ -14,8 +14,8 @@
 
 import { randomBytes } from "node:crypto";
 import { lines, raw, type Script, script } from "../../host/shell/script.ts";
-import { failures } from "./programs.ts";
-import { AnswerError } from "./reading.ts";
+import { programCheckFunctions } from "./programs.ts";
+import { ResponseError } from "./reading.ts";
 import sectionsLibrary from "./sections.sh";
 
 /** The sections of one record in a response. Several sections may have the same name. Strings are decoded as UTF-8. */
@@ -42,7 +42,7 @@ const newBoundary = (): string => `@${randomBytes(12).toString("hex")}:`;
 const boundaryLength = 26;
 
 /**
- * Returns a script that prints one record for each body. A body can call the functions from {@link failures} and the
+ * Returns a script that prints one record for each body. A body can call the functions from {@link programCheckFunctions} and the
  * following functions, none of which starts a process:
  *
  * - `c3x_section NAME [TEXT]` starts a section, which contains TEXT and all output up to the next section. NAME must
@@ -54,12 +54,12 @@ const boundaryLength = 26;
  *
  * @param definitions a script that runs before the first body
  */
-export function askRecords(bodies: readonly Script[], definitions: Script = raw("")): Script {
+export function buildRecordsScript(bodies: readonly Script[], definitions: Script = raw("")): Script {
   const boundary = newBoundary();
   return lines([
     script`printf %s ${boundary}
 c3x_section() { printf %s%s%s%s ${boundary} "$1" ${boundary} "\${2-}"; }`,
-    failures,
+    programCheckFunctions,
     raw(sectionsLibrary),
     definitions,
     ...bodies.flatMap((body) => [body, raw("c3x_section ''")]),
@@ -67,14 +67,15 @@ c3x_section() { printf %s%s%s%s ${boundary} "$1" ${boundary} "\${2-}"; }`,
 }
 
 /**
- * Returns a script that runs the parts in order and prints their sections as a single record. See {@link askRecords}.
+ * Returns a script that runs the parts in order and prints their sections as a single record. See {@link buildRecordsScript}.
  */
-export const askSections = (...parts: readonly Script[]): Script => askRecords([lines(parts)]);
+export const buildSectionsScript = (...parts: readonly Script[]): Script =>
+  buildRecordsScript([lines(parts)]);
 
 /**
  * Parses the first `count` records of a response, and returns them together with the remaining output.
  *
- * @throws AnswerError if the output contains fewer records
+ * @throws ResponseError if the output contains fewer records
  */
 export function takeRecords(
   stdout: Buffer,
@@ -83,7 +84,7 @@ export function takeRecords(
   const boundary = stdout.subarray(0, boundaryLength);
   const find = (from: number): number => {
     const index = stdout.indexOf(boundary, from);
-    if (index < from) throw new AnswerError("could not be read: the host's response is incomplete");
+    if (index < from) throw new ResponseError("could not be read: the host's response is incomplete");
     return index;
   };
   const records: Sections[] = [];
@@ -108,17 +109,17 @@ export function takeRecords(
 }
 
 /**
- * Parses the output of {@link askRecords}.
+ * Parses the output of {@link buildRecordsScript}.
  *
- * @throws AnswerError if the output is incomplete
+ * @throws ResponseError if the output is incomplete
  */
 export const parseRecords = (stdout: Buffer, count: number): readonly Sections[] =>
   takeRecords(stdout, count).records;
 
 /**
- * Parses the output of {@link askSections}.
+ * Parses the output of {@link buildSectionsScript}.
  *
- * @throws AnswerError if the output is incomplete
+ * @throws ResponseError if the output is incomplete
  */
 export const parseSections = (stdout: Buffer): Sections => parseRecords(stdout, 1)[0]!;
 

@@ -5,10 +5,10 @@
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Operation } from "./operation.ts";
-import type { Found } from "./reading.ts";
+import type { ReadResult } from "./reading.ts";
 
 /** The untyped hooks that let a kind's steps take part in a step batch. */
-export interface InSeries<F> {
+export interface StepBatching<F> {
   /**
    * Returns the name that the steps of a batch share, such as `files` or `packages`, or undefined to apply the object
    * separately.
@@ -21,26 +21,26 @@ export interface InSeries<F> {
    *
    * @param earlier the preceding steps of the batch that change the host, in order
    */
-  readonly predict: (step: ReadStep<F>, earlier: readonly DecidedStep[]) => Found<F> | undefined;
+  readonly predict: (step: BatchStep<F>, earlier: readonly PreparedBatchStep[]) => ReadResult<F> | undefined;
   /** Returns combined operations for all of the steps. If unset, each step's operations are sent in order. */
-  readonly merge?: (steps: readonly DecidedStep<F>[]) => readonly Operation[];
+  readonly merge?: (steps: readonly PreparedBatchStep<F>[]) => readonly Operation[];
 }
 
 /** A step in a batch whose object has been read from the host. */
-export interface ReadStep<F = unknown, O = PlainObject> {
+export interface BatchStep<F = unknown, O = PlainObject> {
   /** The resource type of the step's kind, such as `conn3x_file`. */
   readonly type: string;
   /** The step's lock key from `StepKind.exclusive`. For a file, this is the path. */
   readonly key: string;
   readonly want: O;
-  readonly found: Found<F>;
+  readonly found: ReadResult<F>;
 }
 
 /** A step in a batch whose operations have been determined. */
-export interface DecidedStep<F = unknown, O = PlainObject> extends ReadStep<F, O> {
+export interface PreparedBatchStep<F = unknown, O = PlainObject> extends BatchStep<F, O> {
   readonly operations: readonly Operation[];
 }
 
 /** Returns the canonical form of a step's lock key on the host, such as a path with its symbolic links resolved. */
-export const resolvedKey = ({ key, found }: ReadStep<unknown, unknown>): string =>
+export const resolveLockKey = ({ key, found }: BatchStep<unknown, unknown>): string =>
   plainPath(found.realNames?.[key] ?? key);

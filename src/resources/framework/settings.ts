@@ -33,7 +33,7 @@ export const driftBlock: BlockSchema = {
 };
 
 /** Builds the schema of a host resource by adding the common settings and blocks to a kind's own settings. */
-export function hostResource(
+export function buildHostResourceSchema(
   description: string,
   attributes: Readonly<Record<string, AttributeSchema>>,
 ): ResourceSchema {
@@ -71,9 +71,9 @@ export function hostResource(
   };
 }
 
-/** The names that no kind may declare: the members that {@link hostResource} adds, and OpenTofu's meta-arguments. */
+/** The names that no kind may declare: the members that {@link buildHostResourceSchema} adds, and OpenTofu's meta-arguments. */
 export const reservedSettingNames: ReadonlySet<string> = new Set([
-  ...Object.keys(hostResource("", {}).attributes),
+  ...Object.keys(buildHostResourceSchema("", {}).attributes),
   ...["drift", "ssh"],
   ...[
     "connection",
@@ -101,11 +101,11 @@ export const onRemove = oneOf(["delete", "keep"], {
  *
  * @param effect a clause that describes the effect of `delete`, for the setting's description
  */
-export const onRemoveUnused = (what: string) =>
+export const onRemoveKeepByDefault = (effect: string) =>
   oneOf(["delete", "keep"], {
     optional: true,
     hostEffect: false,
-    description: `The action on the host when the step is removed. With \`delete\`, ${what}. With \`keep\` (the default), the host is not changed.`,
+    description: `The action on the host when the step is removed. With \`delete\`, ${effect}. With \`keep\` (the default), the host is not changed.`,
   });
 
 /**

@@ -5,17 +5,17 @@
 import type { PlainObject } from "../../values/plain.ts";
 
 /** One line of a plan, with the sign that marks it as an addition, a removal or a change. */
-export type Detail = readonly [sign: "+" | "-" | "~", text: string];
+export type PlanDetail = readonly [sign: "+" | "-" | "~", text: string];
 
 /** The untyped form of a kind's `display` hooks. */
-export interface ShownInPlan {
+export interface PlanDisplay {
   /**
    * Returns lines for changes that no setting shows, such as the files of a tree. Sensitive and unknown attributes are
    * replaced by placeholder strings.
    *
    * @param before the prior object, which is empty if the object is new
    */
-  readonly details?: (before: PlainObject, after: PlainObject) => readonly Detail[];
+  readonly details?: (before: PlainObject, after: PlainObject) => readonly PlanDetail[];
   /** The settings that the plan hides, such as those that the compiler generates. */
   readonly hidden?: readonly string[];
   /**
@@ -43,10 +43,10 @@ export interface ShownInPlan {
 }
 
 /** Checks whether a mode denies read access to the group and others. Plans must not show the content of such a file. */
-export const isPrivate = (mode: number): boolean => (mode & 0o044) === 0;
+export const isPrivateMode = (mode: number): boolean => (mode & 0o044) === 0;
 
 /**
  * The maximum size in bytes of a local file for which a plan shows a line diff. The plan stores both versions for each
  * host.
  */
-export const largestCompared = 64 * 1024;
+export const maxDiffBytes = 64 * 1024;

@@ -16,22 +16,22 @@ import type { JsonObject } from "../../values/json/json-tree.ts";
 import type { Plain } from "../../values/plain.ts";
 import type { DerivedPath, Show } from "../../values/schema/schema.ts";
 import type { Difference } from "./differences.ts";
-import type { HostLook, LocalFiles, Need, Start } from "./kind.ts";
+import type { HostCheck, LocalFiles, Requirement, ServiceStart } from "./kind.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
-import type { CommandAnswer, Operation, Question, Refusal } from "./operation.ts";
+import type { CommandResponse, Operation, Probe, Refusal } from "./operation.ts";
 import type { PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
-import type { FactQuery, Found, Look, RealNames } from "./reading.ts";
-import type { DecidedStep, ReadStep } from "./series.ts";
-import type { Detail } from "./shown.ts";
+import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./reading.ts";
+import type { BatchStep, PreparedBatchStep } from "./series.ts";
+import type { PlanDetail } from "./shown.ts";
 import type {
   Config,
   Desired,
   Displayed,
+  PartialValues,
   Planned,
   ReferableName,
   SettingName,
   Settings,
-  SomeValues,
   Stored,
   WithValidReferences,
 } from "./typed-settings.ts";
@@ -57,7 +57,7 @@ export interface CommonDefinition<S> {
 export interface StepDefinition<S, F, Q extends Plain, A, N extends string = never>
   extends CommonDefinition<S> {
   /** Describes which objects of the host a step manages. */
-  readonly occupies: Occupancy<NoInfer<S>, NoInfer<F>>;
+  readonly occupies: OccupancyHooks<NoInfer<S>, NoInfer<F>>;
   /** Describes how an object is read from the host. */
   readonly read: ReadHooks<NoInfer<S>, F, Q, A, N>;
   /** Returns the reasons why the object cannot be applied. A plan reports them as errors, and an apply stops before any change. */
@@ -85,7 +85,7 @@ export interface StepDefinition<S, F, Q extends Plain, A, N extends string = nev
  * The values that a hook returns. TypeScript does not check the result of a callback for excess properties, so `defineStep` infers
  * the returned names as `N`, and this type rejects those that are not settings.
  */
-export type ReturnedValues<S, N extends string> = SomeValues<S> & {
+export type ReturnedValues<S, N extends string> = PartialValues<S> & {
   readonly [K in N]?: K extends keyof S ? unknown : NotASetting<K>;
 };
 
@@ -98,24 +98,24 @@ interface NotASetting<Name> {
 export type Problems = readonly Diagnostic[] | undefined;
 
 /** The part of a request that distinguishes explicitly set values from defaults. */
-export interface Explicitness<S> {
+export interface IsSetAccessor<S> {
   /** Returns whether a setting has an explicit value in the request's object, as opposed to its default or null. */
   readonly isSet: (name: SettingName<S>) => boolean;
 }
 
 /** The part of a request that distinguishes externally managed settings from unset settings. */
-export interface Ownership<S> {
+export interface IsIgnoredAccessor<S> {
   /** Returns whether a setting is externally managed and therefore has no explicit value in the request's object. */
   readonly isIgnored: (name: SettingName<S>) => boolean;
 }
 
 /** The input of {@link CommonDefinition.validate}. */
-export interface ValidateRequest<S> extends Explicitness<S> {
+export interface ValidateRequest<S> extends IsSetAccessor<S> {
   readonly config: Config<S>;
 }
 
 /** The input of hooks that run in several phases. The settings come from either a plan or the state. */
-export interface ObjectRequest<S> extends Explicitness<S> {
+export interface ObjectRequest<S> extends IsSetAccessor<S> {
   readonly settings: Planned<S>;
 }
 
@@ -133,7 +133,7 @@ export interface IdHooks<S, F> {
    * Returns the id. It may use only the settings in {@link from}. Without {@link DisplayHooks.title}, a plan also calls it with a
    * {@link Displayed} object, so a kind whose id has a list or a map must accept placeholders here or define a title.
    */
-  readonly format: (request: { readonly settings: Stored<S> } & Explicitness<S>) => string;
+  readonly format: (request: { readonly settings: Stored<S> } & IsSetAccessor<S>) => string;
   /** Returns an id that is equal for all spellings of one object on a host, and different for all other objects. */
   readonly canonical?: (request: IdRequest<S> & { readonly facts: F }) => string;
   /**
@@ -154,12 +154,12 @@ export interface IdHooks<S, F> {
 }
 
 /** The input of the id hooks, in which the settings in {@link IdHooks.from} are known. */
-export interface IdRequest<S> extends Explicitness<S> {
+export interface IdRequest<S> extends IsSetAccessor<S> {
   readonly settings: Stored<S>;
 }
 
 /** The objects of a host that a step manages, locks, provides or removes. */
-export interface Occupancy<S, F> {
+export interface OccupancyHooks<S, F> {
   readonly id: IdHooks<S, F>;
   /**
    * The managed paths that are not the literal value of a setting. A purge keeps them, and a plan reports steps that
@@ -209,7 +209,7 @@ export interface MemberHooks<S, F> {
   readonly filter: (request: {
     readonly prior: Stored<S>;
     readonly keeps: (member: string) => boolean;
-  }) => SomeValues<S>;
+  }) => PartialValues<S>;
   /**
    * Adjusts the facts for `apply` and `delete`. Define it if the kind also deletes members in locations that are only
    * known from the facts.
@@ -224,7 +224,7 @@ export interface MemberHooks<S, F> {
 }
 
 /** The input of {@link ReadHooks.values}. */
-export interface ReadRequest<S, F> extends Explicitness<S>, Ownership<S> {
+export interface ReadRequest<S, F> extends IsSetAccessor<S>, IsIgnoredAccessor<S> {
   /** The object from the state, or the desired object when an apply is verified. */
   readonly settings: Stored<S>;
   readonly facts: F;
@@ -252,7 +252,7 @@ export interface ExistsRequest<S, F> extends ObjectRequest<S> {
 /** The input of {@link ReadHooks.onFailure}. */
 export interface ReadFailureRequest<S> extends ObjectRequest<S> {
   /** The result of the query. During a plan it is `notKnownYet` if the subject depends on unknown values. */
-  readonly failure: Exclude<Found<never>, { readonly state: "present" }>;
+  readonly failure: Exclude<ReadResult<never>, { readonly state: "present" }>;
   readonly phase: "plan" | "apply" | "delete";
   /** The object from the state during an apply. It is undefined in the other phases, and if the object is being created. */
   readonly prior: Stored<S> | undefined;
@@ -266,15 +266,15 @@ export interface ReadFailureRequest<S> extends ObjectRequest<S> {
  */
 export interface FollowUpHooks<S, F> {
   /** Returns the request to send, or undefined if the facts are sufficient. */
-  readonly ask: (
-    request: ObjectRequest<S> & { readonly facts: F; readonly purpose: Look },
-  ) => Question | undefined;
+  readonly buildProbe: (
+    request: ObjectRequest<S> & { readonly facts: F; readonly purpose: ReadPurpose },
+  ) => Probe | undefined;
   /**
    * Returns the completed facts.
    *
-   * @throws AnswerError if the response does not have the expected form
+   * @throws ResponseError if the response does not have the expected form
    */
-  readonly parse: (request: { readonly response: CommandAnswer; readonly facts: F }) => F;
+  readonly parse: (request: { readonly response: CommandResponse; readonly facts: F }) => F;
 }
 
 /** The hooks that read an object from the host and convert the result into setting values. */
@@ -349,7 +349,7 @@ export interface FactsRequest<F> {
 }
 
 /** The input of {@link StepDefinition.preconditions}. */
-export interface PreconditionRequest<S, F> extends FactsRequest<F>, Explicitness<S>, Ownership<S> {
+export interface PreconditionRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, IsIgnoredAccessor<S> {
   /** The object, in which values may be unknown during a plan. An externally managed setting is null or has its default. */
   readonly planned: Planned<S>;
   /** The planned object with all values known, or undefined while a configured value is unknown. */
@@ -359,7 +359,7 @@ export interface PreconditionRequest<S, F> extends FactsRequest<F>, Explicitness
 }
 
 /** The part of a request that holds the planned object. */
-export interface PlanRequest<S> extends Explicitness<S> {
+export interface PlanRequest<S> extends IsSetAccessor<S> {
   readonly planned: Planned<S>;
   /** The planned object, or undefined while a configured value is unknown. Unknown computed attributes are null. */
   readonly known: Settings<S> | undefined;
@@ -368,7 +368,7 @@ export interface PlanRequest<S> extends Explicitness<S> {
 }
 
 /** The input of {@link PlanHooks.check}. */
-export interface CheckRequest<S, F> extends PlanRequest<S>, FactsRequest<F>, Ownership<S> {
+export interface CheckRequest<S, F> extends PlanRequest<S>, FactsRequest<F>, IsIgnoredAccessor<S> {
   /** The object from the state, or undefined if it is being created. */
   readonly prior: Stored<S> | undefined;
   /** Information about the rest of the run, such as its login and the changes that other steps plan on the host. */
@@ -422,7 +422,9 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    */
   readonly checksHost?: false;
   /** Returns the users, groups and disk space that the apply needs. The plan reports those that are missing. */
-  readonly needs?: (request: PlanRequest<S> & { readonly localFiles: LocalFiles }) => readonly Need<F>[];
+  readonly needs?: (
+    request: PlanRequest<S> & { readonly localFiles: LocalFiles },
+  ) => readonly Requirement<F>[];
   /** Returns the effects on objects that the step does not name. An empty `text` without `removes` means that there are none. */
   readonly sideEffects?: (
     request: PlanRequest<S> & { readonly facts: F; readonly removals: PlannedRemovals },
@@ -440,7 +442,7 @@ export interface PlanHooks<S, F, A, N extends string = never> {
 }
 
 /** The input of {@link StepDefinition.apply}. */
-export interface ApplyRequest<S, F> extends FactsRequest<F>, Explicitness<S>, Ownership<S> {
+export interface ApplyRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, IsIgnoredAccessor<S> {
   readonly desired: Desired<S>;
   /** The object from the state, or undefined if it is being created. */
   readonly prior: Stored<S> | undefined;
@@ -453,10 +455,10 @@ export interface ApplyRequest<S, F> extends FactsRequest<F>, Explicitness<S>, Ow
 }
 
 /** The input of {@link StepDefinition.delete}. */
-export interface DeleteRequest<S, F> extends FactsRequest<F>, Explicitness<S> {
+export interface DeleteRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S> {
   /** The object as it was last applied. */
   readonly prior: Stored<S>;
-  /** Whether Conn3x created the object's container: see {@link Occupancy.createsContainer}. */
+  /** Whether Conn3x created the object's container: see {@link OccupancyHooks.createsContainer}. */
   readonly createdContainer: boolean;
   /** The removals that other steps plan on the host. */
   readonly removals: PlannedRemovals | undefined;
@@ -491,7 +493,7 @@ export interface RemovalHooks<S, F, N extends string = never> {
   /**
    * Returns a check for anything that the deletion would leave behind, such as a running unit whose file is deleted.
    */
-  readonly checkLeftovers?: (request: { readonly prior: Stored<S> }) => HostLook | undefined;
+  readonly checkLeftovers?: (request: { readonly prior: Stored<S> }) => HostCheck | undefined;
   /** Set if the objects contain data, as a database or a volume does. */
   readonly dataLoss?: DataLossHooks<S, F>;
 }
@@ -519,7 +521,7 @@ export interface DisplayHooks<S> {
   readonly details?: (request: {
     readonly before: Displayed<S>;
     readonly after: Displayed<S>;
-  }) => readonly Detail[];
+  }) => readonly PlanDetail[];
   /** Attributes that a plan does not show. */
   readonly hidden?: readonly SettingName<S>[];
   /**
@@ -539,11 +541,11 @@ export interface DisplayHooks<S> {
 
 /** The input of {@link BatchHooks.predict}. */
 export interface BatchPredictRequest<S, F> {
-  readonly step: ReadStep<F, Stored<S>>;
+  readonly step: BatchStep<F, Stored<S>>;
   /** The earlier steps of the batch that change something, in order. They may be of other kinds. */
-  readonly earlier: readonly DecidedStep[];
+  readonly earlier: readonly PreparedBatchStep[];
   /** The steps in `earlier` that have the same kind as this step. */
-  readonly earlierOfKind: readonly DecidedStep<F, Stored<S>>[];
+  readonly earlierOfKind: readonly PreparedBatchStep<F, Stored<S>>[];
 }
 
 /** Lets consecutive steps share round trips under the embedded engine. The host is read once, before any of them is applied. */
@@ -551,10 +553,10 @@ export interface BatchHooks<S, F> {
   /** Returns the name that steps of one batch share, such as `files`, or undefined to apply the object by itself. */
   readonly group: (request: ValidateRequest<S>) => string | undefined;
   /** Predicts the read result after the earlier steps have run, or returns undefined if the host must be read again. */
-  readonly predict: (request: BatchPredictRequest<S, F>) => Found<F> | undefined;
+  readonly predict: (request: BatchPredictRequest<S, F>) => ReadResult<F> | undefined;
   /** Returns operations that do the work of all these steps at once. Default: the operations of each step, in order. */
   readonly merge?: (request: {
-    readonly steps: readonly DecidedStep<F, Stored<S>>[];
+    readonly steps: readonly PreparedBatchStep<F, Stored<S>>[];
   }) => readonly Operation[];
 }
 
@@ -565,7 +567,7 @@ export interface ResultRequest<S> {
   /** The object from the state, or undefined if it was created. */
   readonly prior: Stored<S> | undefined;
   /** The responses to the operations that ran, in order. */
-  readonly responses: readonly CommandAnswer[];
+  readonly responses: readonly CommandResponse[];
 }
 
 /** The result of an apply that cannot be read back from the host. */
@@ -587,11 +589,11 @@ export interface ExecutionHooks<S, F, A, N extends string = never> {
     readonly prior: Stored<S> | undefined;
     readonly before: F | A;
     readonly after: F;
-  }) => Start | undefined;
+  }) => ServiceStart | undefined;
   /** Explains in complete sentences why the object still differs after its operations succeeded, if the cause is known. */
   readonly explainMismatch?: (request: {
     readonly settings: Stored<S>;
-    readonly after: Found<F>;
+    readonly after: ReadResult<F>;
     readonly show: Show;
   }) => string | undefined;
 }

@@ -6,20 +6,20 @@
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { script } from "../../host/shell/script.ts";
-import { type HostLook, hostLook } from "./kind.ts";
+import { defineHostCheck, type HostCheck } from "./kind.ts";
 import type { FactQuery } from "./reading.ts";
 
 /** The properties of a systemd unit, keyed by property name. */
-export type Properties = ReadonlyMap<string, string>;
+export type UnitProperties = ReadonlyMap<string, string>;
 
 /** Parses the `NAME=value` lines that `systemctl show` prints for one unit. */
-export const propertiesOf = (block: string): Properties =>
+export const parseUnitProperties = (block: string): UnitProperties =>
   new Map(
     block.split("\n").map((line) => [line.slice(0, line.indexOf("=")), line.slice(line.indexOf("=") + 1)]),
   );
 
 /** Returns the key that identifies a running service. The key is the same with and without the `.service` suffix. */
-export const runningService = (name: string): string => `service ${name.replace(/\.service$/, "")}`;
+export const runningServiceKey = (name: string): string => `service ${name.replace(/\.service$/, "")}`;
 
 /** The directories from which systemd loads unit files, in order of precedence. */
 const directories = [
@@ -35,7 +35,7 @@ const unitFile = new RegExp(
 );
 
 /** Returns the name of the unit or template that a file defines, or undefined for other files such as drop-ins. */
-const unitOfFile = (path: string): string | undefined => unitFile.exec(path)?.[1];
+const getUnitName = (path: string): string | undefined => unitFile.exec(path)?.[1];
 
 /** A running unit that was loaded from the queried file and has no other unit file to fall back on. */
 interface RunningUnit {
@@ -47,9 +47,9 @@ interface RunningUnit {
  * Finds the running units for all unit files with one `systemctl` call. A unit is omitted if another file with the same
  * name would replace its file.
  */
-const facts: FactQuery<readonly RunningUnit[]> = {
+const runningUnitsQuery: FactQuery<readonly RunningUnit[]> = {
   subject: ({ path }) => String(path),
-  ask: (paths) => script`if [ -d /run/systemd/system ]; then
+  buildScript: (paths) => script`if [ -d /run/systemd/system ]; then
 for f in ${paths}; do
   for d in ${directories}; do
     d=$d/\${f##*/}
@@ -58,12 +58,12 @@ for f in ${paths}; do
   done
 done
 echo
-systemctl show -p Id -p Names -p ActiveState -p FragmentPath -- ${paths.map(patternOf)}
+systemctl show -p Id -p Names -p ActiveState -p FragmentPath -- ${paths.map(toUnitPattern)}
 fi`,
   parse(stdout, paths) {
     const blocks = stdout.toString("utf8").split("\n\n");
     const replaced = new Set(blocks[0]!.split("\n").map((line) => line.slice("Replaced=".length)));
-    const units = blocks.map(propertiesOf);
+    const units = blocks.map(parseUnitProperties);
     return paths.map((path) => {
       const running = units.filter(
         (show) =>
@@ -79,28 +79,28 @@ fi`,
 };
 
 /** Returns the `systemctl` pattern for a unit file. For a template, the pattern matches all of its instances. */
-const patternOf = (path: string): string => unitOfFile(path)!.replace(/@(?=\.[a-z]+$)/, "@*");
+const toUnitPattern = (path: string): string => getUnitName(path)!.replace(/@(?=\.[a-z]+$)/, "@*");
 
 /**
  * Returns a check that warns about units that keep running after their unit file is deleted. Returns undefined if the
  * path is not a unit file.
  */
-export function leftRunningBy(path: string): HostLook | undefined {
-  if (unitOfFile(path) === undefined) return undefined;
-  return hostLook(
-    { type: "unit_files", facts },
+export function checkUnitsLeftRunning(path: string): HostCheck | undefined {
+  if (getUnitName(path) === undefined) return undefined;
+  return defineHostCheck(
+    { type: "unit_files", facts: runningUnitsQuery },
     {
       object: { path },
       about: "conn3x_service",
       means: (found, { named }) =>
         (found.state === "present" ? found.facts : [])
-          .filter(({ names }) => !names.some((name) => named.has(runningService(name))))
-          .map(({ names }) => stillRuns(path, names[0]!)),
+          .filter(({ names }) => !names.some((name) => named.has(runningServiceKey(name))))
+          .map(({ names }) => unitStillRunningWarning(path, names[0]!)),
     },
   );
 }
 
-const stillRuns = (path: string, unit: string): Diagnostic =>
+const unitStillRunningWarning = (path: string, unit: string): Diagnostic =>
   warningDiagnostic(
     "unit-running-without-file",
     "Unit keeps running without its unit file",

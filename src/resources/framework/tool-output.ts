@@ -1,8 +1,8 @@
 /** @module Splits the output of a program into lines and words. */
 
 /** Returns the non-empty lines of a string, or an empty list if it is undefined. */
-export const rowsOf = (text: string | undefined): readonly string[] =>
+export const splitNonEmptyLines = (text: string | undefined): readonly string[] =>
   (text ?? "").split("\n").filter((line) => line !== "");
 
 /** Splits a string at white space. Returns an empty list if it is undefined. */
-export const wordsOf = (text: string | undefined): readonly string[] => text?.match(/[^ \t\r\n]+/g) ?? [];
+export const splitWords = (text: string | undefined): readonly string[] => text?.match(/[^ \t\r\n]+/g) ?? [];

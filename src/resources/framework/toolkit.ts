@@ -11,14 +11,19 @@ export {
   squattedReason,
   squattedTest,
 } from "../../host/shell/walk/squatted-test.ts";
-export { enter, goToHolder, into } from "./directories/enter.ts";
-export { temporaryNamePattern, toEach, toEachHeld } from "./directories/one-by-one.ts";
-export { mounts, noneMovedBelow, notMovedHere, removeWithContents } from "./directories/remove-tree.ts";
-export { changeHeld } from "./paths/change-held.ts";
-export { anyPath, hostPath, printablePath, unexpandedHome } from "./paths/checks.ts";
-export { askContents, mostOfContents, parseContents } from "./paths/file-contents.ts";
-export { printHeld } from "./paths/held.ts";
-export { inTheWay, refusedFor } from "./paths/in-the-way.ts";
+export { enterDirectory, enterParentDirectory, enterEntryFunction } from "./directories/enter.ts";
+export { temporaryNamePattern, forEachEntry, forEachPinnedEntry } from "./directories/one-by-one.ts";
+export {
+  printMountsFunction,
+  refuseMovedSubdirectories,
+  notMovedFunction,
+  removeWithContents,
+} from "./directories/remove-tree.ts";
+export { changePinnedPath } from "./paths/change-held.ts";
+export { checkAbsolutePath, hostPath, printablePath, checkUnexpandedHome } from "./paths/checks.ts";
+export { buildContentsScript, maxContentsResponseBytes, parseContents } from "./paths/file-contents.ts";
+export { printPinnedFile } from "./paths/held.ts";
+export { pathConflictWarning, describePathConflict } from "./paths/in-the-way.ts";
 export { makeLink, removeLinkAt } from "./paths/make-link.ts";
 export {
   checkAuthorityFiles,
@@ -27,17 +32,17 @@ export {
   checkSourcesOfFile,
   checkUserLinks,
 } from "./paths/owned-inputs.ts";
-export { askNames, hasOtherNames, takeNames } from "./paths/owner-names.ts";
+export { buildOwnerAliasScript, hasDifferentOwnerNames, takeOwnerAliases } from "./paths/owner-names.ts";
 export {
-  askPaths,
+  buildPathsScript,
   type DanglingLink,
   parsePaths,
   type PathFacts,
   pathsQuery,
-  realPath,
+  toRealNames,
   takePaths,
 } from "./paths/path-facts.ts";
-export { slices } from "./paths/path-survey.ts";
+export { chunkPaths } from "./paths/path-survey.ts";
 export { removeFileAt } from "./paths/remove-file.ts";
 export { pathBatch } from "./paths/series.ts";
 export {
@@ -51,10 +56,10 @@ export {
   fileMode,
   formatMode,
   group,
-  metadataChange,
+  planMetadataChange,
   type MetadataChange,
   type MetadataSettings,
-  namedOwners,
+  requireOwnerAndGroup,
   observeMetadata,
   owner,
   parseMode,
@@ -63,18 +68,18 @@ export {
   pathLock,
   realPathId,
   type ResolvedDirectory,
-  simplePath,
+  normalizeSlashes,
 } from "./paths/settings.ts";
-export { requireUnsquattedCwd } from "./paths/squatted-cwd.ts";
+export { requireTrustedCwd } from "./paths/squatted-cwd.ts";
 export {
-  findSquatted,
-  parseSquatter,
-  refuseSquatted,
-  refuseSquattedFile,
-  reportSquatter,
-  type Squatter,
+  describeUntrustedEntry,
+  parseUntrustedOwner,
+  refuseUntrustedEntry,
+  refuseUntrustedFile,
+  printUntrustedOwner,
+  type EntryOwnership,
 } from "./paths/squatted.ts";
-export { follows, type PathSettings, type PathSubject, pathSubject } from "./paths/subject.ts";
+export { shouldFollowLink, type PathSettings, type PathSubject, pathSubject } from "./paths/subject.ts";
 export { requireTrustedParents, requireTrustedTrees, trustChecks } from "./paths/trusted-tree.ts";
 export { requireTrustedContent, requireTrustedLocation } from "./paths/trusted.ts";
 export {
@@ -84,18 +89,25 @@ export {
   type FetchedContent,
   type FileFacts,
   hasDesiredHash,
-  hashOf,
+  computeSha256,
   isFile,
   refuseUnreadablePath,
   wholeFileRead,
 } from "./paths/whole-file.ts";
-export { backup, follow, noWritingInPlace, otherNames, unsafeWrite, validate } from "./paths/writing.ts";
+export {
+  backup,
+  follow,
+  checkInPlaceWrite,
+  warnAboutHardLinks,
+  unsafeWrite,
+  validate,
+} from "./paths/writing.ts";
 
 // Small text files.
-export { type Anchors, insertionIndex, missedAnchor, nothingMatches } from "./text/anchors.ts";
+export { type Anchors, insertionIndex, findUnmatchedAnchor, unmatchedAnchorWarning } from "./text/anchors.ts";
 export {
   anchorSettings,
-  badName,
+  checkEntryName,
   checkLineLength,
   createSettings,
   partPresence,
@@ -104,8 +116,8 @@ export {
 export {
   checkPresence,
   checkWrite,
-  fileOfPart,
-  systemFileOfPart,
+  occupiesFilePart,
+  occupiesSystemFilePart,
   type FilePart,
   filePartHooks,
   importByRegexp,
@@ -120,20 +132,20 @@ export {
   spliceLines,
   splitLines,
   type TextLine,
-  withPlainEnds,
+  normalizeLineEndings,
 } from "./text/lines.ts";
-export { parseTextFile, textFunction } from "./text/read-located.ts";
-export { textFacts, textFileFacts } from "./text/read.ts";
+export { parseTextFile, printTextFileFunction } from "./text/read-located.ts";
+export { defineTextQuery, defineTextFileQuery } from "./text/read.ts";
 export { planRenderedText, renderedFileHooks, renderedText } from "./text/rendered.ts";
-export { editBatch, fileAfter } from "./text/series.ts";
+export { editBatch, predictFile } from "./text/series.ts";
 export {
   asTextFile,
-  attempt,
+  tryEdit,
   decodeUtf8,
   EditError,
   type TextFile,
-  textOf,
-  withheldText,
+  getFileText,
+  redactPrivateText,
 } from "./text/text-file.ts";
 export {
   createsFile,
@@ -149,52 +161,52 @@ export {
 
 // Accounts and other requirements of a host.
 export {
-  askConnection,
-  askTrial,
+  connectionScript,
+  buildUnconfirmedChangeScript,
   lockoutWarning,
   parseConnection,
-  parseTrial,
+  hasUnconfirmedChange,
   type SshConnection,
-  trialLock,
+  unconfirmedChangeLock,
 } from "./accounts/connection.ts";
 export {
-  allGroupsOf,
-  askDatabase,
-  type Database,
+  listUserGroups,
+  buildAccountsScript,
+  type AccountDatabase,
   type Group,
-  groupWithId,
-  parseDatabase,
+  findGroupById,
+  parseAccounts,
   type User,
-  usersWithGroup,
-  userWithId,
+  findUsersByPrimaryGroup,
+  findUserById,
 } from "./accounts/database.ts";
 export { findKeyPathLockout } from "./accounts/key-path-lockout.ts";
 export {
   asAbsent,
-  badAccountId,
-  badAccountName,
+  checkAccountId,
+  checkAccountName,
   conventionalHome,
   fileUnlessAbsent,
-  mayWantAbsent,
-  needsNamed,
-  wantsAbsent,
+  mayBeDesiredAbsent,
+  requireAccounts,
+  isDesiredAbsent,
 } from "./accounts/settings.ts";
-export { asUser } from "./as-user.ts";
-export { asOptional, largeContent } from "./needs/need.ts";
-export { failures, missingProgram } from "./programs.ts";
+export { runAsUser } from "./as-user.ts";
+export { asOptional, spaceCheckThreshold } from "./needs/need.ts";
+export { programCheckFunctions, missingProgramError } from "./programs.ts";
 
 // Configuration files, systemd and the running system.
-export { dispatch } from "./dispatch.ts";
+export { buildCaseStatement } from "./dispatch.ts";
 export {
   sharedFile,
   systemFile,
-  variableIn,
+  readShellVariable,
   wholeFile,
   withEntry,
-  withVariable,
+  withShellVariable,
 } from "./system/config-files.ts";
-export { detectInitSystem, detectPackageManager, rebootRequired } from "./system/detection.ts";
-export { parsedOnce, systemFacts } from "./system/facts.ts";
+export { detectInitSystem, detectPackageManager, detectRebootRequired } from "./system/detection.ts";
+export { memoizeParser, defineSystemQuery } from "./system/facts.ts";
 export {
   type FstabEntry,
   fstabPath,
@@ -202,12 +214,17 @@ export {
   overlayLayers,
   parseFstab,
   parseFstabEntry,
-  pathsInOptions,
+  findPathsInOptions,
   splitOptions,
   unescapeField,
 } from "./system/fstab.ts";
 export { accountName, deviceUuid, environmentVariables, recordedIdentity } from "./system/settings.ts";
-export { leftRunningBy, type Properties, propertiesOf, runningService } from "./systemd-units.ts";
+export {
+  checkUnitsLeftRunning,
+  type UnitProperties,
+  parseUnitProperties,
+  runningServiceKey,
+} from "./systemd-units.ts";
 
 // Shared shell code.
 export {
@@ -237,10 +254,18 @@ export { secretForms } from "../../diagnostics/secret-forms.ts";
 export { isBinary } from "../../diagnostics/visible.ts";
 export { wildcardRegExp } from "../../lang/regexp/glob.ts";
 export { type Difference, describeEach, excerpt } from "./differences.ts";
-export { changesAny, driftList, listRevertedDrift, shortened } from "./drift-list.ts";
-export { badGlob, badRegexp, compile, compileGlob, expand, expandMatch, unknownReference } from "./regexp.ts";
-export { sameSet, without } from "./string-sets.ts";
-export { rowsOf, wordsOf } from "./tool-output.ts";
+export { hasAnyChange, driftList, listRevertedDrift, truncateDriftList } from "./drift-list.ts";
+export {
+  checkGlob,
+  checkRegexp,
+  compileRegexp,
+  compileGlob,
+  expandBackreferences,
+  expandMatch,
+  findUnknownBackreference,
+} from "./regexp.ts";
+export { isSameSet, subtractStrings } from "./string-sets.ts";
+export { splitNonEmptyLines, splitWords } from "./tool-output.ts";
 export { topName } from "../../revision/comparison.ts";
 export { otherContent, standInFor } from "../../revision/other-content.ts";
 export { BigFloat } from "../../values/big-float.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { Unknown } from "../../values/value.ts";
-import { sameTriggers } from "./triggers.ts";
+import { areTriggersEquivalent } from "./triggers.ts";
 
-describe("sameTriggers", () => {
+describe("areTriggersEquivalent", () => {
   test.each([
     [["aa"], ["aa"], true],
     [["aa"], ["bb"], false],
@@ -20,6 +20,6 @@ describe("sameTriggers", () => {
     [[{ "web1/curl": "aa" }], [{ "web1/curl": "aa", "web1/git": "bb" }], false],
     [["aa", { "web1/a/b": "cc" }], ["aa", { "renamed/a/b": "cc" }], true],
   ])("%j and %j: %j", (before, after, same) => {
-    expect(sameTriggers(before, after)).toBe(same);
+    expect(areTriggersEquivalent(before, after)).toBe(same);
   });
 });

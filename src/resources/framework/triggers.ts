@@ -34,9 +34,11 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
   const diff = request.diff as unknown as ResourceDiff;
   if (diff.creating || !diff.hasChange("triggers")) return;
   const [before, after] = [diff.prior("triggers"), diff.get("triggers")];
-  if (sameTriggers(before, after)) return;
+  if (areTriggersEquivalent(before, after)) return;
   if (diff.config("when") !== false) diff.forceReplace("triggers");
-  else if (runsLast({ triggers: before, skipped: diff.prior("skipped") }, { triggers: after, when: false })) {
+  else if (
+    needsFinalRun({ triggers: before, skipped: diff.prior("skipped") }, { triggers: after, when: false })
+  ) {
     diff.setNewComputed("revision");
   }
 }
@@ -45,22 +47,22 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
  * Checks whether updating an action must run it one final time, because a notifying step was removed and no other step
  * notifies it.
  */
-export const runsLast = (before: PlainObject, after: PlainObject): boolean =>
+export const needsFinalRun = (before: PlainObject, after: PlainObject): boolean =>
   after.when === false &&
   before.skipped !== true &&
-  lacksAny(before.triggers ?? null, after.triggers ?? null);
+  hasRemovedTrigger(before.triggers ?? null, after.triggers ?? null);
 
 /** Checks whether any trigger entry in `before`, including entries of nested maps, is missing from `after`. */
-function lacksAny(before: Plain, after: Plain): boolean {
+function hasRemovedTrigger(before: Plain, after: Plain): boolean {
   if (before === null || after instanceof Unknown) return false;
   if (Array.isArray(before)) {
     if (!Array.isArray(after) || after.length < before.length) return true;
-    return before.some((entry, i) => lacksAny(entry, after[i]!));
+    return before.some((entry, i) => hasRemovedTrigger(entry, after[i]!));
   }
   if (!isPlainObject(before)) return after === null;
   if (!isPlainObject(after)) return true;
   const now = withoutHosts(after);
-  return [...withoutHosts(before)].some(([key, value]) => lacksAny(value, now.get(key) ?? null));
+  return [...withoutHosts(before)].some(([key, value]) => hasRemovedTrigger(value, now.get(key) ?? null));
 }
 
 /**
@@ -68,18 +70,18 @@ function lacksAny(before: Plain, after: Plain): boolean {
  * that renaming a host does not run the action. Entries without a revision are ignored because their steps were never
  * applied.
  */
-export function sameTriggers(before: Plain, after: Plain): boolean {
+export function areTriggersEquivalent(before: Plain, after: Plain): boolean {
   if (before instanceof Unknown || after instanceof Unknown) return false;
   if (Array.isArray(before) && Array.isArray(after)) {
     const [old, now] = [before.filter(hasRevision), after.filter(hasRevision)];
-    return old.length === now.length && old.every((entry, i) => sameTriggers(entry, now[i]!));
+    return old.length === now.length && old.every((entry, i) => areTriggersEquivalent(entry, now[i]!));
   }
   if (isPlainObject(before) && isPlainObject(after)) {
     const old = withoutHosts(before);
     const now = withoutHosts(after);
     return (
       old.size === now.size &&
-      [...old].every(([key, value]) => now.has(key) && sameTriggers(value, now.get(key)!))
+      [...old].every(([key, value]) => now.has(key) && areTriggersEquivalent(value, now.get(key)!))
     );
   }
   return before === after;
@@ -90,14 +92,16 @@ const hasRevision = (entry: Plain): boolean =>
 
 const withoutHosts = (map: PlainObject): ReadonlyMap<string, Plain> =>
   new Map(
-    Object.entries(map).flatMap(([key, value]) => (hasRevision(value) ? [[ownKeyIn(key), value]] : [])),
+    Object.entries(map).flatMap(([key, value]) =>
+      hasRevision(value) ? [[parseInstanceKey(key), value]] : [],
+    ),
   );
 
 /**
  * Returns the `for_each` key from a stored `HOST/KEY` string, or the host if there is no key. The string must be parsed
  * because the state stores nothing else.
  */
-function ownKeyIn(key: string): string {
+function parseInstanceKey(key: string): string {
   const { host, own } = storedHostKey(key);
   return own ?? host;
 }

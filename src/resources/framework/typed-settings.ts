@@ -16,7 +16,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isPlainObject, type MaybeUnknown, type Plain, type PlainObject } from "../../values/plain.ts";
 import type { Attribute, AttributeSchema, References } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
-import { hasUnknown, type Known, stringsOf } from "./plain-settings.ts";
+import { hasUnknown, type Known, knownStrings } from "./plain-settings.ts";
 
 /** The declarations of a kind's settings and computed attributes, by name. */
 export type SettingDeclarations = { readonly [name: string]: Attribute<Plain> };
@@ -85,7 +85,7 @@ export type Planned<S> = {
 export type Displayed<S> = { readonly [K in keyof S]?: ValueType<S[K]> | string | null };
 
 /** Values for a subset of the settings. Settings that are omitted or undefined remain unchanged. */
-export type SomeValues<S> = { readonly [K in keyof S]?: ValueType<S[K]> | null | undefined };
+export type PartialValues<S> = { readonly [K in keyof S]?: ValueType<S[K]> | null | undefined };
 
 /** The name of a setting. */
 export type SettingName<S> = keyof S & string;
@@ -99,7 +99,7 @@ export type WithValidReferences<S> = { readonly [K in keyof S]: References<Refer
 type WhollyKnown<T> = Known<Exclude<T, Ignored | null | undefined>>;
 
 /** Returns the value of a setting, or undefined if it is null, ignored, or unknown in any part. */
-export function definite<T extends Plain | Ignored | undefined>(value: T): WhollyKnown<T> | undefined {
+export function definiteValue<T extends Plain | Ignored | undefined>(value: T): WhollyKnown<T> | undefined {
   if (value === ignored || value === null || hasUnknown(value as Plain)) return undefined;
   return value as WhollyKnown<T> | undefined;
 }
@@ -154,7 +154,7 @@ export class SettingsConverter<S> {
    * Merges values that a kind returned into an object. An unset setting stays null if the returned value equals its
    * default.
    */
-  merge(object: PlainObject, values: SomeValues<S>): PlainObject {
+  merge(object: PlainObject, values: PartialValues<S>): PlainObject {
     const merged: Record<string, Plain> = { ...object };
     for (const [name, value] of Object.entries(values as Record<string, Plain | undefined>)) {
       const isDefault = object[name] === null && isSameValue(value, this.#defaults.get(name));
@@ -181,7 +181,9 @@ export class SettingsConverter<S> {
 
 /** Returns the settings that the core has set to null because they are externally managed. */
 export const ignoredSettings = (object: PlainObject): readonly string[] =>
-  isPlainObject(object.drift) ? stringsOf(object.drift.ignore).filter((name) => object[name] === null) : [];
+  isPlainObject(object.drift)
+    ? knownStrings(object.drift.ignore).filter((name) => object[name] === null)
+    : [];
 
 const isSameValue = (a: Plain | undefined, b: Plain | undefined): boolean =>
   a === b || (typeof a === "object" && !(a instanceof Unknown) && isDeepStrictEqual(a, b));

@@ -8,7 +8,7 @@ import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { asUser } from "../../../src/resources/framework/as-user.ts";
+import { runAsUser } from "../../../src/resources/framework/as-user.ts";
 import { whyNoLab } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { exercise, text } from "./exercise.ts";
@@ -191,7 +191,7 @@ chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
     // The mode of a descriptor's link shows how it was opened.
     const command =
       "id -un; find /proc/$$/fd -lname '/dev/pts/*' -perm -400; (: </dev/tty) 2>&- && echo controls; exit 3";
-    const asPlain = asUser({ user: "plain", command: `cd /; ${command}`, input: raw(":") });
+    const asPlain = runAsUser({ user: "plain", command: `cd /; ${command}`, input: raw(":") });
     const own = session();
     for (const timeout of [{}, { timeout: 20 }])
       expect(text(await own.run({ script: asPlain.text, ...timeout }))).toEqual([3, "plain\n", ""]);

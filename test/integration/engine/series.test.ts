@@ -218,12 +218,12 @@ test("a failure does not stop the other instances of its step", async () => {
 test("all steps of a transaction are recorded when the host is lost before it is read again", async () => {
   const merging: typeof linkKind = {
     ...linkKind,
-    series: { ...linkKind.series!, merge: (steps) => steps.flatMap(({ operations }) => operations) },
+    batch: { ...linkKind.batch!, merge: (steps) => steps.flatMap(({ operations }) => operations) },
     facts: {
       ...linkKind.facts,
-      ask(links, acts) {
+      buildScript(links, acts) {
         if (existsSync(join(directory, "a/m"))) throw new HostError("lost", "a", "the connection was lost");
-        return linkKind.facts.ask(links, acts);
+        return linkKind.facts.buildScript(links, acts);
       },
     },
   };

@@ -17,7 +17,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Script } from "../../../src/host/shell/script.ts";
-import { AnswerError, type Found } from "../../../src/resources/framework/reading.ts";
+import { type ReadResult, ResponseError } from "../../../src/resources/framework/reading.ts";
 import { managers, type PackageFacts, packageFacts } from "../../../src/resources/software/package/facts.ts";
 import { packageKind } from "../../../src/resources/software/package/package.ts";
 import { carryOut, withTool } from "../../../src/resources/software/package/transaction.ts";
@@ -149,7 +149,7 @@ esac`,
   },
 };
 
-const facts = (found: Found<PackageFacts>): PackageFacts => {
+const facts = (found: ReadResult<PackageFacts>): PackageFacts => {
   if (found.state !== "present") throw new Error(found.state);
   return found.facts;
 };
@@ -163,7 +163,7 @@ describe.each(shells)("in %s", (...words) => {
     "%s tells what is installed, and what could be",
     (name, { fakes, names, found, more }) => {
       for (const [tool, body] of Object.entries(fakes)) fake(tool, body);
-      const { stdout } = run(packageFacts.ask([names]));
+      const { stdout } = run(packageFacts.buildScript([names]));
       const [first] = packageFacts.parse(stdout, [names]);
       const seen = facts(first!);
       expect(seen.manager.name).toBe(name);
@@ -221,7 +221,7 @@ end
       odd: { state: "broken", version: "1-r0", held: false, automatic: false, providers: [] },
       musl: { state: "installed", version: "1.2.4-r2", held: false, automatic: true, providers: [] },
     });
-    expect(() => parse("", ["a"])).toThrow(AnswerError);
+    expect(() => parse("", ["a"])).toThrow(ResponseError);
   });
 
   test("tells what could be installed", () => {

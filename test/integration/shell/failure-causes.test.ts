@@ -29,8 +29,11 @@ import { lines, type Script } from "../../../src/host/shell/script.ts";
 import { walk } from "../../../src/host/shell/walk/go.ts";
 import { createPutJob, putError } from "../../../src/host/ssh/files/put-file.ts";
 import type { Session } from "../../../src/host/ssh/index.ts";
-import { enter } from "../../../src/resources/framework/directories/enter.ts";
-import { reportedInPlan, showingUnsafePath } from "../../../src/resources/framework/obstacles.ts";
+import { enterDirectory } from "../../../src/resources/framework/directories/enter.ts";
+import {
+  ensureUnsafePathReported,
+  selectPlanDiagnostics,
+} from "../../../src/resources/framework/obstacles.ts";
 import type { Operation } from "../../../src/resources/framework/operation.ts";
 import { makeLink, removeLinkAt } from "../../../src/resources/framework/paths/make-link.ts";
 import { removeFileAt } from "../../../src/resources/framework/paths/remove-file.ts";
@@ -134,7 +137,10 @@ describe.each([
   /** Returns the diagnostics of a plan in which other steps change the host too. */
   async function plan(name: string, settings: PlainObject) {
     const { kind, object, found } = await read(name, settings);
-    return reportedInPlan(showingUnsafePath(kind.planCheck?.(object, found) ?? [], "It", found), true);
+    return selectPlanDiagnostics(
+      ensureUnsafePathReported(kind.planCheck?.(object, found) ?? [], "It", found),
+      true,
+    );
   }
 
   async function detailOfFailure(operations: readonly Operation[], isQuiet = false): Promise<string> {
@@ -236,8 +242,16 @@ describe.each([
   test("a follow-up query passes on the cause of its script", async () => {
     const kind = kinds.get("conn3x_git") as AnyStep;
     const object = testObject(kind, { path: `${root}/real/a`, url: "https://example.com/a.git" });
-    const closer = { ...kind.closer!, ask: () => ({ ask: "slow", script: enter(unsafe, true) }) as const };
-    const found = await createFactReader().read(session, { ...kind, closer }, object, "plan_create");
+    const closer = {
+      ...kind.followUp!,
+      ask: () => ({ ask: "slow", script: enterDirectory(unsafe, true) }) as const,
+    };
+    const found = await createFactReader().read(
+      session,
+      { ...kind, followUp: closer },
+      object,
+      "plan_create",
+    );
     expect(found).toMatchObject({ state: "unreadable", cause: "unsafe-path" });
   });
 
@@ -258,7 +272,7 @@ describe.each([
       "writing a file",
       (path) => ({ do: "put", path, content: Buffer.from("a"), follow: false, parents: false }),
     ],
-    ["entering a directory", (path) => run(enter(path, false))],
+    ["entering a directory", (path) => run(enterDirectory(path, false))],
     ["removing a file", (path) => run(removeFileAt(path, { follow: false }))],
     ["removing a link", (path) => run(removeLinkAt(path, false))],
     [
@@ -273,6 +287,6 @@ describe.each([
   });
 
   test("hidden output leads to no advice", async () => {
-    expect(await detailOfFailure([run(enter(`${locked}/a/b`, false))], true)).not.toContain(advice);
+    expect(await detailOfFailure([run(enterDirectory(`${locked}/a/b`, false))], true)).not.toContain(advice);
   });
 });

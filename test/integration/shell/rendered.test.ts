@@ -23,7 +23,7 @@ import { createRequestWriter } from "../../../src/host/ssh/shell/request-writer.
 import * as shellLines from "../../../src/host/ssh/shell/shell-lines.ts";
 import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
 import type { Kind } from "../../../src/resources/framework/kind.ts";
-import { isAnswerError } from "../../../src/resources/framework/reading.ts";
+import { isResponseError } from "../../../src/resources/framework/reading.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { demoStage } from "../../../src/sdk/testing/demo-stage.ts";
 import { asConfigured, createDriver } from "../../../src/sdk/testing/harness.ts";
@@ -130,17 +130,17 @@ async function planObject(kind: Kind, settings: PlainObject, texts: Set<string>)
 async function renderHooks(kind: Kind, object: PlainObject): Promise<unknown> {
   if (kind.role === "action") return kind.run(object);
   const subjects = [kind.facts.subject(object)];
-  const query = kind.facts.ask(subjects, false);
-  const rendered = [query, kind.facts.ask(subjects, true), kind.operate(object, { state: "absent" })];
+  const query = kind.facts.buildScript(subjects, false);
+  const rendered = [query, kind.facts.buildScript(subjects, true), kind.operate(object, { state: "absent" })];
   const { stdout } = await queryHost.session.ask(query);
   try {
     const [found] = kind.facts.parse(stdout, subjects);
     if (found?.state !== "present") return rendered;
-    const followUp = kind.closer?.ask(found.facts, object, "act");
+    const followUp = kind.followUp?.buildProbe(found.facts, object, "act");
     return [rendered, followUp, kind.operate(object, found), kind.remove(object, found)];
   } catch (error) {
     // This machine may lack the service that the kind manages, such as a database server.
-    if (isAnswerError(error)) return rendered;
+    if (isResponseError(error)) return rendered;
     throw error;
   }
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { aclKind } from "./acl.ts";
 
@@ -10,7 +10,7 @@ const object = (values: PlainObject = {}) =>
 /** @param entries the named entries, as `getfacl -cpn` prints them */
 const parse = (entries: readonly string[], type = "file") =>
   aclKind.facts.parse(
-    answerOf({
+    encodeResponse({
       type,
       passwd: "root:x:0:0:root:/root:/bin/sh",
       "program getfacl": "",

@@ -11,17 +11,18 @@
 import {
   asRefusal,
   type CheckRequest,
-  cannotRead,
-  changeHeld,
+  changePinnedPath,
   type DeleteRequest,
   type Desired,
   type Diagnostic,
   defineStep,
-  definite,
-  enter,
-  missingProgram,
+  definiteValue,
+  enterDirectory,
+  errorAt,
+  forEachPinnedEntry,
+  missingProgramError,
   type Operation,
-  obstacle,
+  type PartialValues,
   type Planned,
   type Problems,
   pathLock,
@@ -29,11 +30,10 @@ import {
   type ReadRequest,
   type Refusal,
   raw,
+  readFailureRefusal,
   reportKept,
   type Script,
-  type SomeValues,
   script,
-  toEachHeld,
   type ValidateRequest,
 } from "../../framework/index.ts";
 import editLibrary from "./edit.sh";
@@ -112,18 +112,18 @@ const isBaseEntry = (entry: string | undefined): boolean =>
   entry !== undefined && parseEntry(entry)?.name === "";
 
 function checkSettings({ config }: ValidateRequest<AclSettings>): Problems {
-  if (config.state === "absent" && isBaseEntry(definite(config.entry)))
+  if (config.state === "absent" && isBaseEntry(definiteValue(config.entry)))
     return [
-      obstacle(
+      errorAt(
         "entry",
         "acl-entry-not-removable",
         "Cannot remove a base ACL entry",
         'Every default ACL must have entries for the owner, the owning group and others. To grant no access, set permissions = "-" instead of state = "absent".',
       ),
     ];
-  if (config.permissions === null && definite(config.state) !== undefined && config.state !== "absent")
+  if (config.permissions === null && definiteValue(config.state) !== undefined && config.state !== "absent")
     return [
-      obstacle(
+      errorAt(
         "permissions",
         "missing-argument",
         "Missing required setting",
@@ -137,13 +137,13 @@ function readValues({
   settings: { state, permissions, recurse },
   facts: { effective, isDirectory, differsBelow },
   isImport,
-}: ReadRequest<AclSettings, AclFacts>): SomeValues<AclSettings> {
+}: ReadRequest<AclSettings, AclFacts>): PartialValues<AclSettings> {
   const below = differsBelow === true && recurse === true ? { recurse: false } : {};
   // This happens if `state` is ignored and somebody has added an entry that was to be absent. The entry is then not managed.
   const isUnmanaged = !permissions && state !== "absent" && !isImport;
   if (effective === undefined || isUnmanaged) return below;
   if (state === "absent") return { state: "present" };
-  const configured = definite(permissions);
+  const configured = definiteValue(permissions);
   const isGranted = configured !== undefined && grants(effective, configured, isDirectory);
   return { ...below, permissions: isGranted ? configured : effective };
 }
@@ -151,7 +151,7 @@ function readValues({
 /** A deletion that would not change the list does not depend on the read. */
 function refuseUnreadable({ settings, failure, phase }: ReadFailureRequest<AclSettings>): readonly Refusal[] {
   const changesNothing = phase === "delete" && (settings.state === "absent" || isBaseEntry(settings.entry));
-  return phase === "plan" || changesNothing ? [] : [cannotRead(settings.path, failure)];
+  return phase === "plan" || changesNothing ? [] : [readFailureRefusal(settings.path, failure)];
 }
 
 /** A missing account is reported as a need instead. */
@@ -165,24 +165,24 @@ function findProblem(
   { lacks, isDirectory }: AclFacts,
 ): Diagnostic | undefined {
   const { isDefault, type, name } = parseEntry(entry)!;
-  if (lacks === "tool") return missingProgram("path", "getfacl", "the package acl");
+  if (lacks === "tool") return missingProgramError("path", "getfacl", "the package acl");
   if (state === "absent") return undefined;
   if (lacks === "path")
-    return obstacle(
+    return errorAt(
       "path",
       "file-not-found",
       "File not found",
       `The path ${path} does not exist on the host. Create it in an earlier step.`,
     );
   if (lacks === "account")
-    return obstacle(
+    return errorAt(
       "entry",
       type === "user" ? "unknown-user" : "unknown-group",
       type === "user" ? "User not found" : "Group not found",
       `The ${type} ${name} does not exist on the host. Create it in an earlier step.`,
     );
   return isDefault && !isDirectory
-    ? obstacle(
+    ? errorAt(
         "entry",
         "not-a-directory",
         "Not a directory",
@@ -196,7 +196,7 @@ function listLostPermissions(
   { state, permissions }: Planned<AclSettings>,
   { masked, isDirectory }: AclFacts,
 ): readonly string[] {
-  const wanted = state === "absent" ? "" : (definite(permissions) ?? "");
+  const wanted = state === "absent" ? "" : (definiteValue(permissions) ?? "");
   const letters = isDirectory ? wanted.toLowerCase() : wanted;
   return masked.flatMap(({ entry, permissions }) =>
     permissions
@@ -238,7 +238,7 @@ function setEntry(
     permissions === undefined ? effective === undefined : grants(effective, permissions, isDirectory);
   if (!recurses && isUpToDate) return [];
   const edit = { entry: numeric, permissions, removesDefaultAcl };
-  const top = changeHeld(
+  const top = changePinnedPath(
     path,
     script`${raw(editLibrary)}
 c3x_act() { ${callEdit(edit)} "$1"; }`,
@@ -261,8 +261,8 @@ c3x_act() {
   const types = edit.entry.startsWith("default:")
     ? ["-type", "d"]
     : ["(", "-type", "d", "-o", "-type", "f", ")"];
-  return script`${enter(path, true)}
-find . -mindepth 1 -xdev -depth ${types} -print0 | ${toEachHeld(path, action, "give")}`;
+  return script`${enterDirectory(path, true)}
+find . -mindepth 1 -xdev -depth ${types} -print0 | ${forEachPinnedEntry(path, action, "give")}`;
 }
 
 /** The container is the default ACL, if the directory had none before this entry. */

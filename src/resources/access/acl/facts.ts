@@ -3,17 +3,17 @@
  */
 
 import {
-  AnswerError,
-  askDatabase,
-  askSections,
-  type Database,
-  definite,
-  enter,
+  type AccountDatabase,
+  buildAccountsScript,
+  buildSectionsScript,
+  definiteValue,
+  enterDirectory,
   type FactQuery,
   type FollowUpHooks,
   type Planned,
-  parseDatabase,
+  parseAccounts,
   parseSections,
+  ResponseError,
   type Script,
   script,
 } from "../../framework/index.ts";
@@ -53,17 +53,20 @@ c3x_programs getfacl
 if c3x_has getfacl && [ $# -gt 0 ]; then c3x_section lists; getfacl -cpn -- "$@" || exit; fi`;
 
 export const aclFacts: FactQuery<AclFacts, AclSubject, Planned<AclSettings>> = {
-  hidesAnswer: true,
+  hidesResponse: true,
   subject: ({ path, entry }) => [path, entry],
-  ask(subjects) {
+  buildScript(subjects) {
     const entries = subjects.map(([, entry]) => parseEntry(entry)!).filter(({ name }) => /\D/.test(name));
     const names = (wanted: Entry["type"]) =>
       entries.filter(({ type }) => type === wanted).map(({ name }) => name);
-    return askSections(askDatabase(names("user"), names("group")), askLists(pathsOf(subjects)));
+    return buildSectionsScript(
+      buildAccountsScript(names("user"), names("group")),
+      askLists(pathsOf(subjects)),
+    );
   },
   parse(stdout, subjects) {
     const sections = parseSections(stdout);
-    const database = parseDatabase(sections);
+    const database = parseAccounts(sections);
     const [types, lists] = [sections.lines("type"), (sections.get("lists") ?? "").split("\n\n").values()];
     const files = new Map(
       pathsOf(subjects).map((path, i) => [
@@ -110,7 +113,7 @@ function maskedEntries(list: string, own: string): AclFacts["masked"] {
     }));
 }
 
-function withNumber(entry: Entry, { users, groups }: Database): string | undefined {
+function withNumber(entry: Entry, { users, groups }: AccountDatabase): string | undefined {
   if (!/\D/.test(entry.name)) return entryText(entry);
   const id = entry.type === "user" ? users.get(entry.name)?.uid : groups.get(entry.name)?.gid;
   return id === undefined ? undefined : entryText({ ...entry, name: String(id) });
@@ -122,20 +125,20 @@ $0 == "" { if ((found == "" ? "none" : found) !~ wanted) { print "differs"; exit
 
 /** The lists are compared on the host: a tree may have millions. */
 export const aclBelow: FollowUpHooks<AclSettings, AclFacts> = {
-  ask({ facts: { lacks, isDirectory, numeric }, settings }) {
+  buildProbe({ facts: { lacks, isDirectory, numeric }, settings }) {
     if (settings.recurse !== true || !isDirectory || lacks !== undefined) return undefined;
     const compare = (type: "d" | "f") =>
       script`find . -mindepth 1 -xdev -type ${type} -exec getfacl -cPn -- {} + | awk -v ${`entry=${numeric}:`} -v ${`wanted=${pattern(settings, type)}`} ${firstMismatch} || exit`;
     return {
       ask: "slow",
-      script: script`${enter(settings.path, true)}
+      script: script`${enterDirectory(settings.path, true)}
 ${compare("d")}
 ${numeric.startsWith("default:") ? script`` : compare("f")}`,
     };
   },
   parse({ response: { status, stdout, stderr }, facts }) {
     if (status !== 0)
-      throw new AnswerError(`could not be inspected: ${stderr.toString("utf8").trim()}`, {
+      throw new ResponseError(`could not be inspected: ${stderr.toString("utf8").trim()}`, {
         failureCause: "query-failed",
       });
     return { ...facts, differsBelow: stdout.length > 0 };
@@ -145,4 +148,4 @@ ${numeric.startsWith("default:") ? script`` : compare("f")}`,
 const pattern = ({ state, permissions }: Planned<AclSettings>, type: "d" | "f"): string =>
   state === "absent"
     ? "none"
-    : permissionsText(definite(permissions) ?? "").replace("X", type === "d" ? "x" : "[x-]");
+    : permissionsText(definiteValue(permissions) ?? "").replace("X", type === "d" ? "x" : "[x-]");

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { sshFile, summarize, testKey } from "../shared/openssh/ssh-file.test-helper.ts";
 import { authorizedKeyKind as kind } from "./authorized-key.ts";
@@ -45,7 +45,7 @@ test.each([
   ["/home/bob", ["key-revocation-failed"]],
   ["/nonexistent", []],
 ])("revoking a key in the missing home %s gives %j", (home, operations) => {
-  const [found] = kind.facts.parse(answerOf({ missing: home }), ["~bob/.ssh/authorized_keys"]);
+  const [found] = kind.facts.parse(encodeResponse({ missing: home }), ["~bob/.ssh/authorized_keys"]);
   expect(summarize(kind.operate(object({ state: "absent" }), found!))).toEqual(operations);
 });
 

@@ -21,17 +21,17 @@ import {
   type Diagnostic,
   type Difference,
   defineStep,
-  definite,
+  definiteValue,
+  errorAt,
   excerpt,
-  needsNamed,
+  isSameSet,
   type Operation,
-  obstacle,
+  type PartialValues,
   quoted,
   type ReadRequest,
   refuseUnreadableFile,
+  requireAccounts,
   type SideEffects,
-  type SomeValues,
-  sameSet,
   type TextLine,
   Unknown,
 } from "../../framework/index.ts";
@@ -102,7 +102,7 @@ export const authorizedKeyKind = defineStep({
         : refuseUnreadableFile(locate(settings), { failure, phase }),
   },
   plan: {
-    needs: ({ planned }) => needsNamed(planned, "user", "user"),
+    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
     check: checkPlan,
     sideEffects: ({ planned, facts }) => describeRemovedKeys(facts, planned),
   },
@@ -141,12 +141,12 @@ function checkSettings(settings: Config<AuthorizedKeySettings>): readonly Diagno
   if (settings.state === "absent" && settings.exclusive === true) {
     const detail =
       'The setting "exclusive" cannot be combined with state = "absent", which removes only the listed keys. Remove "exclusive".';
-    return [obstacle("exclusive", "conflicting-settings", "Conflicting settings", detail)];
+    return [errorAt("exclusive", "conflicting-settings", "Conflicting settings", detail)];
   }
-  const own = parseKeyLines(definite(settings.key)).findIndex(({ before }) => before.length > 0);
+  const own = parseKeyLines(definiteValue(settings.key)).findIndex(({ before }) => before.length > 0);
   if (typeof settings.options !== "string" || own < 0) return [];
   const detail = `Key ${own + 1} in "key" has its own options, which could weaken the restrictions in "options". Remove the options from that key, or move the key to a separate step.`;
-  return [obstacle("key", "conflicting-key-options", "Conflicting key options", detail)];
+  return [errorAt("key", "conflicting-key-options", "Conflicting key options", detail)];
 }
 
 function checkPlan({
@@ -171,7 +171,7 @@ function checkPlan({
 function readValues({
   settings,
   facts,
-}: ReadRequest<AuthorizedKeySettings, KeyFiles>): SomeValues<AuthorizedKeySettings> {
+}: ReadRequest<AuthorizedKeySettings, KeyFiles>): PartialValues<AuthorizedKeySettings> {
   const others = userFiles(facts).flatMap(linesIn);
   const kept = new Set(revokeKeys(others, settings));
   const lines = [...facts.lines, ...others.filter((line) => !kept.has(line))];
@@ -185,7 +185,7 @@ function readValues({
     ? entries.map(optionsOf).find((one) => one !== settings.options)
     : undefined;
   return {
-    ...(!sameSet(entries.map(format), keysOf(settings).map(format)) && {
+    ...(!isSameSet(entries.map(format), keysOf(settings).map(format)) && {
       key: entries.map(format).join("\n"),
     }),
     ...(otherOptions !== undefined && { options: otherOptions }),

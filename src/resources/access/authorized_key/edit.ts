@@ -2,7 +2,7 @@
  * @module Edits the lines of an `authorized_keys` file. A key is known by its bytes, not by its options or comment.
  */
 
-import { definite, type TextLine, without } from "../../framework/index.ts";
+import { definiteValue, subtractStrings, type TextLine } from "../../framework/index.ts";
 import {
   formatKeyLine,
   isBlank,
@@ -19,7 +19,7 @@ export type DeclaredKeys = Pick<AuthorizedKey, "key"> &
 
 /** Returns the lines that the object declares. If `options` is set, it replaces the options of each line. */
 export function keysOf(settings: DeclaredKeys): readonly KeyLine[] {
-  const keys = parseKeyLines(definite(settings.key));
+  const keys = parseKeyLines(definiteValue(settings.key));
   const { options } = settings;
   return typeof options === "string"
     ? keys.map((key) => ({ ...key, before: options ? [options] : [] }))
@@ -31,7 +31,7 @@ export const optionsOf = ({ before }: KeyLine): string => before.join(" ");
 /** Returns the keys (`TYPE BASE64`) that were edited out of the stored object. */
 export function formerKeys(desired: DeclaredKeys, prior: DeclaredKeys | undefined): readonly string[] {
   const names = (settings: DeclaredKeys) => keysOf(settings).map(({ key }) => key);
-  return prior === undefined || prior.state === "absent" ? [] : without(names(prior), names(desired));
+  return prior === undefined || prior.state === "absent" ? [] : subtractStrings(names(prior), names(desired));
 }
 
 export const keysIn = (lines: readonly TextLine[]): readonly KeyLine[] =>

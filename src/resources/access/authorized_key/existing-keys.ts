@@ -3,7 +3,7 @@
  * host could send an administrator's public key, so that the step restricts it, and revokes it when the host sends another one.
  */
 
-import { blocking, type Diagnostic, obstacle } from "../../framework/index.ts";
+import { type Diagnostic, errorAt, markBlocking } from "../../framework/index.ts";
 import { fingerprintOf } from "../shared/openssh/public-key.ts";
 import { entriesFor, keysOf, optionsOf } from "./edit.ts";
 import type { KeyFiles } from "./facts.ts";
@@ -31,8 +31,8 @@ export function existingKeyProblem(
   if (existing === undefined) return undefined;
   const detail = `The key ${fingerprintOf(existing)} is already authorized for ${desired.user} with other options, and this step did not add it. Replacing its options could lock its owner out. Check where the value of "key" comes from. If the step should manage that key, set replace_existing_options = true.`;
   // If the key moves here from an earlier step, a failure between the two steps would leave it authorized and unmanaged.
-  return blocking(
-    obstacle(
+  return markBlocking(
+    errorAt(
       "key",
       "key-authorized-with-other-options",
       "Key is already authorized with other options",

@@ -3,13 +3,13 @@
  */
 
 import {
-  askRecords,
+  buildRecordsScript,
   conventionalHome,
   type FactQuery,
-  type Found,
   lines,
-  mostOfContents,
+  maxContentsResponseBytes,
   parseRecords,
+  type ReadResult,
   raw,
   type Sections,
   script,
@@ -40,7 +40,7 @@ export interface OtherKeyFile {
   readonly path: string;
   /** Whether its path does not depend on the user, so that its keys may log in as other users too. */
   readonly isShared: boolean;
-  readonly found: Found<SshFile>;
+  readonly found: ReadResult<SshFile>;
 }
 
 /** The step's own file, with the user's other files. */
@@ -59,10 +59,10 @@ export interface KeyFiles extends SshFile {
 
 export const keyFileFacts: FactQuery<KeyFiles, string, SshLocation> = {
   subject: locate,
-  hidesAnswer: true,
-  most: (subjects) => mostOfContents(subjects + 1),
-  ask: (locations) =>
-    askRecords(
+  hidesResponse: true,
+  maxResponseBytes: (subjects) => maxContentsResponseBytes(subjects + 1),
+  buildScript: (locations) =>
+    buildRecordsScript(
       locations.map((location) => {
         const [user] = inHome(location) ?? [];
         return lines([askSshFile(location), ...(user ? [script`c3x_print_other_key_files ${user}`] : [])]);
@@ -83,7 +83,7 @@ export const keyFileFacts: FactQuery<KeyFiles, string, SshLocation> = {
 const parseOthers = (record: Sections, { account }: SshFile): readonly OtherKeyFile[] =>
   record.all("other").map((text, i) => {
     const path = text.slice(text.indexOf(" ") + 1);
-    const found: Found<SshFile> = record.has(`other ${i}`)
+    const found: ReadResult<SshFile> = record.has(`other ${i}`)
       ? parseFile(record, path, { section: `other ${i}`, ...(account && { account }) })
       : { state: "absent" };
     return { path, isShared: text.startsWith("shared "), found };

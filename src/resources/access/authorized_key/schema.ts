@@ -3,15 +3,15 @@
  */
 
 import {
-  badAccountName,
   bool,
+  checkAccountName,
   type Desired,
   fileUnlessAbsent,
+  isSameSet,
   onRemove,
   type Planned,
   partPresence,
   printablePath,
-  sameSet,
   string,
 } from "../../framework/index.ts";
 import { badKeys, formatKeyLine, hasControlCharacter, parseKeyLines } from "../shared/openssh/public-key.ts";
@@ -38,7 +38,7 @@ export const authorizedKeySettings = {
     identity: true,
     description:
       "The name of the user that the keys log in as. If `~/.ssh` is missing, it is created with mode `0700`. A new `authorized_keys` file is created with mode `0600`.",
-    check: badAccountName,
+    check: checkAccountName,
   }),
   key: string({
     required: true,
@@ -47,7 +47,7 @@ export const authorizedKeySettings = {
     description:
       'One or more public keys, one per line, in `authorized_keys` format: any options, then the key type, the key and a comment. An example is `restrict,from="10.0.0.0/8" ssh-ed25519 AAAA… backup`. If you remove a key from this setting, it is removed from the host unless another step declares it.',
     check: (text) => badKeys(text) ?? badKeyOptions(text),
-    equivalent: (a, b) => sameSet(parseKeyLines(a).map(formatKeyLine), parseKeyLines(b).map(formatKeyLine)),
+    equivalent: (a, b) => isSameSet(parseKeyLines(a).map(formatKeyLine), parseKeyLines(b).map(formatKeyLine)),
   }),
   options: string({
     optional: true,

@@ -4,9 +4,9 @@
 
 import {
   type Diagnostic,
-  definite,
+  definiteValue,
   type FollowUpHooks,
-  isOfPlan,
+  isPlanRead,
   quoted,
   script,
   warningAt,
@@ -17,9 +17,9 @@ import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";
 
 /** Checks whether root's `AuthorizedKeysFile` names the step's `path`. It runs only in a plan that adds a key. */
 export const rootKeyFiles: FollowUpHooks<AuthorizedKeySettings, KeyFiles> = {
-  ask({ facts, settings, purpose }) {
-    const path = definite(settings.path);
-    if (!isOfPlan(purpose) || path === undefined || settings.user === "root" || settings.state === "absent")
+  buildProbe({ facts, settings, purpose }) {
+    const path = definiteValue(settings.path);
+    if (!isPlanRead(purpose) || path === undefined || settings.user === "root" || settings.state === "absent")
       return undefined;
     const existing = new Set(keysIn(facts.lines).map(({ key }) => key));
     if (typeof settings.key === "string" && keysOf(settings).every(({ key }) => existing.has(key)))

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { capabilitiesKind } from "./capabilities.ts";
 
@@ -8,7 +8,7 @@ const path = "/usr/bin/ping";
 const object = (values: PlainObject = {}) =>
   testObject(capabilitiesKind, { path, capabilities: ["NET_RAW"], ...values });
 const parse = (sections: Record<string, string | readonly string[]>) =>
-  capabilitiesKind.facts.parse(answerOf(sections), [path])[0]!;
+  capabilitiesKind.facts.parse(encodeResponse(sections), [path])[0]!;
 /** @param text the output of `getcap -v` after the path */
 const withCapabilities = (text: string) =>
   parse({ file: path, "program getcap": "", set: `${path}${text}\n` });
@@ -31,7 +31,7 @@ test("runs setcap only if the capabilities differ", () => {
 });
 
 test("takes externally managed settings from the host", () => {
-  expect(capabilitiesKind.asFound).toEqual(["capabilities", "flags"]);
+  expect(capabilitiesKind.inheritsHostValue).toEqual(["capabilities", "flags"]);
 });
 
 test("refuses a missing file, but removes a step whose file is gone", () => {

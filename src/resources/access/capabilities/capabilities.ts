@@ -8,30 +8,30 @@
 
 import {
   asRefusal,
-  cannotRead,
   type Diagnostic,
   defineStep,
-  definite,
-  goToHolder,
-  missingProgram,
+  definiteValue,
+  enterParentDirectory,
+  errorAt,
+  isSameSet,
+  knownStrings,
+  missingProgramError,
   type Operation,
-  obstacle,
+  type PartialValues,
   type Planned,
   pathId,
   pathImport,
   pathLock,
-  type SomeValues,
+  readFailureRefusal,
   type Stored,
-  sameSet,
   script,
-  stringsOf,
 } from "../../framework/index.ts";
 import { type CapabilityFacts, capabilityFacts } from "./facts.ts";
 import { type CapabilitiesSettings, capabilitiesSettings } from "./schema.ts";
 import { fullName, sortedFlags } from "./text.ts";
 
 const fullNames = ({ capabilities }: Planned<CapabilitiesSettings>): readonly string[] =>
-  stringsOf(capabilities).map(fullName);
+  knownStrings(capabilities).map(fullName);
 
 export const capabilitiesKind = defineStep({
   name: "capabilities",
@@ -47,12 +47,13 @@ export const capabilitiesKind = defineStep({
   occupies: { id: pathId, lock: pathLock },
   read: {
     query: capabilityFacts,
-    exists: ({ facts, settings }) => facts.sets.size > 0 || definite(settings.capabilities)?.length === 0,
+    exists: ({ facts, settings }) =>
+      facts.sets.size > 0 || definiteValue(settings.capabilities)?.length === 0,
     values: ({ facts, settings }) => findDifferences(settings, facts),
     onFailure: ({ settings, failure, phase }) =>
       phase === "plan" || (phase === "delete" && fullNames(settings).length === 0)
         ? []
-        : [cannotRead(settings.path, failure)],
+        : [readFailureRefusal(settings.path, failure)],
   },
   preconditions({ planned, facts }) {
     const problem = findProblem(planned, facts);
@@ -73,10 +74,10 @@ export const capabilitiesKind = defineStep({
 function findDifferences(
   settings: Stored<CapabilitiesSettings>,
   { sets }: CapabilityFacts,
-): SomeValues<CapabilitiesSettings> {
+): PartialValues<CapabilitiesSettings> {
   const flags = [...sets.values()].find((one) => one !== sortedFlags(settings.flags));
   const names = [...sets.keys()];
-  return { ...(!sameSet(names, fullNames(settings)) && { capabilities: names }), ...(flags && { flags }) };
+  return { ...(!isSameSet(names, fullNames(settings)) && { capabilities: names }), ...(flags && { flags }) };
 }
 
 function findProblem(
@@ -84,13 +85,13 @@ function findProblem(
   { isFile, hasTools }: CapabilityFacts,
 ): Diagnostic | undefined {
   if (!hasTools)
-    return missingProgram(
+    return missingProgramError(
       "path",
       "setcap",
       "the package libcap2-bin (Debian), libcap-progs (SUSE) or libcap",
     );
   if (isFile || fullNames(settings).length === 0) return undefined;
-  return obstacle(
+  return errorAt(
     "path",
     "file-not-found",
     "File not found",
@@ -112,7 +113,7 @@ set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
 [ -z "$c3x_shared" ] && c3x_is_trusted "$1" && [ $((0x$2 & 0x12)) -eq 0 ] ||
   c3x_refuse 'can be changed or replaced by users other than root, who could then run any program with the capabilities. Make the file and its directories writable only by root, or use AmbientCapabilities in its systemd unit.'
 setcap ${`${names.join(",")}=${sortedFlags(settings.flags)}`} "./$c3x_name"`;
-  const change = script`${goToHolder(path, true)}
+  const change = script`${enterParentDirectory(path, true)}
 ${names.length === 0 ? script`setcap -r "./$c3x_name"` : grant}`;
   return [{ do: "script", script: change, purpose: `set the capabilities of ${path}`, own: false }];
 }

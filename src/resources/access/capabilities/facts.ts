@@ -2,7 +2,13 @@
  * @module The capabilities of files, with one getcap(8) for all.
  */
 
-import { askSections, type FactQuery, parseSections, script, unreadable } from "../../framework/index.ts";
+import {
+  buildSectionsScript,
+  type FactQuery,
+  parseSections,
+  script,
+  unreadable,
+} from "../../framework/index.ts";
 import { parseCapabilities } from "./text.ts";
 
 export interface CapabilityFacts {
@@ -15,8 +21,8 @@ export interface CapabilityFacts {
 export const capabilityFacts: FactQuery<CapabilityFacts, string, { readonly path: string }> = {
   subject: ({ path }) => path,
   // getcap follows no link. With -v it prints a line for each file, which starts with its name: one with a line end is left out.
-  ask: (paths) =>
-    askSections(script`set --
+  buildScript: (paths) =>
+    buildSectionsScript(script`set --
 for path in ${paths}; do
   [ ! -L "$path" ] || path=$(readlink -f "$path")
   case $path in *${"\n"}*) path= ;; esac

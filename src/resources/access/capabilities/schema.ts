@@ -4,10 +4,10 @@
 import {
   absolutePath,
   each,
+  isSameSet,
   nearest,
   onRemove,
   type Show,
-  sameSet,
   string,
   stringList,
 } from "../../framework/index.ts";
@@ -32,7 +32,7 @@ export const capabilitiesSettings = {
     description:
       "The complete list of capabilities for the file, written as `cap_net_bind_service` or `NET_BIND_SERVICE`. An empty list removes all capabilities.",
     check: each(badCapability),
-    equivalent: (a, b) => sameSet(a.map(fullName), b.map(fullName)),
+    equivalent: (a, b) => isSameSet(a.map(fullName), b.map(fullName)),
   }),
   flags: string({
     optional: true,

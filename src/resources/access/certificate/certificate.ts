@@ -10,31 +10,31 @@
 
 import {
   type ApplyRequest,
-  changesAny,
   type DeleteRequest,
   type Displayed,
   defineStep,
-  definite,
+  definiteValue,
   describeEach,
+  errorAt,
+  hasAnyChange,
+  knownStrings,
   listRevertedDrift,
   type ModifyRequest,
-  metadataChange,
-  missingProgram,
-  namedOwners,
+  missingProgramError,
   type Operation,
-  obstacle,
+  type PartialValues,
   type PreconditionRequest,
   type Problems,
   pathId,
   pathImport,
+  planMetadataChange,
   type ReadRequest,
-  refuseSquatted,
+  refuseUntrustedEntry,
   removeFileAt,
   reportReadFailure,
+  requireOwnerAndGroup,
   type Script,
-  type SomeValues,
   type Stored,
-  stringsOf,
   Unknown,
   type ValidateRequest,
 } from "../../framework/index.ts";
@@ -73,7 +73,7 @@ step "server" {
   occupies: {
     id: pathId,
     // Two steps with one key must not both generate it.
-    lock: ({ settings }) => definite(settings.key_path) ?? settings.path,
+    lock: ({ settings }) => definiteValue(settings.key_path) ?? settings.path,
     createsContainer: ({ facts }) => facts !== undefined && facts.key === undefined,
   },
   read: {
@@ -101,7 +101,10 @@ step "server" {
   plan: {
     modify: planCertificate,
     needs: ({ planned }) =>
-      namedOwners(keyMetadata(planned)).map((need) => ({ ...need, attribute: `key_${need.attribute}` })),
+      requireOwnerAndGroup(keyMetadata(planned)).map((need) => ({
+        ...need,
+        attribute: `key_${need.attribute}`,
+      })),
   },
   apply: applyCertificate,
   delete: removeCertificate,
@@ -164,7 +167,7 @@ function checkSettings({ config }: ValidateRequest<CertificateSettings>): Proble
     ],
   ];
   return rules.flatMap(([broken, name, detail]) =>
-    broken ? [obstacle(name, "conflicting-settings", "Conflicting settings", detail)] : [],
+    broken ? [errorAt(name, "conflicting-settings", "Conflicting settings", detail)] : [],
   );
 }
 
@@ -175,15 +178,15 @@ function checkSettings({ config }: ValidateRequest<CertificateSettings>): Proble
 const wrongKeyFile = "the key's file has another owner or mode";
 
 const needsIssuing = (differing: Displayed<CertificateSettings>["differing"]): boolean =>
-  stringsOf(differing).some((reason) => reason !== wrongKeyFile);
+  knownStrings(differing).some((reason) => reason !== wrongKeyFile);
 
 const hasWrongKeyFile = ({ key }: CertificateFacts, settings: Stored<CertificateSettings>): boolean =>
-  key !== undefined && metadataChange(keyMetadata(settings), key) !== undefined;
+  key !== undefined && planMetadataChange(keyMetadata(settings), key) !== undefined;
 
 function readValues({
   facts,
   settings,
-}: ReadRequest<CertificateSettings, CertificateFacts>): SomeValues<CertificateSettings> {
+}: ReadRequest<CertificateSettings, CertificateFacts>): PartialValues<CertificateSettings> {
   const certificate = parseCertificate(facts.pem);
   // An import has no settings yet.
   const reasons = settings.key_path === null && settings.csr === null ? [] : reasonsToIssue(facts, settings);
@@ -198,8 +201,8 @@ function readValues({
 
 /** An apply issues only where the plan has left `pem` unknown: other steps may have been planned with the old one. */
 function planCertificate({ diff }: ModifyRequest<CertificateSettings>): void {
-  const isEdited = changesAny(diff, [...contentSettings, "renew_days", "triggers"]);
-  if (!isEdited && !changesAny(diff, keyFileSettings) && diff.isIgnored("path")) return;
+  const isEdited = hasAnyChange(diff, [...contentSettings, "renew_days", "triggers"]);
+  if (!isEdited && !hasAnyChange(diff, keyFileSettings) && diff.isIgnored("path")) return;
   diff.setNew("differing", []);
   if (isEdited || needsIssuing(diff.prior("differing")))
     for (const name of ["pem", "not_after", "key_sha256"] as const) diff.setNewComputed(name);
@@ -209,10 +212,10 @@ function checkCanIssue({
   planned: { path, ca_path: ca },
   facts,
 }: PreconditionRequest<CertificateSettings, CertificateFacts>): Problems {
-  if (!facts.hasOpenssl) return [missingProgram("path", "openssl")];
+  if (!facts.hasOpenssl) return [missingProgramError("path", "openssl")];
   if (facts.holdsKey)
     return [
-      obstacle(
+      errorAt(
         "path",
         "file-contains-private-key",
         "File contains a private key",
@@ -222,7 +225,7 @@ function checkCanIssue({
   if (typeof ca !== "string") return [];
   const authority = parseCertificate(facts.authorityPem);
   const refuse = (why: string) => [
-    obstacle(
+    errorAt(
       "ca_path",
       "invalid-certificate-authority",
       "Invalid certificate authority",
@@ -246,8 +249,8 @@ function applyCertificate({
   const { path, key_path: keyPath } = desired;
   const owner = desired.key_owner ?? undefined;
   const squatted =
-    (keyPath === null ? undefined : refuseSquatted(keyPath, facts.key, owner, "key_owner")) ??
-    refuseSquatted(path, facts.file, owner, "key_owner");
+    (keyPath === null ? undefined : refuseUntrustedEntry(keyPath, facts.key, owner, "key_owner")) ??
+    refuseUntrustedEntry(path, facts.file, owner, "key_owner");
   if (squatted !== undefined) return [squatted];
   const adjust =
     keyPath !== null && hasWrongKeyFile(facts, desired)

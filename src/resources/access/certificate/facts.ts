@@ -4,23 +4,23 @@
  */
 
 import {
-  AnswerError,
-  askPaths,
+  buildPathsScript,
   type DanglingLink,
-  definite,
+  defineTextQuery,
+  definiteValue,
+  type EntryOwnership,
   type FollowUpHooks,
-  type Found,
+  getFileText,
   lines,
   type PathFacts,
   type PathSubject,
   type Planned,
-  printHeld,
+  printPinnedFile,
+  type ReadResult,
+  ResponseError,
   type Script,
-  type Squatter,
   script,
   takePaths,
-  textFacts,
-  textOf,
   unreadable,
 } from "../../framework/index.ts";
 import type { CertificateSettings } from "./schema.ts";
@@ -29,7 +29,7 @@ export interface CertificateFacts {
   /** The first certificate or request in the file, and nothing else of it. Empty if it has none; undefined without a file. */
   readonly pem: string | undefined;
   /** The owner of the file and of its parents; undefined without a file. */
-  readonly file: Squatter | undefined;
+  readonly file: EntryOwnership | undefined;
   /** Whether the file holds a private key, which a new certificate would overwrite. */
   readonly holdsKey: boolean;
   /** Empty without one. */
@@ -45,7 +45,7 @@ export interface CertificateFacts {
 export type CertificateSubject = readonly [path: string, keyPath: string, caPath: string];
 
 interface KeyAnswer extends Pick<CertificateFacts, "hasOpenssl" | "now"> {
-  readonly key: Found<PathFacts | DanglingLink>;
+  readonly key: ReadResult<PathFacts | DanglingLink>;
 }
 
 const keysOf = (subjects: readonly CertificateSubject[]): readonly PathSubject[] =>
@@ -54,21 +54,26 @@ const keysOf = (subjects: readonly CertificateSubject[]): readonly PathSubject[]
 const firstBlock = (text: string): string =>
   /-----BEGIN (CERTIFICATE(?: REQUEST)?)-----[^-]+-----END \1-----/.exec(text)?.[0].concat("\n") ?? "";
 
-export const certificateFacts = textFacts<
+export const certificateFacts = defineTextQuery<
   CertificateFacts,
   CertificateSubject,
   KeyAnswer,
   Planned<CertificateSettings>
 >({
-  subject: (settings) => [settings.path, definite(settings.key_path) ?? "", definite(settings.ca_path) ?? ""],
+  subject: (settings) => [
+    settings.path,
+    definiteValue(settings.key_path) ?? "",
+    definiteValue(settings.ca_path) ?? "",
+  ],
   files: ([path, , ca]) => [[path, false], ...(ca === "" ? [] : [[ca, true] as const])],
-  also: {
-    ask: (subjects) => lines([askPaths(keysOf(subjects), true), script`date +%s; command -v openssl`]),
+  extraQuery: {
+    buildScript: (subjects) =>
+      lines([buildPathsScript(keysOf(subjects), true), script`date +%s; command -v openssl`]),
     parse(stdout, subjects) {
       const { found, rest } = takePaths(stdout, keysOf(subjects), true);
       const [seconds = "", openssl = ""] = rest.toString("utf8").split("\n");
       if (!/^\d+$/.test(seconds))
-        throw new AnswerError("cannot be checked: the host did not report its time");
+        throw new ResponseError("cannot be checked: the host did not report its time");
       const keys = [...found];
       return subjects.map(([, key]) => ({
         key: key === "" ? { state: "absent" } : keys.shift()!,
@@ -89,10 +94,10 @@ export const certificateFacts = textFacts<
       );
     const facts = {
       ...host,
-      pem: file!.content && firstBlock(textOf(file!)),
+      pem: file!.content && firstBlock(getFileText(file!)),
       file: file!.file,
-      holdsKey: textOf(file!).includes("PRIVATE KEY-----"),
-      authorityPem: authority === undefined ? "" : firstBlock(textOf(authority)),
+      holdsKey: getFileText(file!).includes("PRIVATE KEY-----"),
+      authorityPem: authority === undefined ? "" : firstBlock(getFileText(authority)),
       key: keyFile,
     };
     return { state: "present", facts };
@@ -101,18 +106,18 @@ export const certificateFacts = textFacts<
 
 /** Prints a private key, for a pipe: opened once, and only if no other user can have put it there. */
 export const printKey = (path: string): Script =>
-  script`{ ${printHeld(path, true, "")} || { printf '%s\n' ${`${path} is missing or not readable. A key in a user's directory must belong to that user`} >&2; false; }; }`;
+  script`{ ${printPinnedFile(path, true, "")} || { printf '%s\n' ${`${path} is missing or not readable. A key in a user's directory must belong to that user`} >&2; false; }; }`;
 
 export const derOf = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/g, ""), "base64");
 
 /** Asked only if the certificate or the key is not the one of the last apply. */
 export const publicKey: FollowUpHooks<CertificateSettings, CertificateFacts> = {
-  ask({ facts: { pem, key, hasOpenssl }, settings }) {
+  buildProbe({ facts: { pem, key, hasOpenssl }, settings }) {
     if (!pem || !hasOpenssl || (pem === settings.pem && (key?.sha256 ?? null) === settings.key_sha256))
       return undefined;
     if (typeof settings.csr === "string")
       return { ask: "script", script: script`printf %s ${settings.csr} | openssl req -noout -pubkey` };
-    const keyPath = definite(settings.key_path);
+    const keyPath = definiteValue(settings.key_path);
     if (key === undefined || keyPath === undefined) return undefined;
     return { ask: "script", script: script`${printKey(keyPath)} | openssl pkey -passin pass: -pubout` };
   },

@@ -3,7 +3,7 @@
  */
 
 import { isIP } from "node:net";
-import { entriesOf, type Stored, stringsOf } from "../../framework/index.ts";
+import { knownEntries, knownStrings, type Stored } from "../../framework/index.ts";
 import type { CertificateSettings } from "./schema.ts";
 import { subjectFields, usageIds } from "./schema.ts";
 
@@ -39,17 +39,17 @@ export function profileOf(settings: Stored<CertificateSettings>): Profile {
   const isAddress = isIP(commonName) !== 0 && !commonName.includes("%");
   const isHostName = !isAddress && /^(\*\.)?[\w-]+(\.[\w-]+)*$/.test(commonName);
   const names = [
-    ...stringsOf(settings.dns_names ?? (isHostName && !isCa ? [commonName] : [])),
-    ...stringsOf(settings.ip_addresses ?? (isAddress && !isCa ? [commonName] : [])),
+    ...knownStrings(settings.dns_names ?? (isHostName && !isCa ? [commonName] : [])),
+    ...knownStrings(settings.ip_addresses ?? (isAddress && !isCa ? [commonName] : [])),
   ];
-  const fields = entriesOf(settings.subject).toSorted(
+  const fields = knownEntries(settings.subject).toSorted(
     ([a], [b]) => subjectFields.indexOf(a) - subjectFields.indexOf(b),
   );
   return {
     subject: [...fields, ["CN", commonName]],
     names: [...new Set(names.map(alternativeName))],
     isCa,
-    usages: stringsOf(settings.usages ?? (isCa ? [] : ["server_auth", "client_auth"])).map(
+    usages: knownStrings(settings.usages ?? (isCa ? [] : ["server_auth", "client_auth"])).map(
       (name) => usageIds[name]!,
     ),
     validDays: validDaysOf(settings),

@@ -3,7 +3,7 @@
  */
 
 import { X509Certificate } from "node:crypto";
-import { type Stored, sameSet } from "../../framework/index.ts";
+import { isSameSet, type Stored } from "../../framework/index.ts";
 import { type CertificateFacts, derOf } from "./facts.ts";
 import { alternativeName, profileOf } from "./profile.ts";
 import type { CertificateSettings } from "./schema.ts";
@@ -61,10 +61,10 @@ function mismatches(
       settings.valid_days === null || Math.round((to - from) / day) === profile.validDays,
       "it has another lifetime",
     ],
-    [sameSet(subject.map(String), profile.subject.map(String)), "it has another subject"],
-    [sameSet(names, profile.names), "it is for other names"],
+    [isSameSet(subject.map(String), profile.subject.map(String)), "it has another subject"],
+    [isSameSet(names, profile.names), "it is for other names"],
     [
-      certificate.ca === profile.isCa && sameSet(certificate.keyUsage ?? [], profile.usages),
+      certificate.ca === profile.isCa && isSameSet(certificate.keyUsage ?? [], profile.usages),
       "it has other usages",
     ],
     [

@@ -11,11 +11,11 @@ import {
   each,
   entries,
   hostPath,
+  isSameSet,
   matching,
   number,
   oneOf,
   onRemove,
-  sameSet,
   stepTriggers,
   string,
   stringList,
@@ -138,7 +138,7 @@ export const certificateSettings = {
         ? matching(/^(\*\.)?[\w-]+(\.[\w-]+)*$/, "an ASCII host name")(name, show)
         : "is an IP address, which belongs in ip_addresses",
     ),
-    equivalent: sameSet,
+    equivalent: isSameSet,
   }),
   ip_addresses: stringList({
     optional: true,
@@ -147,7 +147,7 @@ export const certificateSettings = {
     check: each((address) =>
       isIP(address) === 0 || address.includes("%") ? "must be an IP address" : undefined,
     ),
-    equivalent: sameSet,
+    equivalent: isSameSet,
   }),
   is_ca: bool({
     optional: true,
@@ -161,7 +161,7 @@ export const certificateSettings = {
       .map((name) => `\`${name}\``)
       .join(", ")}. Defaults to \`server_auth\` and \`client_auth\`, or to an empty list for a CA.`,
     check: each(among(Object.keys(usageIds))),
-    equivalent: sameSet,
+    equivalent: isSameSet,
   }),
   valid_days: number({
     optional: true,

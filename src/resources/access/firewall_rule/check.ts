@@ -4,21 +4,21 @@
 
 import {
   type CheckRequest,
-  cannotRead,
   type Diagnostic,
   type Displayed,
-  definite,
+  definiteValue,
+  errorAt,
+  isDesiredAbsent,
   knownSettings,
   lockoutWarning,
-  obstacle,
   type PlanContext,
   type Planned,
   type Problems,
   type ReadFailureRequest,
   type Refusal,
+  readFailureRefusal,
   type Stored,
   type ValidateRequest,
-  wantsAbsent,
   warningAt,
 } from "../../framework/index.ts";
 import { editFor } from "./edit.ts";
@@ -38,7 +38,7 @@ export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSetting
   const rule = ruleOf(config);
   if (isSet("protocol") && config.port === null)
     return [
-      obstacle(
+      errorAt(
         "protocol",
         "missing-argument",
         "Missing required setting",
@@ -47,16 +47,16 @@ export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSetting
     ];
   if (isCatchAll(rule) && rule.action === "allow")
     return [
-      obstacle(
+      errorAt(
         "port",
         "firewall-rule-allows-everything",
         "Firewall rule would allow all traffic",
         'The rule has neither a port nor a source. Set "port" or "source", or set action = "deny" to block all traffic that no other rule allows.',
       ),
     ];
-  if (definite(config.zone) !== undefined && (config.backend ?? "firewalld") !== "firewalld")
+  if (definiteValue(config.zone) !== undefined && (config.backend ?? "firewalld") !== "firewalld")
     return [
-      obstacle(
+      errorAt(
         "zone",
         "conflicting-settings",
         "Conflicting settings",
@@ -67,12 +67,12 @@ export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSetting
 }
 
 export function noFirewall(planned: Planned<FirewallRuleSettings>): Diagnostic {
-  const backend = planned.zone === null ? definite(planned.backend) : "firewalld";
+  const backend = planned.zone === null ? definiteValue(planned.backend) : "firewalld";
   const detail =
     backend === "firewalld"
       ? "firewalld is not running on the host. Install and start it in earlier steps."
       : `${backend ? `${backend} is not installed on the host` : "Neither nftables nor ufw is installed on the host, and firewalld is not running"}. Install the package ${backend ?? "nftables"} in an earlier step.`;
-  return obstacle("backend", "firewall-not-found", "Firewall not found", detail);
+  return errorAt("backend", "firewall-not-found", "Firewall not found", detail);
 }
 
 /** Returns the errors for a firewall that cannot be read. There are none if the step would not change it anyway. */
@@ -82,12 +82,12 @@ export function reportUnreadableFirewall({
   phase,
 }: ReadFailureRequest<FirewallRuleSettings>): readonly (Diagnostic | Refusal)[] {
   if (phase !== "plan") {
-    const changesNothing = phase === "delete" ? wantsAbsent(settings) : settings.in_sync === false;
-    return changesNothing ? [] : [cannotRead("The rule", failure)];
+    const changesNothing = phase === "delete" ? isDesiredAbsent(settings) : settings.in_sync === false;
+    return changesNothing ? [] : [readFailureRefusal("The rule", failure)];
   }
   if (!isDecided(settings) || failure.state !== "unreadable") return [];
   const detail = `The rule ${failure.why}${failure.why.endsWith("?") ? "" : "."}`;
-  return [obstacle("zone", "host-read-failed", cannotRead("The rule", failure).summary, detail)];
+  return [errorAt("zone", "host-read-failed", readFailureRefusal("The rule", failure).summary, detail)];
 }
 
 export function checkRulePlan({
@@ -98,7 +98,7 @@ export function checkRulePlan({
 }: CheckRequest<FirewallRuleSettings, FirewallFacts | null>): Problems {
   if (!isDecided(planned)) return [];
   const lockout = context === undefined ? [] : ownPortWarning(planned, facts, context, prior);
-  if (wantsAbsent(planned)) return [...stillOpen(ruleOf(planned), facts), ...lockout];
+  if (isDesiredAbsent(planned)) return [...stillOpen(ruleOf(planned), facts), ...lockout];
   return [...(facts === null ? [noFirewall(planned)] : caveats(ruleOf(planned), facts, context)), ...lockout];
 }
 
@@ -131,7 +131,7 @@ function caveats(
 function ownPortWarning(
   planned: Planned<FirewallRuleSettings>,
   facts: FirewallFacts | null,
-  { login, going, provided }: PlanContext,
+  { login, removals: going, provided }: PlanContext,
   prior: Stored<FirewallRuleSettings> | undefined,
 ): readonly Diagnostic[] {
   if (login === undefined) return [];
@@ -151,7 +151,7 @@ function ownPortWarning(
   const remove = facts === null ? [] : editFor(facts.firewall, planned, prior).remove;
   const after = [
     ...staying.filter((rule) => !hasRule(remove, rule)),
-    ...(wantsAbsent(planned) ? [] : [ruleOf(planned)]),
+    ...(isDesiredAbsent(planned) ? [] : [ruleOf(planned)]),
   ];
   if (isRefused([...staying, ...earlier, ...implied]) || !isRefused([...after, ...earlier, ...implied]))
     return [];

@@ -3,12 +3,12 @@
  */
 
 import {
+  isDesiredAbsent,
   lines,
   type Operation,
   type Planned,
   type Stored,
   script,
-  wantsAbsent,
 } from "../../framework/index.ts";
 import type { Edit, Firewall } from "./firewall.ts";
 import { hasRule, matchText, type Rule, ruleOf, ruleText } from "./rule.ts";
@@ -36,9 +36,9 @@ export function editFor(
   planned: Planned<FirewallRuleSettings>,
   prior?: Stored<FirewallRuleSettings>,
 ): Edit {
-  const wanted = wantsAbsent(planned) ? undefined : ruleOf(planned);
+  const wanted = isDesiredAbsent(planned) ? undefined : ruleOf(planned);
   const hasMoved =
-    prior !== undefined && !wantsAbsent(prior) && matchText(ruleOf(prior)) !== matchText(ruleOf(planned));
+    prior !== undefined && !isDesiredAbsent(prior) && matchText(ruleOf(prior)) !== matchText(ruleOf(planned));
   const found = [...rulesFor(firewall, planned), ...(hasMoved ? rulesFor(firewall, prior) : [])];
   return {
     add: wanted === undefined || isInSync(firewall, wanted) ? undefined : wanted,

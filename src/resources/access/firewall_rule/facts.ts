@@ -3,18 +3,18 @@
  */
 
 import {
-  askConnection,
-  askSections,
-  askTrial,
-  definite,
+  buildSectionsScript,
+  buildUnconfirmedChangeScript,
+  connectionScript,
+  definiteValue,
   type FactQuery,
   type FollowUpHooks,
-  type Found,
-  isOfPlan,
+  hasUnconfirmedChange,
+  isPlanRead,
   type Planned,
   parseConnection,
   parseSections,
-  parseTrial,
+  type ReadResult,
   type Sections,
   type SshConnection,
   script,
@@ -46,13 +46,13 @@ const allowedBy = ([wanted]: FirewallSubject): readonly Backend[] =>
 /** A host without a firewall has no rule: `absent`. */
 export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject, Planned<FirewallRuleSettings>> = {
   subject(settings) {
-    const zone = definite(settings.zone);
-    return zone === undefined ? [definite(settings.backend) ?? null, ""] : ["firewalld", zone];
+    const zone = definiteValue(settings.zone);
+    return zone === undefined ? [definiteValue(settings.backend) ?? null, ""] : ["firewalld", zone];
   },
-  ask: (subjects, acts) =>
-    askSections(
+  buildScript: (subjects, acts) =>
+    buildSectionsScript(
       script`if ! [ -O /proc/1 ]; then c3x_section denied; else`,
-      askTrial(acts),
+      buildUnconfirmedChangeScript(acts),
       ...[...new Set(subjects.flatMap(allowedBy))].map(({ ask }) =>
         ask([...new Set(subjects.map(([, zone]) => zone))], acts === true),
       ),
@@ -64,7 +64,7 @@ export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject, Planned<Fi
   },
 };
 
-function choose(sections: Sections, subject: FirewallSubject): Found<FirewallFacts> {
+function choose(sections: Sections, subject: FirewallSubject): ReadResult<FirewallFacts> {
   if (sections.has("denied"))
     return {
       state: "unreadable",
@@ -75,16 +75,19 @@ function choose(sections: Sections, subject: FirewallSubject): Found<FirewallFac
     const firewall = backend.parse(sections, subject[1]);
     if (typeof firewall === "string") return { state: "unreadable", why: firewall.replace(/\.$/, "") };
     if (firewall !== undefined)
-      installed.push({ backend: backend.name, firewall, isOnTrial: parseTrial(sections) });
+      installed.push({ backend: backend.name, firewall, isOnTrial: hasUnconfirmedChange(sections) });
   }
   const facts = installed.find(({ firewall }) => firewall.isActive) ?? installed[0];
   return facts === undefined ? { state: "absent" } : { state: "present", facts };
 }
 
 export const firewallFollowUp: FollowUpHooks<FirewallRuleSettings, FirewallFacts> = {
-  ask: ({ facts: { backend }, purpose }) =>
-    isOfPlan(purpose)
-      ? { ask: "script", script: askSections(askConnection, ...(backend === "nftables" ? [askChains] : [])) }
+  buildProbe: ({ facts: { backend }, purpose }) =>
+    isPlanRead(purpose)
+      ? {
+          ask: "script",
+          script: buildSectionsScript(connectionScript, ...(backend === "nftables" ? [askChains] : [])),
+        }
       : undefined,
   parse({ response: { stdout }, facts }) {
     const sections = parseSections(stdout);

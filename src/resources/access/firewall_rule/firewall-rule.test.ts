@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { script } from "../../../host/shell/script.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
-import { askSections, parseSections } from "../../framework/sections.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
+import { buildSectionsScript, parseSections } from "../../framework/sections.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { describeRulesets } from "./differences.ts";
 import { firewallRuleKind } from "./firewall-rule.ts";
@@ -12,7 +12,7 @@ import { decidingRule, ruleOf, ruleText, settingsOfText } from "./rule.ts";
 import { ufw } from "./ufw.ts";
 
 const rule = (text: string) => ruleOf(settingsOfText(text));
-const answer = (sections: Record<string, readonly string[]>) => parseSections(answerOf(sections));
+const answer = (sections: Record<string, readonly string[]>) => parseSections(encodeResponse(sections));
 
 test.each([
   [22, "192.0.2.1", "allow 22/tcp"],
@@ -68,7 +68,9 @@ test("firewalld: a zone's ports are rules, and an unknown zone gets the nearest 
 
 test("firewalld: permanent rules that cannot be listed do not count as removed", () => {
   const standIns = script`systemctl() { :; }; firewall-cmd() { [ "$1" != --permanent ] && echo public; }`;
-  const stdout = execFileSync("bash", { input: askSections(standIns, firewalld.ask([""], false)).text });
+  const stdout = execFileSync("bash", {
+    input: buildSectionsScript(standIns, firewalld.ask([""], false)).text,
+  });
   expect(firewalld.parse(parseSections(stdout), "")).toContain("exited with status 1");
 });
 

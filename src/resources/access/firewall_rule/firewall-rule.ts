@@ -15,15 +15,15 @@ import {
   at,
   type Desired,
   defineStep,
+  isDesiredAbsent,
   isPlainObject,
   type ModifyRequest,
   type Operation,
+  type PartialValues,
   type Planned,
   type ReadRequest,
-  type SomeValues,
   type Stored,
-  trialLock,
-  wantsAbsent,
+  unconfirmedChangeLock,
 } from "../../framework/index.ts";
 import { checkRule, checkRulePlan, isDecided, noFirewall, reportUnreadableFirewall } from "./check.ts";
 import { describeRulesets, rulesetsDiffer } from "./differences.ts";
@@ -57,16 +57,17 @@ step "close_the_rest" {
   occupies: {
     id: { from: ["port", "protocol", "source", "zone"], format: ({ settings }) => formatId(settings) },
     paths: nftablesFiles.map((pattern) => ({ pattern, occupies: () => undefined })),
-    lock: trialLock,
+    lock: unconfirmedChangeLock,
     provides: ({ settings }) =>
-      isDecided(settings) && !wantsAbsent(settings) ? [ruleText(ruleOf(settings))] : [],
-    removes: ({ settings }) => (wantsAbsent(settings) ? [matchText(ruleOf(settings))] : []),
+      isDecided(settings) && !isDesiredAbsent(settings) ? [ruleText(ruleOf(settings))] : [],
+    removes: ({ settings }) => (isDesiredAbsent(settings) ? [matchText(ruleOf(settings))] : []),
   },
   read: {
     query: firewallFacts,
     absent: null,
     followUp: firewallFollowUp,
-    exists: ({ settings, facts }) => wantsAbsent(settings) || rulesFor(facts.firewall, settings).length > 0,
+    exists: ({ settings, facts }) =>
+      isDesiredAbsent(settings) || rulesFor(facts.firewall, settings).length > 0,
     isUnconfirmed: ({ facts }) => facts.isOnTrial === true,
     values: readValues,
     differences: {
@@ -89,19 +90,19 @@ step "close_the_rest" {
     return facts === null ? [asRefusal(noFirewall(desired))] : applyRule(desired, facts, prior);
   },
   delete: ({ prior, facts }) =>
-    wantsAbsent(prior) || facts === null ? [] : applyRule(asAbsent(prior), facts),
+    isDesiredAbsent(prior) || facts === null ? [] : applyRule(asAbsent(prior), facts),
   removal: { asSettings: () => ({ state: "absent" as const }) },
   import: { format: "PORT/PROTOCOL[ from SOURCE][ in ZONE][ with BACKEND]", parse: parseImportId },
   display: {
     title: ({ settings }) =>
-      isDecided(settings) && !wantsAbsent(settings)
+      isDecided(settings) && !isDesiredAbsent(settings)
         ? `${settings.action} ${formatId(settings)}`
         : formatId(settings),
   },
 });
 
 /** Parses an id such as `22/tcp from 10.0.0.0/8 in public`. It ends with ` with firewalld` for a step that sets `backend`. */
-function parseImportId({ id }: { readonly id: string }): SomeValues<FirewallRuleSettings> {
+function parseImportId({ id }: { readonly id: string }): PartialValues<FirewallRuleSettings> {
   const [rule = "", backend] = id.slice(1).split(" with ");
   const [match = "", zone] = rule.split(" in ");
   // The protocol and the backend may be any word here. The core validates imported values against the schema.
@@ -109,7 +110,7 @@ function parseImportId({ id }: { readonly id: string }): SomeValues<FirewallRule
     ...settingsOfText(match),
     zone: zone || undefined,
     backend: backend || undefined,
-  } as SomeValues<FirewallRuleSettings>;
+  } as PartialValues<FirewallRuleSettings>;
 }
 
 /** `in_sync` follows from no setting that has to be set, so the core cannot leave it alone for `mode = "warn"`. */
@@ -131,9 +132,9 @@ function planInSync({ diff }: ModifyRequest<FirewallRuleSettings>): void {
 function readValues({
   settings,
   facts: { firewall },
-}: ReadRequest<FirewallRuleSettings, FirewallFacts>): SomeValues<FirewallRuleSettings> {
+}: ReadRequest<FirewallRuleSettings, FirewallFacts>): PartialValues<FirewallRuleSettings> {
   const found = rulesFor(firewall, settings);
-  if (wantsAbsent(settings)) return found.length === 0 ? {} : { state: "present" };
+  if (isDesiredAbsent(settings)) return found.length === 0 ? {} : { state: "present" };
   const wanted = ruleOf(settings);
   const other = found.find(({ action }) => action !== wanted.action);
   return { action: other?.action, in_sync: isInSync(firewall, other ?? wanted) };
@@ -144,7 +145,7 @@ function describeResync(
   planned: Planned<FirewallRuleSettings>,
   { firewall }: FirewallFacts,
 ): readonly string[] {
-  if (!isDecided(planned) || wantsAbsent(planned)) return [];
+  if (!isDecided(planned) || isDesiredAbsent(planned)) return [];
   return [
     ...new Set(describeRulesets(firewall, ruleOf(planned)).flatMap(({ sideEffect }) => sideEffect ?? [])),
   ];

@@ -7,7 +7,7 @@ import type { Rule } from "./rule.ts";
 
 export interface Backend {
   readonly name: "firewalld" | "ufw" | "nftables";
-  /** A part of `askSections`; it starts no process where the firewall is not in use. An empty zone is the default one. */
+  /** A part of `buildSectionsScript`; it starts no process where the firewall is not in use. An empty zone is the default one. */
   ask(zones: readonly string[], acts: boolean): Script;
   /** @returns undefined where the host does not have it; a text where it cannot be used, as the rest of a sentence */
   parse(sections: Sections, zone: string): Firewall | string | undefined;

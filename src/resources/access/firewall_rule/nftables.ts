@@ -167,7 +167,7 @@ rm -f ${unitFile} ${file}`,
   own: true,
 };
 
-/** A part of `askSections`, for {@link droppingTable}. */
+/** A part of `buildSectionsScript`, for {@link droppingTable}. */
 export const askChains: Script = script`c3x_section chains; nft list chains 2>/dev/null`;
 
 /** Another table that drops what it does not accept itself: a packet has to pass all tables. */

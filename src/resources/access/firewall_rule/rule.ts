@@ -3,7 +3,7 @@
  * does not depend on the order in which steps were added over the years.
  */
 
-import { addressText, definite, type MaybeUnknown, parseAddress } from "../../framework/index.ts";
+import { addressText, definiteValue, type MaybeUnknown, parseAddress } from "../../framework/index.ts";
 
 export type Action = "allow" | "deny" | "reject";
 
@@ -28,17 +28,17 @@ export interface MatchSettings {
 
 /** Returns the connections that the settings select. */
 export function matchOf(settings: MatchSettings): Omit<Rule, "action"> {
-  const source = definite(settings.source);
+  const source = definiteValue(settings.source);
   return {
-    port: definite(settings.port),
-    protocol: definite(settings.protocol) ?? "tcp",
+    port: definiteValue(settings.port),
+    protocol: definiteValue(settings.protocol) ?? "tcp",
     source: source && networkText(source),
   };
 }
 
 /** Returns the rule that the settings describe. */
 export const ruleOf = (settings: MatchSettings & { readonly action?: Optional<Action> }): Rule => ({
-  action: definite(settings.action) ?? "allow",
+  action: definiteValue(settings.action) ?? "allow",
   ...matchOf(settings),
 });
 

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { Operation } from "../../framework/operation.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { groupKind } from "./group.ts";
 
-const answer = answerOf({
+const answer = encodeResponse({
   passwd: ["ann:x:1000:1000:Ann:/home/ann:/bin/sh", "bob:x:1001:100::/home/bob:/bin/sh"],
   group: ["ann:x:1000:", "users:x:100:", "ops:x:2000:ann,bob"],
   "program usermod": "",

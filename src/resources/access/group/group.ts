@@ -9,53 +9,53 @@
  */
 
 import {
+  type AccountDatabase,
   asAbsent,
-  askDatabase,
-  askSections,
   asRefusal,
+  buildAccountsScript,
+  buildSectionsScript,
   type CheckRequest,
-  type Database,
   type Desired,
   type Diagnostic,
   defineStep,
-  definite,
+  definiteValue,
+  errorAt,
   type FactQuery,
+  findGroupById,
+  findUsersByPrimaryGroup,
   type Group,
-  groupWithId,
-  lasting,
+  isDesiredAbsent,
+  isSameSet,
   lockoutWarning,
+  markPersistent,
   nameImport,
-  needsNamed,
   type Operation,
-  obstacle,
+  type PartialValues,
   type Planned,
   type Problems,
-  parseDatabase,
+  parseAccounts,
   parseSections,
   type ReadRequest,
-  type SomeValues,
-  sameSet,
+  requireAccounts,
+  subtractStrings,
   tidy,
-  usersWithGroup,
-  wantsAbsent,
-  without,
 } from "../../framework/index.ts";
 import { planHostChoices, refuseUnreadableAccount, toolsFor } from "../shared/accounts/hooks.ts";
 import { accountOperations, accountsLock } from "../shared/accounts/tools.ts";
 import { type GroupSettings, groupSettings } from "./schema.ts";
 
 export interface GroupFacts {
-  readonly database: Database;
+  readonly database: AccountDatabase;
   readonly group: Group | undefined;
 }
 
 const groupFacts: FactQuery<GroupFacts, string, Planned<GroupSettings>> = {
   // Old systems have password hashes in passwd and group.
-  hidesAnswer: true,
+  hidesResponse: true,
   subject: ({ name }) => name,
-  ask: (names) => tidy(askSections(askDatabase([], names))),
+  buildScript: (names) => tidy(buildSectionsScript(buildAccountsScript([], names))),
   parse(stdout, names) {
-    const database = parseDatabase(parseSections(stdout));
+    const database = parseAccounts(parseSections(stdout));
     return names.map((name) => ({ state: "present", facts: { database, group: database.groups.get(name) } }));
   },
 };
@@ -73,22 +73,22 @@ export const groupKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: accountsLock,
-    provides: ({ settings }) => (wantsAbsent(settings) ? [] : [settings.name]),
+    provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
   },
   read: {
     query: groupFacts,
-    exists: ({ settings, facts }) => facts.group !== undefined || wantsAbsent(settings),
+    exists: ({ settings, facts }) => facts.group !== undefined || isDesiredAbsent(settings),
     values: readValues,
     onFailure: refuseUnreadableAccount("group"),
   },
   plan: {
     modify: ({ diff }) => planHostChoices(diff, ["gid"]),
-    needs: ({ planned }) => needsNamed(planned, "members", "user"),
+    needs: ({ planned }) => requireAccounts(planned, "members", "user"),
     check: checkGroupPlan,
     sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
   },
   apply: ({ desired, facts }) => applyGroup(desired, facts),
-  delete: ({ prior, facts }) => (wantsAbsent(prior) ? [] : applyGroup(asAbsent(prior), facts)),
+  delete: ({ prior, facts }) => (isDesiredAbsent(prior) ? [] : applyGroup(asAbsent(prior), facts)),
   removal: { keepsByDefault: true, asSettings: () => ({ state: "absent" as const }) },
   import: nameImport,
 });
@@ -96,31 +96,31 @@ export const groupKind = defineStep({
 function readValues({
   settings,
   facts: { group },
-}: ReadRequest<GroupSettings, GroupFacts>): SomeValues<GroupSettings> {
+}: ReadRequest<GroupSettings, GroupFacts>): PartialValues<GroupSettings> {
   if (group === undefined) return {};
-  if (wantsAbsent(settings)) return { state: "present" };
-  const differs = settings.members !== null && !sameSet(settings.members, group.members);
+  if (isDesiredAbsent(settings)) return { state: "present" };
+  const differs = settings.members !== null && !isSameSet(settings.members, group.members);
   return { gid: group.gid, members: differs ? group.members : undefined };
 }
 
 const newGid = ({ gid }: Planned<GroupSettings>, group: Group | undefined): number | undefined =>
-  gid === group?.gid ? undefined : definite(gid);
+  gid === group?.gid ? undefined : definiteValue(gid);
 
 function memberChanges(planned: Planned<GroupSettings>, group: Group | undefined) {
   const now = group?.members ?? [];
-  const wanted = wantsAbsent(planned) ? [] : (definite(planned.members) ?? now);
-  return { joining: without(wanted, now), leaving: without(now, wanted) };
+  const wanted = isDesiredAbsent(planned) ? [] : (definiteValue(planned.members) ?? now);
+  return { joining: subtractStrings(wanted, now), leaving: subtractStrings(now, wanted) };
 }
 
 function checkGidIsFree(
   planned: Planned<GroupSettings>,
   { database, group }: GroupFacts,
 ): Diagnostic | undefined {
-  const gid = wantsAbsent(planned) ? undefined : newGid(planned, group);
-  const holder = gid === undefined ? undefined : groupWithId(database, gid);
+  const gid = isDesiredAbsent(planned) ? undefined : newGid(planned, group);
+  const holder = gid === undefined ? undefined : findGroupById(database, gid);
   return (
     holder &&
-    obstacle(
+    errorAt(
       "gid",
       "gid-in-use",
       "GID is already in use",
@@ -133,10 +133,10 @@ function checkNotPrimary(
   planned: Planned<GroupSettings>,
   { database, group }: GroupFacts,
 ): Diagnostic | undefined {
-  const [user] = group && wantsAbsent(planned) ? usersWithGroup(database, group.gid) : [];
+  const [user] = group && isDesiredAbsent(planned) ? findUsersByPrimaryGroup(database, group.gid) : [];
   return (
     user &&
-    obstacle(
+    errorAt(
       "name",
       "group-in-use",
       "Group is in use",
@@ -150,10 +150,10 @@ function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings,
   const leaves = user !== undefined && memberChanges(planned, facts.group).leaving.includes(user);
   // When the step itself is removed, the step of its user is usually removed before it.
   const primary =
-    planned.on_remove === "delete" || context?.others ? undefined : checkNotPrimary(planned, facts);
+    planned.on_remove === "delete" || context?.hasOtherChanges ? undefined : checkNotPrimary(planned, facts);
   const taken = checkGidIsFree(planned, facts);
   return [
-    ...(taken ? [lasting(taken)] : []),
+    ...(taken ? [markPersistent(taken)] : []),
     ...(primary ? [primary] : []),
     ...(leaves
       ? [
@@ -167,7 +167,7 @@ function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings,
 }
 
 function describeSideEffects(planned: Planned<GroupSettings>, { group }: GroupFacts): readonly string[] {
-  if (group === undefined || wantsAbsent(planned)) return [];
+  if (group === undefined || isDesiredAbsent(planned)) return [];
   const { leaving } = memberChanges(planned, group);
   return [
     ...(leaving.length === 0 ? [] : [`removes ${leaving.join(", ")} from the group`]),
@@ -183,7 +183,7 @@ function applyGroup(desired: Desired<GroupSettings>, facts: GroupFacts): readonl
   const tools = toolsFor(database);
   const { joining, leaving } = memberChanges(desired, group);
   const renewals = [...joining, ...leaving].map((user): Operation => ({ do: "renew_logins", user }));
-  if (wantsAbsent(desired))
+  if (isDesiredAbsent(desired))
     return group
       ? [...accountOperations(tools, `delete the group ${name}`, [tools.deleteGroup(name)]), ...renewals]
       : [];

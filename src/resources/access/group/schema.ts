@@ -2,14 +2,14 @@
  * @module Settings of `conn3x_group`.
  */
 import {
-  badAccountId,
-  badAccountName,
   bool,
+  checkAccountId,
+  checkAccountName,
   each,
+  isSameSet,
   number,
-  onRemoveUnused,
+  onRemoveKeepByDefault,
   presence,
-  sameSet,
   string,
   stringList,
 } from "../../framework/index.ts";
@@ -21,7 +21,7 @@ export const groupSettings = {
     required: true,
     identity: true,
     description: "The name of the group.",
-    check: badAccountName,
+    check: checkAccountName,
   }),
   state: {
     ...presence("the group is deleted. A user's primary group cannot be deleted."),
@@ -33,15 +33,15 @@ export const groupSettings = {
     observed: true,
     description:
       "The numeric group ID (GID). If omitted, the host assigns one. When the GID changes, existing files keep the old GID.",
-    check: badAccountId,
+    check: checkAccountId,
   }),
   members: stringList({
     optional: true,
     observed: true,
     description:
       "The complete list of users that have this group as a supplementary group. Any other members are removed. If omitted, membership is not managed, so you can set it with `groups` in `user` steps.",
-    check: each(badAccountName),
-    equivalent: sameSet,
+    check: each(checkAccountName),
+    equivalent: isSameSet,
   }),
   system: bool({
     optional: true,
@@ -49,5 +49,5 @@ export const groupSettings = {
     description:
       "Whether a new group is assigned a GID from the range for system groups. Defaults to `false`.",
   }),
-  on_remove: onRemoveUnused("the group is deleted"),
+  on_remove: onRemoveKeepByDefault("the group is deleted"),
 };

@@ -3,7 +3,7 @@
  * authority where they are one's.
  */
 import { randomBytes } from "node:crypto";
-import { hashHostName, isHashOf, newLine, type TextLine, without } from "../../framework/index.ts";
+import { hashHostName, isHashOf, newLine, subtractStrings, type TextLine } from "../../framework/index.ts";
 import { formatKeyLine, type KeyLine, parseKeyLine, parseKeyLines } from "../shared/openssh/public-key.ts";
 import { withLines } from "../shared/openssh/ssh-file.ts";
 
@@ -42,7 +42,7 @@ export function withKeys(
       newLine(formatKeyLine({ ...entry, before: entry.before.with(-1, entry.others.join(",")) }), lines),
     ];
   });
-  const added = without(keys, knownKeys(kept, name)).map((key) =>
+  const added = subtractStrings(keys, knownKeys(kept, name)).map((key) =>
     key
       .split(" ")
       .toSpliced(-2, 0, hashes ? hashHostName(name, randomBytes(20)) : name)

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { sshFile, summarize, testKey } from "../shared/openssh/ssh-file.test-helper.ts";
 import { knownHostKind as kind } from "./known-host.ts";
@@ -28,7 +28,7 @@ test.each<[string, string, PlainObject, string[]]>([
 });
 
 test("fails if the user has no home", () => {
-  const [found] = kind.facts.parse(answerOf({ missing: "" }), ["~bob/.ssh/known_hosts"]);
+  const [found] = kind.facts.parse(encodeResponse({ missing: "" }), ["~bob/.ssh/known_hosts"]);
   expect(summarize(kind.operate(object({ user: "bob" }), found!))).toEqual(["home-directory-not-found"]);
 });
 

@@ -13,13 +13,13 @@ import {
   createsFile,
   type Diagnostic,
   defineStep,
-  definite,
-  needsNamed,
-  obstacle,
+  definiteValue,
+  errorAt,
+  isSameSet,
   type Planned,
   refuseUnreadableFile,
-  sameSet,
-  without,
+  requireAccounts,
+  subtractStrings,
 } from "../../framework/index.ts";
 import {
   editSshFile,
@@ -39,7 +39,7 @@ type KnownHost = Planned<KnownHostSettings>;
 const hostName = ({ name }: KnownHost): string => name.toLowerCase();
 const formatId = (settings: KnownHost): string => `${locate(settings)}:${hostName(settings)}`;
 const declaredKeys = ({ state, key }: KnownHost): readonly string[] =>
-  state === "absent" ? [] : wantedKeys(definite(key));
+  state === "absent" ? [] : wantedKeys(definiteValue(key));
 
 export const knownHostKind = defineStep({
   name: "known_host",
@@ -70,7 +70,7 @@ export const knownHostKind = defineStep({
       const found = knownKeys(facts.lines, hostName(settings));
       if (
         (!isImport && isExternalEntry(settings.state, settings.key)) ||
-        sameSet(found, declaredKeys(settings))
+        isSameSet(found, declaredKeys(settings))
       )
         return {};
       return settings.state === "absent" ? { state: "present" } : { key: found.join("\n") };
@@ -80,7 +80,7 @@ export const knownHostKind = defineStep({
         ? []
         : refuseUnreadableFile(locate(settings), { failure, phase }),
   },
-  plan: { checksHost: false, needs: ({ planned }) => needsNamed(planned, "user", "user") },
+  plan: { checksHost: false, needs: ({ planned }) => requireAccounts(planned, "user", "user") },
   apply: ({ desired, facts }) =>
     isExternalEntry(desired.state, desired.key)
       ? []
@@ -92,7 +92,7 @@ export const knownHostKind = defineStep({
     return editSshFile(
       locate(prior),
       facts,
-      (lines) => withKeys(lines, name, without(knownKeys(lines, name), declaredKeys(prior)), false),
+      (lines) => withKeys(lines, name, subtractStrings(knownKeys(lines, name), declaredKeys(prior)), false),
       createdContainer,
     );
   },
@@ -109,16 +109,16 @@ export const knownHostKind = defineStep({
 function checkKnownHost({ name, key, state, hash }: Config<KnownHostSettings>): readonly Diagnostic[] {
   if (key === null && state === "present")
     return [
-      obstacle(
+      errorAt(
         "key",
         "missing-argument",
         "Missing required setting",
         'The setting "key" is required. Set it, or set state = "absent" to remove the entry.',
       ),
     ];
-  if (hash === true && /[*?]/.test(definite(name) ?? ""))
+  if (hash === true && /[*?]/.test(definiteValue(name) ?? ""))
     return [
-      obstacle(
+      errorAt(
         "hash",
         "host-pattern-not-hashable",
         "Cannot hash a host pattern",

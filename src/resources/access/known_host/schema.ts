@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_known_host`.
  */
 
-import { bool, canonicalHostName, onRemove, partPresence, sameSet, string } from "../../framework/index.ts";
+import { bool, canonicalHostName, isSameSet, onRemove, partPresence, string } from "../../framework/index.ts";
 import { badKeys } from "../shared/openssh/public-key.ts";
 import { locationSettings } from "../shared/openssh/ssh-file.ts";
 import { wantedKeys } from "./edit.ts";
@@ -41,7 +41,7 @@ export const knownHostSettings = {
       (/^\s*@(?!cert-authority\s)/m.test(text)
         ? "must not contain a marker other than @cert-authority"
         : undefined),
-    equivalent: (a, b) => sameSet(wantedKeys(a), wantedKeys(b)),
+    equivalent: (a, b) => isSameSet(wantedKeys(a), wantedKeys(b)),
   }),
   state: partPresence("all keys for this name are removed."),
   hash: bool({

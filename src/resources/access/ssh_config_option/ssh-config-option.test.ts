@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { sshFile, summarize } from "../shared/openssh/ssh-file.test-helper.ts";
 import { sshConfigOptionKind as kind } from "./ssh-config-option.ts";
@@ -33,7 +33,7 @@ test("fails if ssh rejects the option", () => {
 });
 
 test("fails if the user cannot be looked up", () => {
-  const [found] = kind.facts.parse(answerOf({ failed: "" }), ["~bob/.ssh/config"]);
+  const [found] = kind.facts.parse(encodeResponse({ failed: "" }), ["~bob/.ssh/config"]);
   expect(summarize(kind.operate(object({ user: "bob" }), found!))).toEqual(["file-edit-blocked"]);
 });
 

@@ -13,17 +13,17 @@ import {
   createsFile,
   type Diagnostic,
   defineStep,
-  definite,
+  definiteValue,
+  errorAt,
   type FactQuery,
-  lastingObstacle,
-  needsNamed,
-  obstacle,
   type Planned,
+  persistentErrorAt,
   refuseUnreadableFile,
+  requireAccounts,
   script,
+  subtractStrings,
   type TextLine,
   warningAt,
-  without,
 } from "../../framework/index.ts";
 import { askVerdict, parseVerdict, valuesOf } from "../shared/openssh/config-line.ts";
 import {
@@ -49,7 +49,7 @@ const query: FactQuery<OptionFacts, string, ConfigOption> = sshFileFacts(locate)
 type ConfigOption = Planned<SshConfigOptionSettings>;
 
 const declaredValues = ({ state, value }: ConfigOption): readonly string[] =>
-  state === "absent" ? [] : valuesOf(definite(value) ?? "");
+  state === "absent" ? [] : valuesOf(definiteValue(value) ?? "");
 const foundValues = (lines: readonly TextLine[], { host, name }: ConfigOption) =>
   optionValues(lines, host, name);
 const editLines = (lines: readonly TextLine[], option: ConfigOption, values = declaredValues(option)) =>
@@ -74,7 +74,7 @@ export const sshConfigOptionKind = defineStep({
   validate: ({ config }) =>
     config.value === null && config.state === "present"
       ? [
-          obstacle(
+          errorAt(
             "value",
             "missing-argument",
             "Missing required setting",
@@ -94,7 +94,7 @@ export const sshConfigOptionKind = defineStep({
   read: {
     query,
     followUp: {
-      ask({ settings, facts: { lines }, purpose }) {
+      buildProbe({ settings, facts: { lines }, purpose }) {
         const options = declaredValues(settings).map((value) => `${settings.name} ${value}`);
         if (purpose === "refresh" || options.length === 0 || editLines(lines, settings) === lines)
           return undefined;
@@ -103,7 +103,7 @@ export const sshConfigOptionKind = defineStep({
           ["Host other", ...options].join("\n"),
           script`ssh -G -T -F /dev/stdin localhost`,
         );
-        return { ask: "script", script: verdict, hidesAnswer: true };
+        return { ask: "script", script: verdict, hidesResponse: true };
       },
       parse: ({ response, facts }) => ({
         ...facts,
@@ -126,7 +126,7 @@ export const sshConfigOptionKind = defineStep({
         ? []
         : refuseUnreadableFile(locate(settings), { failure, phase }),
   },
-  plan: { needs: ({ planned }) => needsNamed(planned, "user", "user"), check: checkPlan },
+  plan: { needs: ({ planned }) => requireAccounts(planned, "user", "user"), check: checkPlan },
   apply({ desired, facts }) {
     const refusals = checkVerdict(facts).map(asRefusal);
     if (refusals.length > 0 || isExternalEntry(desired.state, desired.value)) return refusals;
@@ -136,7 +136,7 @@ export const sshConfigOptionKind = defineStep({
     editSshFile(
       locate(prior),
       facts,
-      (lines) => editLines(lines, prior, without(foundValues(lines, prior), declaredValues(prior))),
+      (lines) => editLines(lines, prior, subtractStrings(foundValues(lines, prior), declaredValues(prior))),
       createdContainer,
     ),
   import: {
@@ -153,7 +153,7 @@ const checkVerdict = ({ objection }: OptionFacts): readonly Diagnostic[] =>
   objection === undefined
     ? []
     : [
-        lastingObstacle(
+        persistentErrorAt(
           "value",
           "ssh-option-rejected",
           "Invalid SSH client option",

@@ -2,7 +2,7 @@
  * @module sshd's configuration as it reads it (sshd_config(5)): the main file with its drop-ins, where the first value counts.
  */
 
-import { groupBy, type Planned, type SomeValues, Unknown } from "../../framework/index.ts";
+import { groupBy, type PartialValues, type Planned, Unknown } from "../../framework/index.ts";
 import { type Option, parseOption, valuesOf } from "../shared/openssh/config-line.ts";
 import type { SshdSettings } from "./schema.ts";
 
@@ -105,7 +105,7 @@ export function listeningPorts(files: ConfigFiles): readonly number[] {
 }
 
 /** `settings` and `match` as they are in effect, in the object's spelling where that means the same. */
-export function readConfig(files: ConfigFiles, dropIn: DropIn): SomeValues<SshdSettings> {
+export function readConfig(files: ConfigFiles, dropIn: DropIn): PartialValues<SshdSettings> {
   const file = fileOf(dropIn);
   if (lacksInclude(files)) return { settings: {} };
   const options = optionsIn(files, file);

@@ -3,20 +3,20 @@
  */
 
 import {
-  askConnection,
-  askDatabase,
-  askSections,
-  askTrial,
-  type Database,
+  type AccountDatabase,
+  buildAccountsScript,
+  buildSectionsScript,
+  buildUnconfirmedChangeScript,
+  connectionScript,
   type FactQuery,
   type FollowUpHooks,
-  isOfPlan,
+  hasUnconfirmedChange,
+  isPlanRead,
   knownSettings,
   type Planned,
+  parseAccounts,
   parseConnection,
-  parseDatabase,
   parseSections,
-  parseTrial,
   raw,
   type SshConnection,
   script,
@@ -33,7 +33,7 @@ export interface SshdFacts {
   readonly isOnTrial?: boolean;
   /** Read only for a plan of a change. */
   readonly plan?: {
-    readonly database: Database;
+    readonly database: AccountDatabase;
     readonly connection: SshConnection | undefined;
     /** What the host's sshd has against the wanted settings. */
     readonly objection: string | undefined;
@@ -41,9 +41,9 @@ export interface SshdFacts {
 }
 
 export const sshdFacts: FactQuery<SshdFacts, string, Planned<SshdSettings>> = {
-  hidesAnswer: true,
+  hidesResponse: true,
   subject: () => "sshd",
-  ask: (_, acts) => askSections(askTrial(acts), raw(configQuery)),
+  buildScript: (_, acts) => buildSectionsScript(buildUnconfirmedChangeScript(acts), raw(configQuery)),
   parse(stdout) {
     const sections = parseSections(stdout);
     const [unreadable] = sections.lines("unreadable");
@@ -53,19 +53,27 @@ export const sshdFacts: FactQuery<SshdFacts, string, Planned<SshdSettings>> = {
       ];
     const paths = sections.names.filter((name) => name.startsWith("/"));
     const files = new Map(paths.map((path) => [path, sections.lines(path)]));
-    const facts = { files, hasFixedSocket: sections.has("socket"), isOnTrial: parseTrial(sections) };
+    const facts = {
+      files,
+      hasFixedSocket: sections.has("socket"),
+      isOnTrial: hasUnconfirmedChange(sections),
+    };
     return [{ state: "present", facts }];
   },
 };
 
 export const sshdFollowUp: FollowUpHooks<SshdSettings, SshdFacts> = {
-  ask({ settings, purpose }) {
-    if (!isOfPlan(purpose) || knownSettings(settings, ["settings", "match"]) === null) return undefined;
+  buildProbe({ settings, purpose }) {
+    if (!isPlanRead(purpose) || knownSettings(settings, ["settings", "match"]) === null) return undefined;
     const verdict = askVerdict(renderConfig(settings)?.join("\n") ?? "", script`sshd -T -f /dev/stdin`);
     return {
       ask: "script",
-      hidesAnswer: true,
-      script: askSections(askDatabase([], []), askConnection, script`c3x_section verdict; ${verdict}`),
+      hidesResponse: true,
+      script: buildSectionsScript(
+        buildAccountsScript([], []),
+        connectionScript,
+        script`c3x_section verdict; ${verdict}`,
+      ),
     };
   },
   parse({ response: { stdout }, facts }) {
@@ -73,7 +81,7 @@ export const sshdFollowUp: FollowUpHooks<SshdSettings, SshdFacts> = {
     const objection = parseVerdict(sections.get("verdict") ?? "");
     return {
       ...facts,
-      plan: { database: parseDatabase(sections), connection: parseConnection(sections), objection },
+      plan: { database: parseAccounts(sections), connection: parseConnection(sections), objection },
     };
   },
 };

@@ -5,10 +5,10 @@
 import {
   allOf,
   hasLineBreak,
+  isSameSet,
   onRemove,
   rejectNullValues,
   type Show,
-  sameSet,
   string,
   stringMap,
 } from "../../framework/index.ts";
@@ -48,7 +48,7 @@ export const sshdSettings = {
     description:
       'A map of sshd_config(5) keywords to their values. To repeat a keyword, put each value on its own line, as in `Port = "22\\n2222"`. The values `true` and `false` are written as `yes` and `no`. A value that is overridden by an earlier line in another file is reported as drift.',
     check: allOf(rejectNullValues, badSettings),
-    equivalent: (a, b) => sameSet(meaningOf(a), meaningOf(b)),
+    equivalent: (a, b) => isSameSet(meaningOf(a), meaningOf(b)),
   }),
   match: string({
     optional: true,

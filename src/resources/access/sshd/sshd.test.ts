@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Operation } from "../../framework/operation.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { sshdKind } from "./sshd.ts";
 
@@ -11,7 +11,7 @@ const applied = { [main]: [include], [dropIn]: ["PasswordAuthentication no"] };
 const overridden = { ...applied, [main]: ["PasswordAuthentication yes", include] };
 
 function read(files: Record<string, readonly string[]>) {
-  const [found] = sshdKind.facts.parse(answerOf(files), ["sshd"]);
+  const [found] = sshdKind.facts.parse(encodeResponse(files), ["sshd"]);
   if (found?.state !== "present") throw new Error("The configuration was not parsed.");
   return found;
 }

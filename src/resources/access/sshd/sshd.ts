@@ -1,21 +1,21 @@
 import { isDeepStrictEqual } from "node:util";
 import {
-  allGroupsOf,
   asRefusal,
   type CheckRequest,
-  cannotRead,
   type Diagnostic,
   defineStep,
-  lasting,
+  errorAt,
+  listUserGroups,
   lockoutWarning,
+  markPersistent,
   nameImport,
   type Operation,
-  obstacle,
   type Problems,
   type RunLogin,
-  trialLock,
+  readFailureRefusal,
+  subtractStrings,
+  unconfirmedChangeLock,
   wholeFile,
-  without,
 } from "../../framework/index.ts";
 import {
   type ConfigFiles,
@@ -55,7 +55,7 @@ export const sshdKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: wholeFile }],
-    lock: trialLock,
+    lock: unconfirmedChangeLock,
     // A later firewall rule has to leave the new ports open, instead of the current one.
     provides: ({ settings }) =>
       globalOptions(filesWith(new Map(), settings))
@@ -81,7 +81,7 @@ export const sshdKind = defineStep({
           : undefined,
     },
     onFailure: ({ settings, failure, phase }) =>
-      phase === "plan" ? [] : [cannotRead(fileOf(settings), failure)],
+      phase === "plan" ? [] : [readFailureRefusal(fileOf(settings), failure)],
   },
   plan: {
     check: checkSshdPlan,
@@ -113,7 +113,7 @@ function checkTakesEffect(
   after: ConfigFiles,
 ): Diagnostic | undefined {
   const problem = (detail: string): Diagnostic =>
-    obstacle("settings", "sshd-setting-ineffective", "SSH server setting would have no effect", detail);
+    errorAt("settings", "sshd-setting-ineffective", "SSH server setting would have no effect", detail);
   const [first] = overriding(after, file);
   if (first !== undefined)
     return problem(
@@ -133,13 +133,13 @@ function checkSshdPlan({ planned, facts, context }: CheckRequest<SshdSettings, S
   const problem =
     plan.objection === undefined
       ? checkTakesEffect(fileOf(planned), facts, after)
-      : obstacle(
+      : errorAt(
           "settings",
           "sshd-settings-rejected",
           "Invalid SSH server settings",
           `sshd on the host rejected the settings: ${plan.objection}`,
         );
-  if (problem !== undefined) return [lasting(problem)];
+  if (problem !== undefined) return [markPersistent(problem)];
   if (context?.login === undefined) return [];
   return describeLockouts(context.login, plan, files, after).map((detail) =>
     lockoutWarning("settings", detail),
@@ -152,8 +152,11 @@ function describeLockouts(
   before: ConfigFiles,
   after: ConfigFiles,
 ): readonly string[] {
-  const groups = allGroupsOf(database, login.user);
-  const refusing = without(refusingKeywords(after, login, groups), refusingKeywords(before, login, groups));
+  const groups = listUserGroups(database, login.user);
+  const refusing = subtractStrings(
+    refusingKeywords(after, login, groups),
+    refusingKeywords(before, login, groups),
+  );
   const port = connection?.serverPort ?? login.port;
   const ports = listeningPorts(after);
   const isMoving = listeningPorts(before).includes(port) && !ports.includes(port);

@@ -2,7 +2,14 @@
  * @module The trial of new settings of sshd: write, check, restart; and the way back.
  */
 
-import { cloneFile, lines, raw, type Script, script, type TrialOperation } from "../../framework/index.ts";
+import {
+  cloneFile,
+  lines,
+  raw,
+  type Script,
+  script,
+  type UnconfirmedChangeOperation,
+} from "../../framework/index.ts";
 import { type ConfigFiles, includeLine, listeningPorts, mainFile } from "./config.ts";
 import trialLibrary from "./trial.sh";
 
@@ -14,7 +21,7 @@ const write = (file: string, content: readonly string[] | undefined): Script =>
     : script`mkdir -p /etc/ssh/sshd_config.d && c3x_replace ${file} printf '%s\n' ${content}`;
 
 /** @param file the drop-in that differs; the main file differs at most by the line that includes it */
-export function sshdTrial(file: string, before: ConfigFiles, after: ConfigFiles): TrialOperation {
+export function sshdTrial(file: string, before: ConfigFiles, after: ConfigFiles): UnconfirmedChangeOperation {
   const ifIncluding = (step: Script) => (before.get(mainFile) === after.get(mainFile) ? [] : [step]);
   return {
     do: "trial",

@@ -2,7 +2,7 @@
  * @module The text of a sudoers(5) file from settings, and the accounts that it names.
  */
 
-import { type NamedNeed, type Planned, type Settings, stringsOf } from "../../framework/index.ts";
+import { type AccountRequirement, knownStrings, type Planned, type Settings } from "../../framework/index.ts";
 import type { renderedFrom, SudoersSettings } from "./schema.ts";
 
 /** Returns the text of the file. */
@@ -30,15 +30,15 @@ export function renderSudoers(
 export function accountsOfRule(
   users: Planned<SudoersSettings>["users"],
   runAs: string | undefined,
-): readonly NamedNeed[] {
+): readonly AccountRequirement[] {
   const [asUsers = "", asGroups = ""] = runAs?.split(":") ?? [];
-  const named = (attribute: string, plain: NamedNeed["what"], members: readonly string[]) =>
-    members.flatMap((member): NamedNeed[] => {
+  const named = (attribute: string, plain: AccountRequirement["what"], members: readonly string[]) =>
+    members.flatMap((member): AccountRequirement[] => {
       const [, sign, name] = /^!?(%?)([a-z_][\w.@$ -]*)$/.exec(member.trim()) ?? [];
       return name === undefined ? [] : [{ what: sign ? "group" : plain, name, attribute }];
     });
   return [
-    ...named("users", "user", stringsOf(users)),
+    ...named("users", "user", knownStrings(users)),
     ...named("run_as", "user", asUsers.split(",")),
     ...named("run_as", "group", asGroups.split(",")),
   ];

@@ -9,45 +9,45 @@
  */
 
 import {
-  allGroupsOf,
-  askDatabase,
-  askSections,
+  type AccountDatabase,
   asOptional,
+  buildAccountsScript,
+  buildSectionsScript,
   type CheckRequest,
-  type Database,
   type Diagnostic,
   defineStep,
-  definite,
+  definiteValue,
+  errorAt,
   type FactQuery,
   type FollowUpHooks,
   fileUnlessAbsent,
-  isOfPlan,
+  getFileText,
+  isDesiredAbsent,
+  isPlanRead,
   knownSettings,
-  lastingObstacle,
+  listUserGroups,
   lockoutWarning,
-  missingProgram,
+  missingProgramError,
   nameImport,
   type Operation,
-  obstacle,
+  type PartialValues,
   type PathSubject,
   type PlanContext,
   type Planned,
   type Problems,
-  parseDatabase,
+  parseAccounts,
   parseSections,
+  persistentErrorAt,
   planRenderedText,
   type ReadFailureRequest,
   type ReadRequest,
   type Refusal,
+  redactPrivateText,
   renderedFileHooks,
-  type SomeValues,
   script,
   type TextFile,
-  textOf,
   type ValidateRequest,
-  wantsAbsent,
   warningAt,
-  withheldText,
 } from "../../framework/index.ts";
 import { findGrant } from "./grant.ts";
 import { accountsOfRule, renderSudoers } from "./rules.ts";
@@ -56,7 +56,7 @@ import { renderedFrom, ruleSettings, type SudoersSettings, sudoersSettings } fro
 export interface SudoersFacts extends TextFile {
   /** Read only for a plan of a change. */
   readonly host?: {
-    readonly database: Database;
+    readonly database: AccountDatabase;
     readonly hasSudo: boolean;
     /** False if `/etc/sudoers` is known not to read the directory. */
     readonly isIncluded: boolean;
@@ -84,20 +84,24 @@ const file = renderedFileHooks({
 const query: FactQuery<SudoersFacts, PathSubject, Planned<SudoersSettings>> = file.read.query;
 
 const followUp: FollowUpHooks<SudoersSettings, SudoersFacts> = {
-  ask({ settings, purpose }) {
-    if (!isOfPlan(purpose)) return undefined;
+  buildProbe({ settings, purpose }) {
+    if (!isPlanRead(purpose)) return undefined;
     const question = script`c3x_show_as main /etc/sudoers
 c3x_programs visudo
 if c3x_has visudo; then
-  verdict=$(printf %s ${definite(settings.rendered) ?? ""} | visudo -cf - 2>&1) || c3x_section objection "$verdict"
+  verdict=$(printf %s ${definiteValue(settings.rendered) ?? ""} | visudo -cf - 2>&1) || c3x_section objection "$verdict"
 fi`;
-    return { ask: "script", hidesAnswer: true, script: askSections(askDatabase([], []), question) };
+    return {
+      ask: "script",
+      hidesResponse: true,
+      script: buildSectionsScript(buildAccountsScript([], []), question),
+    };
   },
   parse({ response: { stdout }, facts }) {
     const sections = parseSections(stdout);
     const main = sections.lines("main");
     const host = {
-      database: parseDatabase(sections),
+      database: parseAccounts(sections),
       hasSudo: sections.hasProgram("visudo"),
       isIncluded: main.length === 0 || main.some((line) => /^\s*[#@]includedir\s.*sudoers\.d/.test(line)),
       // Without the lines that it quotes, which may be sensitive.
@@ -129,7 +133,7 @@ export const sudoersKind = defineStep({
   read: {
     query,
     followUp,
-    exists: ({ settings, facts }) => facts.content !== undefined || wantsAbsent(settings),
+    exists: ({ settings, facts }) => facts.content !== undefined || isDesiredAbsent(settings),
     values: readValues,
     onFailure: refuseUnreadable,
   },
@@ -139,19 +143,19 @@ export const sudoersKind = defineStep({
     check: checkSudoersPlan,
     // sudo accepts unknown names, and one rule may serve hosts with different users.
     needs: ({ planned, isSet }) =>
-      wantsAbsent(planned)
+      isDesiredAbsent(planned)
         ? []
-        : accountsOfRule(planned.users, isSet("run_as") ? definite(planned.run_as) : undefined).map(
+        : accountsOfRule(planned.users, isSet("run_as") ? definiteValue(planned.run_as) : undefined).map(
             asOptional,
           ),
   },
   apply({ desired, facts }) {
     if (isExternallyManaged(desired)) return [];
     return withLoginRenewal(
-      wantsAbsent(desired) ? file.delete({ prior: desired, facts }) : file.apply({ desired, facts }),
+      isDesiredAbsent(desired) ? file.delete({ prior: desired, facts }) : file.apply({ desired, facts }),
     );
   },
-  delete: (request) => (wantsAbsent(request.prior) ? [] : withLoginRenewal(file.delete(request))),
+  delete: (request) => (isDesiredAbsent(request.prior) ? [] : withLoginRenewal(file.delete(request))),
   removal: { asSettings: () => ({ state: "absent" as const }) },
   import: nameImport,
   execution: { batch: file.batch },
@@ -165,12 +169,12 @@ const withLoginRenewal = (operations: readonly Operation[]): readonly Operation[
  * it names `state` and a file that was meant to be absent has been created.
  */
 const isExternallyManaged = (settings: Planned<SudoersSettings>): boolean =>
-  !settings.rendered && !wantsAbsent(settings);
+  !settings.rendered && !isDesiredAbsent(settings);
 
 /** A failed read is no error if the step would not change the file anyway. */
 function refuseUnreadable(request: ReadFailureRequest<SudoersSettings>): readonly Refusal[] {
   const { settings, phase } = request;
-  const changesNothing = phase === "delete" ? wantsAbsent(settings) : isExternallyManaged(settings);
+  const changesNothing = phase === "delete" ? isDesiredAbsent(settings) : isExternallyManaged(settings);
   return changesNothing ? [] : file.read.onFailure(request);
 }
 
@@ -179,22 +183,22 @@ function readValues({
   settings,
   facts,
   isImport,
-}: ReadRequest<SudoersSettings, SudoersFacts>): SomeValues<SudoersSettings> {
+}: ReadRequest<SudoersSettings, SudoersFacts>): PartialValues<SudoersSettings> {
   if (facts.file === undefined || (!isImport && isExternallyManaged(settings))) return {};
-  if (wantsAbsent(settings)) return { state: "present" };
+  if (isDesiredAbsent(settings)) return { state: "present" };
   const isUnsafe = facts.file.uid !== 0 || (facts.file.mode & 0o022) !== 0;
-  const text = `${isUnsafe ? "# (others than root can write this file)\n" : ""}${textOf(facts)}`;
-  return { rendered: withheldText(facts, settings.rendered) ?? text };
+  const text = `${isUnsafe ? "# (others than root can write this file)\n" : ""}${getFileText(facts)}`;
+  return { rendered: redactPrivateText(facts, settings.rendered) ?? text };
 }
 
 function checkSudoers({ config, isSet }: ValidateRequest<SudoersSettings>): Problems {
-  if (wantsAbsent(config) || knownSettings(config, ["state", ...renderedFrom]) === null) return [];
+  if (isDesiredAbsent(config) || knownSettings(config, ["state", ...renderedFrom]) === null) return [];
   if (config.content !== null)
     return ruleSettings
       .filter(isSet)
       .slice(0, 1)
       .map((attribute) =>
-        obstacle(
+        errorAt(
           attribute,
           "conflicting-settings",
           "Conflicting settings",
@@ -204,7 +208,7 @@ function checkSudoers({ config, isSet }: ValidateRequest<SudoersSettings>): Prob
   if (config.commands === null ? config.defaults !== null : config.users !== null) return [];
   const attribute = config.commands === null ? "commands" : "users";
   return [
-    obstacle(
+    errorAt(
       attribute,
       "missing-argument",
       "Missing required setting",
@@ -220,11 +224,11 @@ function checkSudoersPlan({
 }: CheckRequest<SudoersSettings, SudoersFacts>): Problems {
   if (facts.host === undefined) return [];
   const { database, hasSudo, isIncluded, objections } = facts.host;
-  const ownRule = ownRuleWarning(planned, textOf(facts), database, context);
-  if (wantsAbsent(planned)) return ownRule;
+  const ownRule = ownRuleWarning(planned, getFileText(facts), database, context);
+  if (isDesiredAbsent(planned)) return ownRule;
 
   return [
-    ...(hasSudo ? [] : [missingProgram("name", "visudo", "the package sudo")]),
+    ...(hasSudo ? [] : [missingProgramError("name", "visudo", "the package sudo")]),
     ...(isIncluded
       ? []
       : [
@@ -236,7 +240,7 @@ function checkSudoersPlan({
           ),
         ]),
     ...objections.map((objection) =>
-      lastingObstacle(
+      persistentErrorAt(
         "name",
         "sudoers-rule-rejected",
         "Invalid sudoers rule",
@@ -250,13 +254,13 @@ function checkSudoersPlan({
 function ownRuleWarning(
   planned: Planned<SudoersSettings>,
   old: string,
-  database: Database,
+  database: AccountDatabase,
   context?: PlanContext,
 ): readonly Diagnostic[] {
   const login = context?.login;
-  const text = wantsAbsent(planned) ? "" : definite(planned.rendered);
+  const text = isDesiredAbsent(planned) ? "" : definiteValue(planned.rendered);
   if (login?.sudo === undefined || text === undefined) return [];
-  const names = [login.user, ...allGroupsOf(database, login.user).map((group) => `%${group}`)];
+  const names = [login.user, ...listUserGroups(database, login.user).map((group) => `%${group}`)];
   const [before, after] = [findGrant(old, names, login.sudo.user), findGrant(text, names, login.sudo.user)];
   if (
     after === before ||

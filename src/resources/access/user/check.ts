@@ -5,19 +5,19 @@
 import {
   type CheckRequest,
   type Diagnostic,
-  definite,
+  definiteValue,
   didYouMean,
-  lasting,
-  lastingAsWarnings,
+  downgradePersistentErrors,
+  errorAt,
+  findUserById,
+  isDesiredAbsent,
+  knownStrings,
   lockoutWarning,
-  obstacle,
+  markPersistent,
   type PlanContext,
   type Planned,
   type Problems,
   type Stored,
-  stringsOf,
-  userWithId,
-  wantsAbsent,
   warningAt,
 } from "../../framework/index.ts";
 import { changedFields, changedGroups, hasAny, needsNoProcesses } from "./differences.ts";
@@ -27,38 +27,38 @@ import { expiryDay, hasPassed, type UserSettings } from "./schema.ts";
 export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts): Diagnostic | undefined {
   const { database, user, process } = facts;
   const fields = changedFields(planned, facts);
-  if (user?.isLocal === false && (wantsAbsent(planned) || hasAny(fields))) {
+  if (user?.isLocal === false && (isDesiredAbsent(planned) || hasAny(fields))) {
     const detail = `The user ${user.name} comes from a directory service and must be changed there. Conn3x can only manage its membership in local groups.`;
-    return obstacle("name", "user-not-local", "User is not a local account", detail);
+    return errorAt("name", "user-not-local", "User is not a local account", detail);
   }
   const holder =
-    fields.uid === undefined || wantsAbsent(planned) ? undefined : userWithId(database, fields.uid);
+    fields.uid === undefined || isDesiredAbsent(planned) ? undefined : findUserById(database, fields.uid);
   if (holder !== undefined)
-    return obstacle(
+    return errorAt(
       "uid",
       "uid-in-use",
       "UID is already in use",
       `The user ${holder.name} already has the UID ${holder.uid} on the host. Choose a different UID.`,
     );
   if (process === undefined || !needsNoProcesses(planned, facts)) return undefined;
-  const attribute = wantsAbsent(planned) ? "name" : fields.uid === undefined ? "home" : "uid";
+  const attribute = isDesiredAbsent(planned) ? "name" : fields.uid === undefined ? "home" : "uid";
   const change = { name: "delete", home: "change the home directory of", uid: "change the UID of" }[
     attribute
   ];
   const detail = `Conn3x cannot ${change} the user ${planned.name} while it has running processes, such as ${process}. Stop them in an earlier step.`;
-  return obstacle(attribute, "user-in-use", "User has running processes", detail);
+  return errorAt(attribute, "user-in-use", "User has running processes", detail);
 }
 
 export function findMissingGroup(
   planned: Planned<UserSettings>,
   { database }: UserFacts,
 ): Diagnostic | undefined {
-  const missing = stringsOf([planned.group, ...stringsOf(planned.groups)]).find(
+  const missing = knownStrings([planned.group, ...knownStrings(planned.groups)]).find(
     (name) => !database.groups.has(name),
   );
-  if (missing === undefined || wantsAbsent(planned)) return undefined;
+  if (missing === undefined || isDesiredAbsent(planned)) return undefined;
   const advice = didYouMean(missing, database.groups.keys()) || " Create it in an earlier step.";
-  return obstacle(
+  return errorAt(
     "groups",
     "unknown-group",
     "Group not found",
@@ -73,10 +73,12 @@ export function checkUserPlan({
   context,
 }: CheckRequest<UserSettings, UserFacts>): Problems {
   // When the step is removed, so may be that of the service which runs as the user, and that goes first.
-  const isRemoval = wantsAbsent(planned) && planned.on_remove === "delete";
+  const isRemoval = isDesiredAbsent(planned) && planned.on_remove === "delete";
   const problem = findUserProblem(planned, facts);
   return [
-    ...(problem ? lastingAsWarnings([lasting(problem)], isRemoval || context?.others === true) : []),
+    ...(problem
+      ? downgradePersistentErrors([markPersistent(problem)], isRemoval || context?.hasOtherChanges === true)
+      : []),
     ...missingShell(planned, facts, context),
     ...(context && context.login?.user === planned.name
       ? ownLoginWarnings(planned, facts, context, prior)
@@ -90,7 +92,8 @@ function missingShell(
   context?: PlanContext,
 ): readonly Diagnostic[] {
   const { shell } = changedFields(planned, facts);
-  if (!facts.lacksShell || shell === undefined || wantsAbsent(planned) || context?.others) return [];
+  if (!facts.lacksShell || shell === undefined || isDesiredAbsent(planned) || context?.hasOtherChanges)
+    return [];
   const detail = `The shell ${shell} is missing or not executable on the host, so ${planned.name} will not be able to log in.${didYouMean(shell, facts.shells)}`;
   return [warningAt("shell", "login-shell-not-found", "Login shell not found", detail)];
 }
@@ -103,7 +106,7 @@ function ownLoginWarnings(
 ): readonly Diagnostic[] {
   const { shell } = changedFields(planned, facts);
   const { leaving } = changedGroups(planned, facts, prior);
-  const hash = definite(planned.password_hash);
+  const hash = definiteValue(planned.password_hash);
   const usesPassword = login?.key === null || login?.sudo?.hasPassword === true;
   const losses: readonly (readonly [attribute: string, applies: boolean, text: string])[] = [
     [
@@ -118,7 +121,7 @@ function ownLoginWarnings(
     ],
     [
       "expires",
-      hasPassed(expiryDay(definite(planned.expires) ?? "never")),
+      hasPassed(expiryDay(definiteValue(planned.expires) ?? "never")),
       "and this step expires that account",
     ],
     ["locked", usesPassword && planned.locked === true, "and this step locks the password that the run uses"],
@@ -141,7 +144,7 @@ function ownLoginWarnings(
 export function describeSideEffects(planned: Planned<UserSettings>, facts: UserFacts): readonly string[] {
   const { user } = facts;
   if (user === undefined) return [];
-  if (wantsAbsent(planned))
+  if (isDesiredAbsent(planned))
     return [
       planned.remove_home === true ? `removes ${user.home} and all of its contents` : `keeps ${user.home}`,
     ];

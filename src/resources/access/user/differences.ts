@@ -3,20 +3,20 @@
  */
 
 import {
-  type Database,
-  definite,
+  type AccountDatabase,
+  definiteValue,
+  isDesiredAbsent,
+  normalizeSlashes,
   type Planned,
   type Stored,
-  simplePath,
+  subtractStrings,
   type User,
-  wantsAbsent,
-  without,
 } from "../../framework/index.ts";
 import type { UserFields } from "../shared/accounts/tools.ts";
 import type { UserSettings } from "./schema.ts";
 
 interface Account {
-  readonly database: Database;
+  readonly database: AccountDatabase;
   readonly user: User | undefined;
 }
 
@@ -24,15 +24,15 @@ const ifOther = <T>(wanted: T | undefined, found: T | undefined): T | undefined 
   wanted === found ? undefined : wanted;
 
 export function changedFields(planned: Planned<UserSettings>, { database, user }: Account): UserFields {
-  const home = definite(planned.home);
+  const home = definiteValue(planned.home);
   // useradd refuses to create the user's own group where that exists.
-  const group = definite(planned.group) ?? (user ? undefined : planned.name);
+  const group = definiteValue(planned.group) ?? (user ? undefined : planned.name);
   return {
-    uid: ifOther(definite(planned.uid), user?.uid),
+    uid: ifOther(definiteValue(planned.uid), user?.uid),
     gid: ifOther(group === undefined ? undefined : database.groups.get(group)?.gid, user?.gid),
-    comment: ifOther(definite(planned.comment), user?.comment),
-    home: ifOther(home && simplePath(home), user && simplePath(user.home)),
-    shell: ifOther(definite(planned.shell), user?.shell),
+    comment: ifOther(definiteValue(planned.comment), user?.comment),
+    home: ifOther(home && normalizeSlashes(home), user && normalizeSlashes(user.home)),
+    shell: ifOther(definiteValue(planned.shell), user?.shell),
   };
 }
 
@@ -45,16 +45,16 @@ export function changedGroups(
   { database }: Account,
   prior?: Stored<UserSettings>,
 ) {
-  const [wanted, append] = [definite(planned.groups), definite(planned.append)];
+  const [wanted, append] = [definiteValue(planned.groups), definiteValue(planned.append)];
   if (wanted === undefined || append === undefined) return { joining: [], leaving: [] };
   const now = database.groupsOf(planned.name);
   const appended = prior?.append ? (prior.groups ?? []) : [];
   const managed = append ? now.filter((group) => appended.includes(group)) : now;
-  return { joining: without(wanted, now), leaving: without(managed, wanted) };
+  return { joining: subtractStrings(wanted, now), leaving: subtractStrings(managed, wanted) };
 }
 
 /** See CAVEATS in usermod(8) and userdel(8). */
 export function needsNoProcesses(planned: Planned<UserSettings>, account: Account): boolean {
   const { uid, home } = changedFields(planned, account);
-  return wantsAbsent(planned) || uid !== undefined || home !== undefined;
+  return isDesiredAbsent(planned) || uid !== undefined || home !== undefined;
 }

@@ -3,20 +3,20 @@
  */
 
 import {
-  askDatabase,
-  askSections,
-  type Database,
-  definite,
+  type AccountDatabase,
+  buildAccountsScript,
+  buildSectionsScript,
+  definiteValue,
   type FactQuery,
   type FollowUpHooks,
-  isOfPlan,
+  isPlanRead,
+  knownStrings,
   lines,
   type Planned,
-  parseDatabase,
+  parseAccounts,
   parseSections,
   raw,
   script,
-  stringsOf,
   tidy,
   type User,
 } from "../../framework/index.ts";
@@ -33,7 +33,7 @@ export interface Shadow {
 }
 
 export interface UserFacts {
-  readonly database: Database;
+  readonly database: AccountDatabase;
   readonly user: User | undefined;
   /** Undefined where no setting needs it. */
   readonly shadow: Shadow | undefined;
@@ -66,21 +66,21 @@ function shadowNeeded({
 }
 
 export const userFacts: FactQuery<UserFacts, UserSubject, Planned<UserSettings>> = {
-  hidesAnswer: true,
+  hidesResponse: true,
   subject: (settings) => ({
     name: settings.name,
-    groups: stringsOf([settings.group, ...stringsOf(settings.groups)]),
-    shell: definite(settings.shell) ?? null,
+    groups: knownStrings([settings.group, ...knownStrings(settings.groups)]),
+    shell: definiteValue(settings.shell) ?? null,
     shadow: shadowNeeded(settings),
   }),
-  ask(subjects) {
+  buildScript(subjects) {
     const names = (some: readonly UserSubject[]) => some.map(({ name }) => name);
     const withStatus = names(subjects.filter(({ shadow }) => shadow !== "nothing"));
     const withHash = names(subjects.filter(({ shadow }) => shadow === "hash"));
     const shells = [...new Set(subjects.flatMap(({ shell }) => shell ?? []))];
     return tidy(
-      askSections(
-        askDatabase(
+      buildSectionsScript(
+        buildAccountsScript(
           names(subjects),
           subjects.flatMap(({ groups }) => groups),
         ),
@@ -98,7 +98,7 @@ export const userFacts: FactQuery<UserFacts, UserSubject, Planned<UserSettings>>
   },
   parse(stdout, subjects) {
     const sections = parseSections(stdout);
-    const database = parseDatabase(sections);
+    const database = parseAccounts(sections);
     const shadows = new Map(sections.lines("shadow").map(parseShadow));
     const [lacking, shells] = [sections.lines("lacking"), sections.lines("shell")];
     return subjects.map(({ name, shell, shadow }) => {
@@ -130,7 +130,7 @@ function parseShadow(line: string): readonly [string, Shadow] {
 
 /** Like usermod(8), it passes over processes with another root: a container's user 1000 is not the host's. */
 const userProcesses: FollowUpHooks<UserSettings, UserFacts> = {
-  ask({ facts, settings, purpose }) {
+  buildProbe({ facts, settings, purpose }) {
     // Before an operation it is not known whether that is the removal.
     const mayBeRemoved = purpose === "act" && settings.on_remove === "delete";
     if (facts.user === undefined || purpose === "refresh" || purpose === "verify") return undefined;
@@ -158,11 +158,11 @@ fi`;
 
 /** Queries the user's processes, and before the password is locked also whether sshd uses PAM. */
 export const userDetails: FollowUpHooks<UserSettings, UserFacts> = {
-  ask(request) {
+  buildProbe(request) {
     const { facts, settings, purpose } = request;
-    const locks = isOfPlan(purpose) && settings.locked === true && facts.shadow?.isLocked === false;
+    const locks = isPlanRead(purpose) && settings.locked === true && facts.shadow?.isLocked === false;
     // A change that needs the processes fails anyway for the run's user, which always has some.
-    return userProcesses.ask(request) ?? (locks ? { ask: "script", script: askPam } : undefined);
+    return userProcesses.buildProbe(request) ?? (locks ? { ask: "script", script: askPam } : undefined);
   },
   parse: ({ response, facts }) =>
     response.stdout.toString("utf8") === noPam

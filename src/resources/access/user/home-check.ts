@@ -2,7 +2,7 @@
  * @module Refuses a home directory that another user may have prepared. Files such as `.profile` and `.ssh/authorized_keys` in
  * it decide who can act as the account. Also refuses to move or delete a home that another account uses.
  */
-import { type Script, script, simplePath, type User, walk } from "../../framework/index.ts";
+import { normalizeSlashes, type Script, script, type User, walk } from "../../framework/index.ts";
 
 const reason =
   "is not safe as a home directory, because other users can create or replace it, or add files such as .profile to it. Choose a path in a directory that only root can write to. If you trust those users, create the directory in an earlier step and set allow_shared_home = true.";
@@ -16,7 +16,7 @@ const reason =
  */
 export const requirePrivateHome = (home: string | Script, uid: number | undefined): Script => script`( set +e
 ${walk}
-c3x_home=${typeof home === "string" ? simplePath(home) : home}
+c3x_home=${typeof home === "string" ? normalizeSlashes(home) : home}
 c3x_refuse() { c3x_print_error "$c3x_home" "$1"; exit 1; }
 c3x_is_private() { [ -z "$c3x_writer_uid" ] || [ "$c3x_writer_uid" = ${String(uid ?? "")} ]; }
 c3x_cd "$c3x_home"
@@ -38,7 +38,7 @@ export const requireUnsharedHome = ({ name, home, uid }: User, onlyIfOwned: bool
   script`if [ -d ${home} ]${onlyIfOwned ? script` && [ "$(stat -c %u ${home})" = ${uid} ]` : script``}; then
   while IFS=: read -r c3x_other x x x x c3x_home x || [ -n "$c3x_other" ]; do
     [ "$c3x_other" != ${name} ] && [ -d "$c3x_home" ] || continue
-    case $c3x_home in ${simplePath(home).replace(/\/$/, "")}/*) ;; *) [ "$c3x_home" -ef ${home} ] || continue ;; esac
+    case $c3x_home in ${normalizeSlashes(home).replace(/\/$/, "")}/*) ;; *) [ "$c3x_home" -ef ${home} ] || continue ;; esac
     printf '%s %s. %s\n' ${`The home directory ${home} cannot be moved or deleted, because it is or contains the home directory of`} "$c3x_other" \
       'Change that account first, or unset move_home and remove_home.' >&2
     exit 1

@@ -5,11 +5,11 @@
 import {
   asRefusal,
   type Desired,
+  isDesiredAbsent,
   type Operation,
   type Script,
   type Stored,
   script,
-  wantsAbsent,
 } from "../../framework/index.ts";
 import { toolsFor } from "../shared/accounts/hooks.ts";
 import { type AccountTools, accountOperations } from "../shared/accounts/tools.ts";
@@ -30,7 +30,7 @@ export function applyUser(
   if (problem !== undefined) return [asRefusal(problem)];
   const { database, user, shadow } = facts;
   const tools = toolsFor(database);
-  if (wantsAbsent(desired)) {
+  if (isDesiredAbsent(desired)) {
     const removesHome = desired.remove_home === true;
     return accountOperations(
       tools,

@@ -3,18 +3,18 @@
  */
 
 import {
-  badAccountId,
-  badAccountName,
   bool,
+  checkAccountId,
+  checkAccountName,
   each,
   hasLineBreak,
+  isSameSet,
+  normalizeSlashes,
   number,
-  onRemoveUnused,
+  onRemoveKeepByDefault,
   presence,
   printablePath,
   type Show,
-  sameSet,
-  simplePath,
   string,
   stringList,
 } from "../../framework/index.ts";
@@ -55,7 +55,7 @@ export const userSettings = {
     required: true,
     identity: true,
     description: "The login name of the user.",
-    check: badAccountName,
+    check: checkAccountName,
   }),
   state: {
     ...presence("the account is deleted, and the settings that describe it are ignored."),
@@ -66,20 +66,20 @@ export const userSettings = {
     computed: true,
     description:
       "The numeric user ID (UID). If omitted, the host assigns one. The UID cannot be changed while the user has running processes. When it changes, files outside the home directory keep the old UID.",
-    check: badAccountId,
+    check: checkAccountId,
   }),
   group: string({
     ...managed,
     description:
       "The name of the primary group, which must already exist. If omitted, a new user is assigned the group with the same name as the user, which is created if necessary.",
-    check: badAccountName,
+    check: checkAccountName,
   }),
   groups: stringList({
     ...managed,
     description:
       "The supplementary groups of the user, which must already exist. The user is removed from all other supplementary groups unless `append` is set.",
-    check: each(badAccountName),
-    equivalent: sameSet,
+    check: each(checkAccountName),
+    equivalent: isSameSet,
   }),
   append: bool({
     optional: true,
@@ -98,7 +98,7 @@ export const userSettings = {
     description:
       "The path of the home directory. If omitted, the host's default is used. It cannot be changed while the user has running processes.",
     check: badPath,
-    equivalent: (a, b) => simplePath(a) === simplePath(b),
+    equivalent: (a, b) => normalizeSlashes(a) === normalizeSlashes(b),
   }),
   shell: string({ ...managed, description: "The absolute path of the login shell.", check: badPath }),
   password_hash: string({
@@ -145,5 +145,5 @@ export const userSettings = {
   remove_home: choice(
     "Whether to delete the home directory together with the account. The deletion fails if the directory contains a mount point or the home directory of another account. Defaults to `false`.",
   ),
-  on_remove: onRemoveUnused("the account is deleted"),
+  on_remove: onRemoveKeepByDefault("the account is deleted"),
 };

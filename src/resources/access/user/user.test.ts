@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { userKind } from "./user.ts";
 
-const answer = answerOf({
+const answer = encodeResponse({
   passwd: ["ann:x:1000:1000:Ann:/home/ann:/bin/sh", "+::::::"],
   "other-passwd": "remote:*:7000:7000::/net/remote:/bin/sh",
   group: ["ann:x:1000:", "adm:x:4:ann"],

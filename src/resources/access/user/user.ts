@@ -17,16 +17,16 @@ import {
   asAbsent,
   type BatchPredictRequest,
   defineStep,
-  type Found,
-  groupWithId,
-  mayWantAbsent,
+  findGroupById,
+  isDesiredAbsent,
+  mayBeDesiredAbsent,
   nameImport,
-  needsNamed,
+  normalizeSlashes,
+  type PartialValues,
   type ReadRequest,
-  type SomeValues,
-  simplePath,
-  wantsAbsent,
-  without,
+  type ReadResult,
+  requireAccounts,
+  subtractStrings,
 } from "../../framework/index.ts";
 import { planHostChoices, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
 import { accountsLock } from "../shared/accounts/tools.ts";
@@ -51,12 +51,12 @@ export const userKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: accountsLock,
-    provides: ({ settings }) => (wantsAbsent(settings) ? [] : [settings.name]),
+    provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
   },
   read: {
     query: userFacts,
     followUp: userDetails,
-    exists: ({ settings, facts }) => facts.user !== undefined || wantsAbsent(settings),
+    exists: ({ settings, facts }) => facts.user !== undefined || isDesiredAbsent(settings),
     values: readValues,
     fingerprint: ({ facts: { shadow } }) => shadow && createHash("sha256").update(shadow.hash).digest("hex"),
     onFailure: refuseUnreadableAccount("user"),
@@ -64,30 +64,30 @@ export const userKind = defineStep({
   plan: {
     modify: ({ diff }) => planHostChoices(diff, ["uid", "home"]),
     needs: ({ planned }) => [
-      ...needsNamed(planned, "group", "group"),
-      ...needsNamed(planned, "groups", "group"),
+      ...requireAccounts(planned, "group", "group"),
+      ...requireAccounts(planned, "groups", "group"),
     ],
     check: checkUserPlan,
     sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
   },
   apply: ({ desired, facts, prior }) => applyUser(desired, facts, prior),
-  delete: ({ prior, facts }) => (wantsAbsent(prior) ? [] : applyUser(asAbsent(prior), facts)),
+  delete: ({ prior, facts }) => (isDesiredAbsent(prior) ? [] : applyUser(asAbsent(prior), facts)),
   removal: {
     keepsByDefault: true,
     asSettings: () => ({ state: "absent" as const }),
     dataLoss: {
       location: "the home directory",
-      onDelete: ({ prior }) => prior.remove_home === true && !wantsAbsent(prior),
+      onDelete: ({ prior }) => prior.remove_home === true && !isDesiredAbsent(prior),
       // An unknown `remove_home` counts as true.
       onApply: ({ config, facts }) =>
         Boolean(config.remove_home) &&
-        mayWantAbsent(config) &&
+        mayBeDesiredAbsent(config) &&
         (facts === undefined || facts.user !== undefined),
     },
   },
   import: nameImport,
   execution: {
-    batch: { group: ({ config }) => (wantsAbsent(config) ? undefined : "users"), predict: predictFacts },
+    batch: { group: ({ config }) => (isDesiredAbsent(config) ? undefined : "users"), predict: predictFacts },
   },
 });
 
@@ -95,29 +95,29 @@ export const userKind = defineStep({
 function predictFacts({
   step: { want, found },
   earlierOfKind,
-}: BatchPredictRequest<UserSettings, UserFacts>): Found<UserFacts> | undefined {
+}: BatchPredictRequest<UserSettings, UserFacts>): ReadResult<UserFacts> | undefined {
   const hostChoosesIds = found.state === "present" && found.facts.database.hasShadowUtils;
   return earlierOfKind.every((other) => hostChoosesIds && other.want.name !== want.name) ? found : undefined;
 }
 
-function readValues({ settings, facts }: ReadRequest<UserSettings, UserFacts>): SomeValues<UserSettings> {
+function readValues({ settings, facts }: ReadRequest<UserSettings, UserFacts>): PartialValues<UserSettings> {
   const { database, user, shadow } = facts;
   if (user === undefined) return {};
-  if (wantsAbsent(settings)) return { state: "present" };
+  if (isDesiredAbsent(settings)) return { state: "present" };
   const { home, group, groups, password_hash } = settings;
   const { joining, leaving } = changedGroups(settings, facts);
   const ifManaged = <T>(wanted: T | null, actual: T) => (wanted === null ? undefined : actual);
   return {
     uid: user.uid,
-    home: home !== null && simplePath(home) === simplePath(user.home) ? home : user.home,
+    home: home !== null && normalizeSlashes(home) === normalizeSlashes(user.home) ? home : user.home,
     group:
       group === null || database.groups.get(group)?.gid === user.gid
         ? group
-        : (groupWithId(database, user.gid)?.name ?? String(user.gid)),
+        : (findGroupById(database, user.gid)?.name ?? String(user.gid)),
     groups:
       groups === null || joining.length + leaving.length === 0
         ? groups
-        : [...without(groups, joining), ...leaving],
+        : [...subtractStrings(groups, joining), ...leaving],
     comment: ifManaged(settings.comment, user.comment),
     shell: ifManaged(settings.shell, user.shell),
     locked: ifManaged(settings.locked, shadow?.isLocked ?? false),

@@ -7,13 +7,13 @@ import { posix } from "node:path";
 import {
   checkUserLinks,
   type Desired,
-  entriesOf,
+  findPathsInOptions,
+  knownEntries,
   lines,
+  normalizeSlashes,
   type Operation,
-  pathsInOptions,
   requireTrustedLocation,
   script,
-  simplePath,
   walk,
 } from "../../framework/index.ts";
 import { engineOperation } from "./engine.ts";
@@ -43,9 +43,12 @@ export function containerPaths({
 
 /** Returns the paths that the `local` driver of a volume passes to mount(2). */
 export function volumePaths(options: Readonly<Record<string, string | null>> | null): readonly string[] {
-  const values = new Map(entriesOf(options));
+  const values = new Map(knownEntries(options));
   const isShare = /^(?:cifs|smb)/.test(values.get("type") ?? "");
-  return [isShare ? "" : (values.get("device") ?? ""), ...pathsInOptions(values.get("o")?.split(",") ?? [])];
+  return [
+    isShare ? "" : (values.get("device") ?? ""),
+    ...findPathsInOptions(values.get("o")?.split(",") ?? []),
+  ];
 }
 
 /**
@@ -61,7 +64,7 @@ export function checkBindSources(
 ): readonly Operation[] {
   // The engines remove `..` from a bind source lexically, but the kernel resolves it in the device of a volume.
   const spellings = sources.flatMap((path) =>
-    path.startsWith("/") ? [simplePath(path), posix.resolve(path)] : [],
+    path.startsWith("/") ? [normalizeSlashes(path), posix.resolve(path)] : [],
   );
   const paths = [...new Set(spellings)];
   if (paths.length === 0) return [];

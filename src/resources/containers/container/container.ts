@@ -7,7 +7,7 @@
  * are left behind with the data; secrets in the engine's arguments; a daemon that is down counts as "no container".
  */
 
-import { defineStep, type Planned, type SettingReader, textOf } from "../../framework/index.ts";
+import { defineStep, getFileText, type Planned, type SettingReader } from "../../framework/index.ts";
 import { assignments, engineObjectId, engineObjectImport, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisites, quadletPaths } from "./facts.ts";
 import { imagesNamed, readContainer, secretsOf } from "./observe.ts";
@@ -48,7 +48,7 @@ export const containerKind = defineStep({
       container !== undefined || quadlet?.unit.content !== undefined,
     values: readContainer,
     fingerprint: ({ facts: { container, quadlet } }) =>
-      quadlet ? textOf(quadlet.secrets) : container && assignments(secretsOf(container)).join("\0"),
+      quadlet ? getFileText(quadlet.secrets) : container && assignments(secretsOf(container)).join("\0"),
     onFailure: reportEngineFailure("container"),
   },
   preconditions: ({ planned, facts }) => findObstacles(planned, facts),

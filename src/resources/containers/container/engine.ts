@@ -4,23 +4,23 @@
  */
 
 import {
-  AnswerError,
-  askRecords,
-  type CommandAnswer,
-  definite,
-  entriesOf,
+  buildRecordsScript,
+  type CommandResponse,
+  definiteValue,
   groupBy,
+  knownEntries,
   oneOf,
   type Plain,
   type Planned,
   parseRecords,
   type ReadFailureRequest,
+  ResponseError,
   raw,
   reportReadFailure,
-  rowsOf,
   type Script,
   type ScriptOperation,
   script,
+  splitNonEmptyLines,
   string,
   warningDiagnostic,
 } from "../../framework/index.ts";
@@ -70,7 +70,7 @@ export type EngineSubject = { readonly name: string; readonly engine: string };
 
 export const engineSubject = ({ name, engine }: Planned<typeof engineSettings>): EngineSubject => ({
   name,
-  engine: definite(engine) ?? "",
+  engine: definiteValue(engine) ?? "",
 });
 
 export const badKeys = (map: Readonly<Record<string, string>>): string | undefined =>
@@ -80,7 +80,7 @@ export const badKeys = (map: Readonly<Record<string, string>>): string | undefin
 
 /** `KEY=VALUE` for each entry. */
 export const assignments = (map: Plain | undefined): readonly string[] =>
-  entriesOf(map).map((entry) => entry.join("="));
+  knownEntries(map).map((entry) => entry.join("="));
 
 export const sameEntries = (a: Plain, b: Plain): boolean =>
   assignments(a).join("\0") === assignments(b).join("\0");
@@ -125,11 +125,11 @@ export function inspections<S extends EngineSubject>(inspect: (subjects: readonl
   const byEngine = (subjects: readonly S[]) => [...groupBy(subjects, ({ engine }) => engine)];
   return {
     ask: (subjects: readonly S[]): Script =>
-      askRecords(
+      buildRecordsScript(
         byEngine(subjects).map(([engine, group]) => script`c3x_choose_engine ${engine}; ${inspect(group)}`),
         raw(engineLibrary),
       ),
-    /** @returns for each subject what its engine reported @throws AnswerError */
+    /** @returns for each subject what its engine reported @throws ResponseError */
     parse(stdout: Buffer, subjects: readonly S[]): readonly Inspection[] {
       const groups = byEngine(subjects);
       const records = parseRecords(stdout, groups.length);
@@ -161,18 +161,18 @@ function parseList(inspected: string, isAlone: boolean): readonly { Name?: strin
   const problem = errors
     .split("\n")
     .find((line) => !harmless.test(line) && !(isAlone && ambiguous.test(line)));
-  if (problem !== undefined) throw new AnswerError(`could not be inspected: ${problem}`);
+  if (problem !== undefined) throw new ResponseError(`could not be inspected: ${problem}`);
   try {
     return [...(JSON.parse(json.trim() || "[]") ?? [])];
   } catch (cause) {
-    throw new AnswerError("could not be inspected: the container engine did not return a JSON array", {
+    throw new ResponseError("could not be inspected: the container engine did not return a JSON array", {
       cause,
     });
   }
 }
 
-/** The lines that a listing printed. @throws AnswerError when it failed */
-export function listed({ status, stdout, stderr }: CommandAnswer): readonly string[] {
-  if (status !== 0) throw new AnswerError(`could not be inspected: ${stderr.toString("utf8").trim()}`);
-  return rowsOf(stdout.toString("utf8"));
+/** The lines that a listing printed. @throws ResponseError when it failed */
+export function listed({ status, stdout, stderr }: CommandResponse): readonly string[] {
+  if (status !== 0) throw new ResponseError(`could not be inspected: ${stderr.toString("utf8").trim()}`);
+  return splitNonEmptyLines(stdout.toString("utf8"));
 }

@@ -3,15 +3,15 @@
  */
 
 import {
+  defineTextQuery,
   type FollowUpHooks,
+  knownStrings,
   lines,
   type Planned,
   raw,
   type Script,
   script,
-  stringsOf,
   type TextFile,
-  textFacts,
 } from "../../framework/index.ts";
 import { type EngineSubject, engineSubject, type Inspection, inspections, listed } from "./engine.ts";
 import type { ContainerSettings } from "./schema.ts";
@@ -97,7 +97,7 @@ done
 [ $# != 0 ] || set -- scratch
 c3x_inspect image "$@"`;
 
-export const containerFacts = textFacts<
+export const containerFacts = defineTextQuery<
   ContainerFacts,
   ContainerSubject,
   Inspection,
@@ -106,12 +106,12 @@ export const containerFacts = textFacts<
   subject: (settings) => ({
     ...engineSubject(settings),
     ...(settings.quadlet === true && typeof settings.engine !== "string" && { engine: "podman" }),
-    images: stringsOf([settings.image]),
+    images: knownStrings([settings.image]),
     isQuadlet: settings.quadlet === true,
   }),
   files: ({ name, isQuadlet }) =>
     isQuadlet ? Object.values(quadletPaths(name)).map((path) => [path, true]) : [],
-  also: inspections(inspect),
+  extraQuery: inspections(inspect),
   combine: ([unit, secrets], { engine, byName, further }, { name }) => ({
     state: "present",
     facts: {
@@ -126,13 +126,13 @@ export const containerFacts = textFacts<
 
 /** Lines about what a container needs: `network NAME` for each, `missing PATH`, `generator`, `root`, and `service` where a unit has its name. */
 export const prerequisites: FollowUpHooks<ContainerSettings, ContainerFacts> = {
-  ask({ facts: { engine, quadlet }, settings: { name, networks, volumes }, purpose }) {
+  buildProbe({ facts: { engine, quadlet }, settings: { name, networks, volumes }, purpose }) {
     if (purpose === "refresh" || purpose === "verify") return undefined;
-    const paths = stringsOf(volumes)
+    const paths = knownStrings(volumes)
       .map((volume) => volume.split(":")[0]!)
       .filter((source) => source.startsWith("/"));
     const questions = [
-      ...(stringsOf(networks).length > 0
+      ...(knownStrings(networks).length > 0
         ? [script`${engine} network ls --format 'network {{.Name}}' || exit`]
         : []),
       // Only root can be sure: Docker's daemon sees paths that its users do not.

@@ -4,14 +4,14 @@
 
 import { isDeepStrictEqual } from "node:util";
 import {
-  entriesOf,
+  getFileText,
+  isSameSet,
+  knownEntries,
+  knownStrings,
   observedValues,
+  type PartialValues,
   type Planned,
   type ReadRequest,
-  type SomeValues,
-  sameSet,
-  stringsOf,
-  textOf,
 } from "../../framework/index.ts";
 import type { Container, ContainerFacts, Image, Mount } from "./facts.ts";
 import { type CreationRecord, recordOf } from "./record.ts";
@@ -25,7 +25,7 @@ export const notShown = "(not shown)";
 export function readContainer({
   settings,
   facts,
-}: ReadRequest<ContainerSettings, ContainerFacts>): SomeValues<ContainerSettings> {
+}: ReadRequest<ContainerSettings, ContainerFacts>): PartialValues<ContainerSettings> {
   const found = {
     ...readDefinition(facts, settings),
     engine: facts.engine,
@@ -33,7 +33,7 @@ export function readContainer({
   };
   return {
     ...observedValues(containerSettings, settings, found),
-    rendered: facts.quadlet ? textOf(facts.quadlet.unit) : null,
+    rendered: facts.quadlet ? getFileText(facts.quadlet.unit) : null,
   };
 }
 
@@ -47,12 +47,15 @@ export function isRunning({ container }: ContainerFacts, { running }: Planned<Co
 export function readDefinition(
   facts: ContainerFacts,
   settings: Planned<ContainerSettings>,
-): SomeValues<ContainerSettings> {
+): PartialValues<ContainerSettings> {
   const { container, quadlet, images } = facts;
   if (container === undefined) return {};
   const image = images.find(({ Id }) => Id === container.Image);
   const record = recordOf(container) ?? inferredRecord(container, image?.Config ?? {}, settings);
-  const [variables, labels] = [new Map(entriesOf(settings.environment)), new Map(entriesOf(settings.labels))];
+  const [variables, labels] = [
+    new Map(knownEntries(settings.environment)),
+    new Map(knownEntries(settings.labels)),
+  ];
   const { command, ports, volumes, options, user } = record;
   return {
     image: imageOf(facts, container, settings),
@@ -69,9 +72,9 @@ export function readDefinition(
     ),
     ports,
     volumes,
-    networks: networksOf(container, record, stringsOf(settings.networks)),
+    networks: networksOf(container, record, knownStrings(settings.networks)),
     labels: Object.fromEntries(
-      entriesOf(container.Config.Labels).filter(([key]) => labels.has(key) || record.labels.includes(key)),
+      knownEntries(container.Config.Labels).filter(([key]) => labels.has(key) || record.labels.includes(key)),
     ),
     user: user[0] ?? "",
     options,
@@ -126,7 +129,7 @@ function networksOf(
   if (isNetworkMode(HostConfig.NetworkMode)) return record.networks;
   const connected = Object.keys(NetworkSettings.Networks ?? {});
   const spelled = (names: readonly string[]) => names.map((name) => (name === "podman" ? "bridge" : name));
-  if (sameSet(spelled(connected), wanted.length === 0 ? ["bridge"] : spelled(wanted))) return wanted;
+  if (isSameSet(spelled(connected), wanted.length === 0 ? ["bridge"] : spelled(wanted))) return wanted;
   return connected.length === 0 ? ["none"] : connected;
 }
 
@@ -145,7 +148,9 @@ function inferredRecord(
   const mode = HostConfig.NetworkMode;
   return {
     command:
-      stringsOf(settings.command).length === 0 && isDeepStrictEqual(command, image.Cmd ?? []) ? [] : command,
+      knownStrings(settings.command).length === 0 && isDeepStrictEqual(command, image.Cmd ?? [])
+        ? []
+        : command,
     user: !settings.user && Config.User === image.User ? [] : [Config.User ?? ""],
     ports: Object.entries(HostConfig.PortBindings ?? {}).flatMap(([port, bindings]) =>
       (bindings ?? []).flatMap(({ HostIp, HostPort }) =>
@@ -157,7 +162,7 @@ function inferredRecord(
       .sort(),
     // These two are what Podman does without root.
     networks: mode === "pasta" || mode === "slirp4netns" ? [] : [mode],
-    labels: entriesOf(Config.Labels).flatMap(([key, value]) => (image.Labels?.[key] === value ? [] : key)),
+    labels: knownEntries(Config.Labels).flatMap(([key, value]) => (image.Labels?.[key] === value ? [] : key)),
     environment: (Config.Env ?? [])
       .filter((text) => !image.Env?.includes(text) && !setByEngines.test(text))
       .map((text) => text.split("=", 1)[0]!),

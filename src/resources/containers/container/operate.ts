@@ -8,16 +8,16 @@ import {
   type Changing,
   type DeleteRequest,
   type Diagnostic,
-  entriesOf,
+  errorAt,
+  findUnmetSettings,
+  getFileText,
+  knownEntries,
+  knownStrings,
   type Operation,
-  obstacle,
   type Planned,
+  reportUnknownNames,
   script,
-  stringsOf,
-  textOf,
   topName,
-  unknownNames,
-  unmetBy,
 } from "../../framework/index.ts";
 import { checkBindSources, containerPaths } from "./bind-sources.ts";
 import { engineOperation, sameEntries } from "./engine.ts";
@@ -47,11 +47,11 @@ export function findObstacles(
   ].find(Boolean);
   return [
     ...(quadlet && noQuadlet
-      ? [obstacle("quadlet", "quadlet-unavailable", "Cannot run the container as a quadlet", noQuadlet)]
+      ? [errorAt("quadlet", "quadlet-unavailable", "Cannot run the container as a quadlet", noQuadlet)]
       : []),
-    ...(engine === "podman" && entriesOf(planned.environment).some(([, value]) => value.includes("\r\n"))
+    ...(engine === "podman" && knownEntries(planned.environment).some(([, value]) => value.includes("\r\n"))
       ? [
-          obstacle(
+          errorAt(
             "environment",
             "unsupported-variable-line-ending",
             "Unsupported line ending in a variable",
@@ -59,14 +59,14 @@ export function findObstacles(
           ),
         ]
       : []),
-    ...unknownNames(
+    ...reportUnknownNames(
       "networks",
       "network",
-      stringsOf(planned.networks).filter((name) => !isNetworkMode(name)),
+      knownStrings(planned.networks).filter((name) => !isNetworkMode(name)),
       ["bridge", ...reported("network")],
     ),
     // Docker would make an empty directory of a missing file.
-    ...unknownNames("volumes", "file or directory", reported("missing"), []),
+    ...reportUnknownNames("volumes", "file or directory", reported("missing"), []),
   ];
 }
 
@@ -76,9 +76,11 @@ export function isOutdated(planned: Planned<ContainerSettings>, facts: Container
   if (container === undefined) return false;
   const variables = variablesOf(container);
   const hasSecrets = quadlet
-    ? entriesOf(planned.secret_environment).every(([name, value]) => variables.get(name) === value)
+    ? knownEntries(planned.secret_environment).every(([name, value]) => variables.get(name) === value)
     : sameEntries(secretsOf(container), planned.secret_environment);
-  return !hasSecrets || unmetBy(containerSettings, planned, readDefinition(facts, planned)).length > 0;
+  return (
+    !hasSecrets || findUnmetSettings(containerSettings, planned, readDefinition(facts, planned)).length > 0
+  );
 }
 
 /** Returns the operations that create, replace, start or stop the container. */
@@ -119,7 +121,7 @@ const pull = ({ image }: ContainerSpec, facts: ContainerFacts): readonly Operati
 /** Where somebody else owns the environment, the values that no plan shows are carried over. */
 function create(spec: ContainerSpec, facts: ContainerFacts): Operation {
   const present = facts.container && variablesOf(facts.container);
-  const variables = entriesOf(spec.environment).map(([name, value]) => [
+  const variables = knownEntries(spec.environment).map(([name, value]) => [
     name,
     value === notShown ? (present?.get(name) ?? null) : value,
   ]);
@@ -142,7 +144,7 @@ function operateQuadlet(
   // Without a planned text, the drift block leaves the file to the host until the step is edited.
   const text =
     spec.rendered ??
-    (isEdited || files.unit.content === undefined ? renderQuadlet(spec) : textOf(files.unit));
+    (isEdited || files.unit.content === undefined ? renderQuadlet(spec) : getFileText(files.unit));
   const writes = writeQuadlet(spec, files, text);
   const { name, running } = spec;
   if (writes.length === 0 && !mustRenew && isRunning(facts, spec) === running) return [];

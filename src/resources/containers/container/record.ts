@@ -6,7 +6,7 @@
  * so a record made at its creation stays true. Values of variables are not in it.
  */
 
-import { type Desired, entriesOf, stringsOf } from "../../framework/index.ts";
+import { type Desired, knownEntries, knownStrings } from "../../framework/index.ts";
 import type { Container } from "./facts.ts";
 import type { ContainerSettings } from "./schema.ts";
 
@@ -37,7 +37,7 @@ export type ContainerSpec = Desired<ContainerSettings> & UserExplicitness;
 export function recordLabel(spec: Pick<ContainerSpec, (typeof lists)[number] | "isUserSet">): string {
   const words = (name: (typeof lists)[number]): readonly string[] => {
     if (name === "user") return spec.isUserSet ? [spec.user] : [];
-    return [...stringsOf(spec[name]), ...entriesOf(spec[name]).map(([key]) => key)];
+    return [...knownStrings(spec[name]), ...knownEntries(spec[name]).map(([key]) => key)];
   };
   const record = lists.map((name) => [name, words(name)] as const).filter(([, list]) => list.length > 0);
   return `${label}=${Buffer.from(JSON.stringify(Object.fromEntries(record))).toString("base64url")}`;
@@ -47,7 +47,7 @@ export function recordLabel(spec: Pick<ContainerSpec, (typeof lists)[number] | "
 export function recordOf({ Config }: Container): CreationRecord | undefined {
   try {
     const record = JSON.parse(Buffer.from(Config.Labels?.[label] ?? "", "base64url").toString("utf8"));
-    return Object.fromEntries(lists.map((name) => [name, stringsOf(record[name])])) as CreationRecord;
+    return Object.fromEntries(lists.map((name) => [name, knownStrings(record[name])])) as CreationRecord;
   } catch {
     return undefined;
   }

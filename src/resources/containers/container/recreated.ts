@@ -4,25 +4,25 @@
  */
 
 import {
-  type CommandAnswer,
+  type CommandResponse,
   type Desired,
-  type Explicitness,
-  entriesOf,
   type FactQuery,
-  type Look,
-  lastingObstacle,
+  findUnmetSettings,
+  type IsSetAccessor,
+  knownEntries,
   lines,
   type Operation,
   observedValues,
+  type PartialValues,
   type Planned,
+  type Probe,
   type Problems,
-  type Question,
+  persistentErrorAt,
+  type ReadPurpose,
   type Script,
   type SettingDeclarations,
-  type SomeValues,
   script,
   stringMap,
-  unmetBy,
 } from "../../framework/index.ts";
 import { checkBindSources, volumePaths } from "./bind-sources.ts";
 import {
@@ -60,7 +60,7 @@ export const driverSettings = (example: string) => ({
 type CommonSettings = typeof engineSettings & ReturnType<typeof driverSettings>;
 
 /** The observed settings of a network or volume with the declarations `S`. */
-export type InspectedValues<S> = SomeValues<S> & Pick<SomeValues<CommonSettings>, "options" | "labels">;
+export type InspectedValues<S> = PartialValues<S> & Pick<PartialValues<CommonSettings>, "options" | "labels">;
 
 export interface RecreatedFacts<S> {
   readonly engine: string;
@@ -77,7 +77,7 @@ interface RecreatedKind<S, I> {
   readonly parse: (inspected: I) => InspectedValues<NoInfer<S>>;
   /** Returns the arguments of the engine's `create` command, except for options and labels. */
   readonly flags: (
-    request: { readonly desired: Desired<NoInfer<S>> } & Explicitness<NoInfer<S>>,
+    request: { readonly desired: Desired<NoInfer<S>> } & IsSetAccessor<NoInfer<S>>,
   ) => readonly string[];
   /** Returns a script that prints a line for each reason to keep the object, other than containers that use it. */
   readonly objections?: (engine: string, name: string) => Script;
@@ -89,7 +89,7 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
   type AnyPhase = (Planned<S> | Desired<S>) & Planned<CommonSettings>;
   const { noun, settings: declarations, objections } = kind;
   const findUnmet = (settings: AnyPhase, facts: Facts) =>
-    unmetBy<S>(declarations, settings, comparedValues(settings, facts));
+    findUnmetSettings<S>(declarations, settings, comparedValues(settings, facts));
   const remove = (name: string, { engine, settings }: Facts): readonly Operation[] =>
     settings ? [engineOperation(`remove the ${noun}`, script`${engine} ${noun} rm ${name} >/dev/null`)] : [];
 
@@ -100,8 +100,8 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
   }: {
     settings: AnyPhase;
     facts: Facts;
-    purpose: Look;
-  }): Question | undefined {
+    purpose: ReadPurpose;
+  }): Probe | undefined {
     if (purpose === "refresh" || findUnmet(settings, facts).length === 0) return undefined;
     const { engine } = facts;
     const { name }: Planned<CommonSettings> = settings;
@@ -114,12 +114,12 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
     if (setting === undefined || !facts.objections?.length) return [];
     const detail = `Changing ${setting} requires recreating the ${noun}, but ${facts.objections.join(", and ")}. Add a step that creates a ${noun} with a different name, and migrate to the new ${noun}.`;
     return [
-      lastingObstacle(setting, "in-place-update-unsupported", `Cannot update the ${noun} in place`, detail),
+      persistentErrorAt(setting, "in-place-update-unsupported", `Cannot update the ${noun} in place`, detail),
     ];
   }
 
   function recreate(
-    request: { desired: Desired<S> & Desired<CommonSettings>; facts: Facts } & Explicitness<S>,
+    request: { desired: Desired<S> & Desired<CommonSettings>; facts: Facts } & IsSetAccessor<S>,
   ): readonly Operation[] {
     const { facts } = request;
     if (facts.settings && findUnmet(request.desired, facts).length === 0) return [];
@@ -138,7 +138,7 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
       query: buildQuery(kind),
       followUp: {
         ask: queryObjections,
-        parse: ({ response, facts }: { response: CommandAnswer; facts: Facts }): Facts => ({
+        parse: ({ response, facts }: { response: CommandResponse; facts: Facts }): Facts => ({
           ...facts,
           objections: listed(response),
         }),
@@ -169,10 +169,10 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
 function comparedValues<S>(
   settings: Planned<CommonSettings>,
   { settings: found }: RecreatedFacts<S>,
-): SomeValues<S> {
+): PartialValues<S> {
   const named = (map: "options" | "labels") => {
-    const keys = new Map(entriesOf(settings[map]));
-    return Object.fromEntries(entriesOf(found?.[map]).filter(([key]) => keys.has(key)));
+    const keys = new Map(knownEntries(settings[map]));
+    return Object.fromEntries(knownEntries(found?.[map]).filter(([key]) => keys.has(key)));
   };
   return found ? { ...found, options: named("options"), labels: named("labels") } : {};
 }
@@ -186,8 +186,8 @@ function buildQuery<S, I>(
   return {
     subject: engineSubject,
     // Options of a mount may hold a password.
-    hidesAnswer: true,
-    ask,
+    hidesResponse: true,
+    buildScript: ask,
     parse: (stdout, subjects) =>
       parse(stdout, subjects).map(({ engine, byName }, i) => {
         const inspected = byName.get(subjects[i]!.name) as I | undefined;

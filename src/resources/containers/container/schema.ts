@@ -5,18 +5,18 @@
 import {
   allOf,
   bool,
-  entriesOf,
-  obstacle,
+  errorAt,
+  isSameSet,
+  knownEntries,
+  knownStrings,
   oneOf,
   onRemove,
   type Problems,
   renderedText,
-  sameSet,
   stepTriggers,
   string,
   stringList,
   stringMap,
-  stringsOf,
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { badKeys, engineSettings, sameEntries } from "./engine.ts";
@@ -41,7 +41,7 @@ const engineVariables = [
 
 /** Checks that each multi-line secret has a name that is safe to export to the engine. */
 function checkMultilineSecrets(secrets: Readonly<Record<string, string>>): string | undefined {
-  const names = entriesOf(secrets).flatMap(([name, value]) => (hasLineEnd(value) ? [name] : []));
+  const names = knownEntries(secrets).flatMap(([name, value]) => (hasLineEnd(value) ? [name] : []));
   if (!names.every((name) => /^[A-Za-z_]\w*$/.test(name)))
     return "must use only letters, digits and underscores in the name of a variable that has a multi-line value";
   return names.some((name) => engineVariables.some((pattern) => pattern.test(name)))
@@ -128,21 +128,21 @@ export const containerSettings = {
     ...list,
     description:
       "The ports to publish, such as `8080:80` or `127.0.0.1:53:53/udp`. A port without an address is reachable from the network and bypasses ufw's rules.",
-    equivalent: (a, b) => sameSet(a.flatMap(singlePorts), b.flatMap(singlePorts)),
+    equivalent: (a, b) => isSameSet(a.flatMap(singlePorts), b.flatMap(singlePorts)),
     check: (ports, show) => ports.map((port) => badPort(port, show)).find(Boolean),
   }),
   volumes: stringList({
     ...list,
     description:
       "The volumes and host paths to mount, in the form `VOLUME:/path` or `/host/path:/path`, optionally followed by options such as `:ro`. A host path must already exist.",
-    equivalent: (a, b) => sameSet(a.map(plainVolume), b.map(plainVolume)),
+    equivalent: (a, b) => isSameSet(a.map(plainVolume), b.map(plainVolume)),
     check: (volumes, show) => volumes.map((volume) => badVolume(volume, show)).find(Boolean),
   }),
   networks: stringList({
     ...list,
     description:
       "The networks to connect the container to, or a single network mode: `host`, `none` or `container:NAME`. Defaults to the engine's default network.",
-    equivalent: sameSet,
+    equivalent: isSameSet,
     check: (names) =>
       names.every((name) => /^(?:container:)?[A-Za-z0-9][\w.-]*$/.test(name))
         ? undefined
@@ -212,19 +212,19 @@ export const containerSettings = {
 /** Checks the rules that involve several settings, and the values that a quadlet cannot express. */
 export function validateContainer({ config }: ValidateRequest<ContainerSettings>): Problems {
   const { quadlet, command, engine, environment, secret_environment, networks, volumes } = config;
-  const secrets = new Map(entriesOf(secret_environment));
-  if (entriesOf(environment).some(([name]) => secrets.has(name)))
+  const secrets = new Map(knownEntries(secret_environment));
+  if (knownEntries(environment).some(([name]) => secrets.has(name)))
     return [
-      obstacle(
+      errorAt(
         "secret_environment",
         "duplicate-environment-variable",
         "Duplicate environment variable",
         "The same variable is defined in both environment and secret_environment. Remove it from one of them.",
       ),
     ];
-  if (stringsOf(networks).length > 1 && stringsOf(networks).some(isNetworkMode))
+  if (knownStrings(networks).length > 1 && knownStrings(networks).some(isNetworkMode))
     return [
-      obstacle(
+      errorAt(
         "networks",
         "conflicting-networks",
         "Conflicting networks",
@@ -234,34 +234,34 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
   if (quadlet !== true) return [];
   if (engine === "docker")
     return [
-      obstacle(
+      errorAt(
         "quadlet",
         "quadlet-requires-podman",
         "Quadlet requires Podman",
         'Docker does not support quadlets. Remove the quadlet setting, and set restart = "always" to start the container at boot.',
       ),
     ];
-  if (stringsOf(command).includes(""))
+  if (knownStrings(command).includes(""))
     return [
-      obstacle(
+      errorAt(
         "command",
         "empty-container-argument",
         "Empty argument in a quadlet",
         "The command contains an empty argument, which Podman drops from a quadlet. Pass the command through sh -c.",
       ),
     ];
-  if (stringsOf(command).includes(";"))
+  if (knownStrings(command).includes(";"))
     return [
-      obstacle(
+      errorAt(
         "command",
         "unsupported-quadlet-argument",
         "Unsupported argument in a quadlet",
         'systemd reads the argument ";" as the start of another command on the host. Pass the command through sh -c.',
       ),
     ];
-  if (stringsOf(volumes).some((volume) => /[\\\s]$/.test(volume)))
+  if (knownStrings(volumes).some((volume) => /[\\\s]$/.test(volume)))
     return [
-      obstacle(
+      errorAt(
         "volumes",
         "unsupported-quadlet-volume",
         "Unsupported volume in a quadlet",
@@ -270,7 +270,7 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
     ];
   return [...secrets.values()].some(hasLineEnd)
     ? [
-        obstacle(
+        errorAt(
           "secret_environment",
           "multi-line-secret",
           "Unsupported multi-line secret",

@@ -2,7 +2,7 @@
  * @module The forms of images, ports and volumes in docker-run(1) and podman-run(1), and which of them mean the same.
  */
 
-import { hasLineBreak, type Show, simplePath } from "../../framework/index.ts";
+import { hasLineBreak, normalizeSlashes, type Show } from "../../framework/index.ts";
 
 export const badImage = (image: string, show: Show): string | undefined =>
   /^(?:\w[\w.-]*(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]*(?::\w[\w.-]*)?(?:@sha256:[0-9a-f]{64})?$/.test(image)
@@ -50,7 +50,7 @@ export function plainVolume(text: string): string {
     .filter((flag) => flag !== "rw")
     .sort()
     .join(",");
-  return [source.startsWith("/") ? simplePath(source) : source, simplePath(target), flags]
+  return [source.startsWith("/") ? normalizeSlashes(source) : source, normalizeSlashes(target), flags]
     .filter(Boolean)
     .join(":");
 }

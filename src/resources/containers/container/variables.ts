@@ -3,7 +3,7 @@
  * another way: an argument, or for a secret the environment of the engine's own process.
  */
 
-import { entriesOf, lines, type Script, script } from "../../framework/index.ts";
+import { knownEntries, lines, type Script, script } from "../../framework/index.ts";
 import type { ContainerSpec } from "./record.ts";
 import { hasLineEnd } from "./schema.ts";
 
@@ -13,7 +13,7 @@ import { hasLineEnd } from "./schema.ts";
  * @param create builds the command from the options that pass the variables
  */
 export function withVariables(spec: ContainerSpec, create: (options: readonly string[]) => Script): Script {
-  const [plain, secrets] = [entriesOf(spec.environment), entriesOf(spec.secret_environment)];
+  const [plain, secrets] = [knownEntries(spec.environment), knownEntries(spec.secret_environment)];
   const exported = secrets.filter(([, value]) => hasLineEnd(value));
   const file = [
     ...[...plain, ...secrets].filter(([, value]) => !hasLineEnd(value)).map((entry) => entry.join("=")),

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Operation } from "../../framework/operation.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { containerNetworkKind as kind } from "./container-network.ts";
 
@@ -25,7 +25,7 @@ const inspected = {
 };
 
 function host(engine: string, ...networks: readonly object[]) {
-  const output = answerOf({ engine, inspected: `${JSON.stringify(networks)}\x1e` });
+  const output = encodeResponse({ engine, inspected: `${JSON.stringify(networks)}\x1e` });
   const found = kind.facts.parse(output, [{ name: "backend", engine: "" }])[0]!;
   if (found.state !== "present") throw new Error("The output was not parsed.");
   return found;
@@ -75,7 +75,7 @@ test("creates the network again only if a setting differs", () => {
 });
 
 test("externally managed settings keep the host's values", () => {
-  expect(kind.asFound).toEqual(["driver", "subnets", "gateways", "internal", "options", "labels"]);
+  expect(kind.inheritsHostValue).toEqual(["driver", "subnets", "gateways", "internal", "options", "labels"]);
 });
 
 test("a plan only warns about a host with both engines", () => {

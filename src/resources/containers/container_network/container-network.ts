@@ -12,10 +12,10 @@ import {
   bool,
   canonicalIPv6,
   defineStep,
-  obstacle,
+  errorAt,
+  isSameSet,
   onRemove,
   type Problems,
-  sameSet,
   string,
   stringList,
   type ValidateRequest,
@@ -27,7 +27,7 @@ const spelled = (text: string): string =>
   text.replace(/^[^/]+/, (address) => (isIPv6(address) ? canonicalIPv6(address) : address));
 
 const equivalent = (a: readonly string[], b: readonly string[]): boolean =>
-  sameSet(a.map(spelled), b.map(spelled));
+  isSameSet(a.map(spelled), b.map(spelled));
 
 function isSubnet(text: string): boolean {
   const [, address = "", bits] = /^(.*)\/(\d+)$/.exec(text) ?? [];
@@ -132,7 +132,7 @@ function checkGateways({ config: { subnets, gateways } }: ValidateRequest<Networ
   if (!isMismatch) return [];
   const detail =
     "Each subnet requires exactly one gateway. List the gateways in the same order as subnets, or remove the gateways setting.";
-  return [obstacle("gateways", "gateway-subnet-mismatch", "Gateways do not match the subnets", detail)];
+  return [errorAt("gateways", "gateway-subnet-mismatch", "Gateways do not match the subnets", detail)];
 }
 
 const parseDockerNetwork = ({

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Operation } from "../../framework/operation.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { containerVolumeKind as kind } from "./container-volume.ts";
 
@@ -11,7 +11,7 @@ const existing =
   '[{"Name":"uploads","Driver":"local","Options":null,"Labels":{"backup":"daily","other":"x"}}]\x1e';
 
 function parse(inspected: string) {
-  const found = kind.facts.parse(answerOf({ engine: "docker", inspected }), [
+  const found = kind.facts.parse(encodeResponse({ engine: "docker", inspected }), [
     { name: "uploads", engine: "" },
   ])[0]!;
   if (found.state !== "present") throw new Error("The output was not parsed.");
@@ -28,7 +28,7 @@ test("reads only the labels that the step names", () => {
 
 test("tells a missing volume from a daemon that is down", () => {
   const { facts } = parse("[]\x1eError response from daemon: get uploads: no such volume");
-  expect(kind.isOurs!(facts, volume(), undefined)).toBe(false);
+  expect(kind.exists!(facts, volume(), undefined)).toBe(false);
   expect(() => parse("[]\x1eCannot connect to the Docker daemon at unix:///var/run/docker.sock.")).toThrow(
     "could not be inspected",
   );
@@ -56,14 +56,14 @@ test.each([
 
 test("does not remove a volume with data to change it", () => {
   const [{ facts }, desired] = [parse(existing), volume({ labels: { backup: "weekly" } })];
-  expect(kind.closer!.ask(facts, desired, "act")).toBeDefined();
+  expect(kind.followUp!.buildProbe(facts, desired, "act")).toBeDefined();
   const response = { status: 0, stdout: Buffer.from("it may contain data\n"), stderr: Buffer.alloc(0) };
-  const found = present(kind.closer!.parse(response, facts));
+  const found = present(kind.followUp!.parse(response, facts));
   expect(summarize(kind.operate(desired, found, volume()))).toEqual(["in-place-update-unsupported"]);
 });
 
 test("is only removed on request", () => {
-  expect(kind.keepsUnlessAsked).toBe(true);
+  expect(kind.keepsByDefault).toBe(true);
   expect(summarize(kind.remove(volume({ on_remove: "delete" }), parse(existing)))).toEqual([
     "remove the volume",
   ]);

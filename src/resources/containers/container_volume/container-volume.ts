@@ -7,7 +7,7 @@
  * Reported in ansible/ansible#33534, #50663.
  */
 
-import { defineStep, onRemoveUnused, script, string } from "../../framework/index.ts";
+import { defineStep, onRemoveKeepByDefault, script, string } from "../../framework/index.ts";
 import { engineSettings } from "../container/engine.ts";
 import { driverSettings, recreatedHooks } from "../container/recreated.ts";
 import { allowReplaceablePaths } from "../container/schema.ts";
@@ -17,7 +17,7 @@ const volumeSettings = {
   driver: string({ optional: true, description: "The volume driver. Defaults to `local`." }),
   ...driverSettings('{ type = "tmpfs", device = "tmpfs" }'),
   allow_replaceable_paths: allowReplaceablePaths,
-  on_remove: onRemoveUnused("the volume and all of its data are deleted"),
+  on_remove: onRemoveKeepByDefault("the volume and all of its data are deleted"),
 };
 
 interface Volume {

@@ -17,5 +17,5 @@ test.each([
 });
 
 test("sends no query to the host", () => {
-  expect(assertKind.facts.ask([null]).text).toBe("");
+  expect(assertKind.facts.buildScript([null]).text).toBe("");
 });

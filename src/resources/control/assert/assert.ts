@@ -7,7 +7,7 @@
  * Reported in grafana/grafana-ansible-collection#398.
  */
 
-import { bool, defineStep, definite, nothingToRead, string } from "../../framework/index.ts";
+import { bool, defineStep, definiteValue, emptyQuery, string } from "../../framework/index.ts";
 
 const assertSettings = {
   condition: bool({
@@ -36,11 +36,11 @@ export const assertKind = defineStep({
 }`,
   settings: assertSettings,
   occupies: { id: { from: [], format: () => "assert" } },
-  read: { query: nothingToRead, values: () => ({}) },
+  read: { query: emptyQuery, values: () => ({}) },
   plan: {
     modify({ diff }) {
       if (diff.get("condition") !== false) return;
-      const detail = definite(diff.get("message")) ?? defaultMessage;
+      const detail = definiteValue(diff.get("message")) ?? defaultMessage;
       diff.warn("condition", "assertion-will-fail", "Assertion will fail", detail);
     },
   },

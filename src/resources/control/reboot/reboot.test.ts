@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { WaitOperation } from "../../framework/operation.ts";
-import { AnswerError } from "../../framework/reading.ts";
+import { ResponseError } from "../../framework/reading.ts";
 import { rebootKind } from "./reboot.ts";
 
 const id = "3c0b3a5e-6a0f-4f0c-9a55-0d6f5a1f9b11";
@@ -66,22 +66,24 @@ describe("operate", () => {
 describe("the closer look", () => {
   test("is taken only to act", () => {
     for (const look of ["refresh", "plan_check", "verify"] as const) {
-      expect(rebootKind.closer?.ask({}, want({}), look)).toBeUndefined();
+      expect(rebootKind.followUp?.buildProbe({}, want({}), look)).toBeUndefined();
     }
-    expect(rebootKind.closer?.ask({}, want({}), "act")).toMatchObject({ ask: "script" });
-    expect(rebootKind.facts.ask([null]).text).toBe("");
+    expect(rebootKind.followUp?.buildProbe({}, want({}), "act")).toMatchObject({ ask: "script" });
+    expect(rebootKind.facts.buildScript([null]).text).toBe("");
   });
   test("tells of this boot", () => {
-    expect(rebootKind.closer?.parse(answer(`${id}\n0\nrequired\n`), {})).toEqual({
+    expect(rebootKind.followUp?.parse(answer(`${id}\n0\nrequired\n`), {})).toEqual({
       bootId: id,
       isRoot: true,
       isRequired: true,
     });
-    expect(rebootKind.closer?.parse(answer(`${id}\n1000\nunneeded\n`), {})).toMatchObject({ isRoot: false });
+    expect(rebootKind.followUp?.parse(answer(`${id}\n1000\nunneeded\n`), {})).toMatchObject({
+      isRoot: false,
+    });
   });
   test("takes no other words for a boot id", () => {
-    expect(() => rebootKind.closer?.parse(answer("cat: no such file\n0\nunneeded\n"), {})).toThrow(
-      AnswerError,
+    expect(() => rebootKind.followUp?.parse(answer("cat: no such file\n0\nunneeded\n"), {})).toThrow(
+      ResponseError,
     );
   });
 });

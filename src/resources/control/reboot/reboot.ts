@@ -8,16 +8,16 @@
  */
 
 import {
-  AnswerError,
   type ApplyRequest,
-  type CommandAnswer,
+  type CommandResponse,
   defineStep,
+  detectRebootRequired,
   type FactQuery,
   type FollowUpHooks,
   type Operation,
   type Refusal,
+  ResponseError,
   raw,
-  rebootRequired,
   runsWhenChanged,
   script,
 } from "../../framework/index.ts";
@@ -35,7 +35,7 @@ const condition = runsWhenChanged(rebootSettings, ["boot_id"]);
 /** A refresh reads nothing, because a reboot by another party is not drift. */
 const noBootFacts: FactQuery<BootFacts, null, unknown> = {
   subject: () => null,
-  ask: () => raw(""),
+  buildScript: () => raw(""),
   parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: {} })),
 };
 
@@ -78,26 +78,26 @@ step "boot" {
 
 const uuid = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
-const bootIdOf = (answer: CommandAnswer | undefined): string | undefined => {
+const bootIdOf = (answer: CommandResponse | undefined): string | undefined => {
   const id = answer?.stdout.toString("utf8").trim();
   return id !== undefined && uuid.test(id) ? id : undefined;
 };
 
 function bootFacts(): FollowUpHooks<RebootSettings, BootFacts> {
   return {
-    ask: ({ purpose }) =>
+    buildProbe: ({ purpose }) =>
       purpose === "act"
         ? {
             ask: "script",
             script: script`cat /proc/sys/kernel/random/boot_id
 id -u
-${rebootRequired}`,
+${detectRebootRequired}`,
           }
         : undefined,
     parse({ response: { stdout } }) {
       const [bootId, uid, need] = stdout.toString("utf8").split("\n");
       if (!uuid.test(bootId ?? ""))
-        throw new AnswerError("did not report a boot ID, which is required to verify a reboot");
+        throw new ResponseError("did not report a boot ID, which is required to verify a reboot");
       return { bootId: bootId!, isRoot: uid === "0", isRequired: need === "required" };
     },
   };

@@ -3,13 +3,13 @@
  */
 
 import {
-  anyPath,
+  checkAbsolutePath,
   checkHttpUrl,
+  isSameSet,
+  normalizeSlashes,
   number,
   numberList,
   oneOf,
-  sameSet,
-  simplePath,
   stepTriggers,
   string,
 } from "../../framework/index.ts";
@@ -46,9 +46,9 @@ export const waitForSettings = {
   path: string({
     optional: true,
     oneOf: "what",
-    equivalent: (a, b) => simplePath(a) === simplePath(b),
+    equivalent: (a, b) => normalizeSlashes(a) === normalizeSlashes(b),
     description: "The absolute path to wait for. The condition is met when the path exists.",
-    check: anyPath,
+    check: checkAbsolutePath,
   }),
   command: string({
     optional: true,
@@ -67,7 +67,7 @@ export const waitForSettings = {
   }),
   http_status: numberList({
     default: standardStatuses,
-    equivalent: (a, b) => sameSet(a.map(String), b.map(String)),
+    equivalent: (a, b) => isSameSet(a.map(String), b.map(String)),
     optional: true,
     description: `The HTTP status codes that meet the condition. Defaults to \`[${standardStatuses.join(", ")}]\`.`,
     check: (statuses) =>

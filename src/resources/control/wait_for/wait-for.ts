@@ -10,11 +10,11 @@ import {
   at,
   type Desired,
   defineStep,
+  emptyQuery,
   errorDiagnostic,
-  nothingToRead,
   type Operation,
+  type Probe,
   type Problems,
-  type Question,
   runsWhenChanged,
   type Script,
   script,
@@ -43,7 +43,7 @@ export const waitForKind = defineStep({
   occupies: {
     id: { from: ["port", "path", "command", "http"], format: ({ settings }) => describe(settings) },
   },
-  read: { query: nothingToRead, values: () => ({}) },
+  read: { query: emptyQuery, values: () => ({}) },
   apply: (request) => (condition.hasToRun(request) ? [wait(request.desired)] : []),
 });
 
@@ -85,7 +85,7 @@ function wait(desired: Wait): Operation {
     interval: desired.interval ?? standard.interval,
     timeout: desired.timeout ?? standard.timeout,
     purpose: purpose(desired, desired.state === "absent"),
-    ...(desired.http !== null ? { hopeless: noClient } : {}),
+    ...(desired.http !== null ? { fatalStatus: noClient } : {}),
   };
 }
 
@@ -104,7 +104,7 @@ function purpose(desired: Wait, absent: boolean): string {
 }
 
 /** Status 0 when it is as wanted. The user's command has a subshell: its failure does not end the script. */
-function question(desired: Wait): Question {
+function question(desired: Wait): Probe {
   const { command, path, port, state } = desired;
   if (command !== null) {
     return { ask: "command", script: state === "absent" ? `! (\n${command}\n)` : command };
@@ -114,7 +114,7 @@ function question(desired: Wait): Question {
   return { ask: "script", script: state === "absent" ? script`! { ${test}; }` : test };
 }
 
-function urlQuestion(desired: Wait, url: string): Question {
+function urlQuestion(desired: Wait, url: string): Probe {
   const statuses = desired.http_status;
   const wanted = desired.state !== "absent";
   return desired.http_from === "controller"

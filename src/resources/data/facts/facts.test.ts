@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { AnswerError } from "../../framework/reading.ts";
+import { ResponseError } from "../../framework/reading.ts";
 import { factsKind } from "./facts.ts";
 import { parseFacts } from "./parse.ts";
 
@@ -143,7 +143,7 @@ describe("parseFacts", () => {
   });
 
   test.each(["", "Permission denied\n", "uname a 6.1 x\n"])("%j are no facts", (answer) => {
-    expect(() => parseFacts(answer)).toThrow(AnswerError);
+    expect(() => parseFacts(answer)).toThrow(ResponseError);
   });
 });
 
@@ -151,7 +151,7 @@ const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter
   ([program]) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0,
 );
 test.each(shells)("this machine's, with %s", (program, ...args) => {
-  const { stdout } = spawnSync(program!, args, { input: factsKind.facts.ask([null]).text });
+  const { stdout } = spawnSync(program!, args, { input: factsKind.facts.buildScript([null]).text });
   const [found] = factsKind.facts.parse(stdout, [null]);
   expect(found).toMatchObject({ state: "present", facts: { hostname: hostname() } });
   expect(Object.keys((found as { facts: object }).facts).sort()).toEqual(

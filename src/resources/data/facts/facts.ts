@@ -9,11 +9,11 @@ import {
   defineStep,
   detectInitSystem,
   detectPackageManager,
+  detectRebootRequired,
   type FactQuery,
+  type PartialValues,
   raw,
-  rebootRequired,
   type Script,
-  type SomeValues,
   script,
 } from "../../framework/index.ts";
 import printFacts from "./facts.sh";
@@ -24,12 +24,12 @@ import { type FactsSettings, factsSettings } from "./schema.ts";
 export const askFacts: Script = script`${detectPackageManager}
 ${detectInitSystem}
 ${raw(printFacts)}
-printf 'reboot '; ${rebootRequired}`;
+printf 'reboot '; ${detectRebootRequired}`;
 
 /** Reads the facts of a host, for the step and for the data source. */
-export const factsQuery: FactQuery<SomeValues<FactsSettings>, null, unknown> = {
+export const factsQuery: FactQuery<PartialValues<FactsSettings>, null, unknown> = {
   subject: () => null,
-  ask: () => askFacts,
+  buildScript: () => askFacts,
   parse(stdout, subjects) {
     const facts = parseFacts(stdout.toString("utf8"));
     return subjects.map(() => ({ state: "present", facts }));

@@ -2,7 +2,7 @@
  * @module Facts about a host's machine: processors, memory, disks, and who runs it.
  */
 
-import type { SomeValues } from "../../framework/index.ts";
+import type { PartialValues } from "../../framework/index.ts";
 import type { FactsSettings } from "./schema.ts";
 import { clouds } from "./schema.ts";
 import { isName, nameOrEmpty } from "./syntax.ts";
@@ -18,7 +18,7 @@ const hypervisors: Readonly<Record<string, RegExp>> = {
 };
 
 /** @param reported the lines of the answer that start with a word */
-export function hardwareFacts(reported: (word: string) => readonly string[]): SomeValues<FactsSettings> {
+export function hardwareFacts(reported: (word: string) => readonly string[]): PartialValues<FactsSettings> {
   const count = (word: string) => Number.parseInt(reported(word)[0] ?? "", 10) || 0;
   const [dmi = ""] = reported("dmi");
   const [vendor = "", product = ""] = dmi.split("|");

@@ -3,7 +3,7 @@
  */
 
 import { isIP, isIPv4 } from "node:net";
-import { groupBy, type SomeValues } from "../../framework/index.ts";
+import { groupBy, type PartialValues } from "../../framework/index.ts";
 import type { FactsSettings } from "./schema.ts";
 import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./syntax.ts";
 
@@ -11,7 +11,7 @@ import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./syntax.ts";
 const unlisted = /^(?:lo$|veth|vnet\d|cali|lxc[0-9a-f]{6})/;
 
 /** @param reported the lines of the answer that start with a word */
-export function networkFacts(reported: (word: string) => readonly string[]): SomeValues<FactsSettings> {
+export function networkFacts(reported: (word: string) => readonly string[]): PartialValues<FactsSettings> {
   const assigned = reported("ip").flatMap(assignedAddress);
   const byInterface = groupBy(assigned, ({ name }) => name);
   const addresses = [

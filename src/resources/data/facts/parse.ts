@@ -2,20 +2,20 @@
  * @module Parses the output of `facts.sh`.
  */
 
-import { AnswerError, groupBy, type SomeValues } from "../../framework/index.ts";
+import { groupBy, type PartialValues, ResponseError } from "../../framework/index.ts";
 import { hardwareFacts } from "./hardware.ts";
 import { networkFacts } from "./network.ts";
 import type { FactsSettings } from "./schema.ts";
 import { isName, nameOrEmpty } from "./syntax.ts";
 
-/** @throws AnswerError when it is no such answer */
-export function parseFacts(answer: string): SomeValues<FactsSettings> {
+/** @throws ResponseError when it is no such answer */
+export function parseFacts(answer: string): PartialValues<FactsSettings> {
   const byWord = groupBy(answer.matchAll(/(?<=^|\n)(\S+?):? +([^\n]*)/g), ([, word]) => word);
   const reported = (word: string) => (byWord.get(word) ?? []).map(([, , rest]) => rest!.trim());
   const text = (word: string) => reported(word)[0] ?? "";
   const [hostname = "", kernel, architecture = ""] = text("uname").split(" ");
   if (kernel === undefined || !byWord.has("reboot"))
-    throw new AnswerError("could not be read because the host returned an incomplete response");
+    throw new ResponseError("could not be read because the host returned an incomplete response");
   const timezone = text("timezone").replace(/^.*\/zoneinfo\/(?:posix\/)?/, "");
   return {
     os: operatingSystem(reported("os")),

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { commandsIn } from "../../framework/testing/test-object.ts";
+import { describeOperations } from "../../framework/testing/test-object.ts";
 import { fileData } from "./file.ts";
 
 const config = { path: "/tmp/motd", follow: null };
@@ -32,7 +32,7 @@ test("reports a missing file without an error", () => {
 test("refuses a file that another user could have created in advance", () => {
   const foreign = { ...file, uid: 1001, owner: "mallory", squatted: true };
   const operations = fileData.run?.(config, { content: Buffer.from("abc"), file: foreign }) ?? [];
-  expect(commandsIn(operations)).toEqual(["refused: untrusted-path-owner"]);
+  expect(describeOperations(operations)).toEqual(["refused: untrusted-path-owner"]);
 });
 
 test.each([

@@ -7,11 +7,11 @@ import {
   absolutePath,
   bool,
   defineDataSource,
-  findSquatted,
+  defineTextFileQuery,
+  describeUntrustedEntry,
   number,
   observeMetadata,
   string,
-  textFileFacts,
 } from "../../framework/index.ts";
 
 const computed = (description: string) => string({ computed: true, description });
@@ -47,12 +47,12 @@ export const fileData = defineDataSource({
     owner: computed("The name of the file's owner, or the numeric user ID if it has no name."),
     group: computed("The name of the file's group, or the numeric group ID if it has no name."),
   },
-  query: textFileFacts(({ path, follow }: { path: string; follow: boolean | null }) => [
+  query: defineTextFileQuery(({ path, follow }: { path: string; follow: boolean | null }) => [
     path,
     follow === true,
   ]),
   run({ settings: { path }, facts: { file } }) {
-    const squatted = findSquatted(path, file, undefined);
+    const squatted = describeUntrustedEntry(path, file, undefined);
     if (squatted === undefined) return [];
     const detail = `On the host, ${squatted} is in a directory that every user can write to, so any user could have supplied the content. Choose another path, or read the file as its owner with become_user in the ssh block.`;
     return [{ do: "refuse", code: "untrusted-path-owner", summary: "Path belongs to another user", detail }];

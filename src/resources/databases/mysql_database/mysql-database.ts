@@ -11,18 +11,18 @@ import {
   type Desired,
   type Diagnostic,
   defineStep,
+  findUnmetSettings,
   knownSettings,
+  knownStrings,
   nameImport,
   type Operation,
   observedValues,
-  onRemoveUnused,
+  onRemoveKeepByDefault,
   type Planned,
   type Problems,
+  reportUnknownNames,
   type Stored,
   string,
-  stringsOf,
-  unknownNames,
-  unmetBy,
 } from "../../framework/index.ts";
 import { execute, queryFacts } from "../shared/client.ts";
 import {
@@ -76,7 +76,7 @@ const databaseSettings = {
     "the database is dropped with all of its data, even if Conn3x did not create it. System databases cannot be dropped.",
   ),
   ...mysqlLogin,
-  on_remove: onRemoveUnused("the database is dropped with all of its data"),
+  on_remove: onRemoveKeepByDefault("the database is dropped with all of its data"),
 };
 
 interface DatabaseFacts extends ServerIdentity {
@@ -159,13 +159,13 @@ const checkTextRules = (
   planned: Planned<DatabaseSettings>,
   { characterSets, collations }: DatabaseFacts,
 ): Problems => [
-  ...unknownNames(
+  ...reportUnknownNames(
     "character_set",
     "character set",
-    stringsOf([planned.character_set]).map(spelled),
+    knownStrings([planned.character_set]).map(spelled),
     characterSets,
   ),
-  ...unknownNames("collation", "collation", stringsOf([planned.collation]).map(spelled), collations),
+  ...reportUnknownNames("collation", "collation", knownStrings([planned.collation]).map(spelled), collations),
 ];
 
 const dropDatabase = (settings: Subject, { database }: DatabaseFacts): readonly Operation[] =>
@@ -180,7 +180,7 @@ function createOrAlter(
   desired: Desired<DatabaseSettings>,
   { database }: DatabaseFacts,
 ): readonly Operation[] {
-  if (database && unmetBy(databaseSettings, desired, database).length === 0) return [];
+  if (database && findUnmetSettings(databaseSettings, desired, database).length === 0) return [];
   const { name, character_set: set, collation } = desired;
   const verb = database ? "alter" : "create";
   const options = [

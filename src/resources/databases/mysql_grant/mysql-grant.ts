@@ -9,14 +9,14 @@
 import {
   type Desired,
   defineStep,
-  definite,
+  definiteValue,
+  errorAt,
+  isSameSet,
   type Operation,
   observedValues,
-  obstacle,
   type Planned,
   reportReadFailure,
-  sameSet,
-  unknownNames,
+  reportUnknownNames,
 } from "../../framework/index.ts";
 import { execute } from "../shared/client.ts";
 import { account, hostOfAccount, identifier, mysql, parseAccount } from "../shared/mysql.ts";
@@ -27,7 +27,7 @@ import { type GrantSettings, grantSettings } from "./schema.ts";
 
 /** `host` is part of the id, so it is known whenever the server is read. */
 const accountName = ({ user, host }: Pick<Planned<GrantSettings>, "user" | "host">): string =>
-  `${user}@${hostOfAccount({ host: definite(host) ?? "" })}`;
+  `${user}@${hostOfAccount({ host: definiteValue(host) ?? "" })}`;
 
 export const mysqlGrantKind = defineStep({
   name: "mysql_grant",
@@ -44,7 +44,7 @@ export const mysqlGrantKind = defineStep({
   validate: ({ config: { database, table } }) =>
     database === "*" && typeof table === "string" && table !== "*"
       ? [
-          obstacle(
+          errorAt(
             "table",
             "table-requires-database",
             "Table requires a database",
@@ -67,12 +67,12 @@ export const mysqlGrantKind = defineStep({
     values: ({ settings, facts }) =>
       observedValues(grantSettings, settings, {
         grant_option: facts.hasGrantOption,
-        ...(!sameSet(facts.held, wantedPrivileges(settings, facts)) && { privileges: facts.held }),
+        ...(!isSameSet(facts.held, wantedPrivileges(settings, facts)) && { privileges: facts.held }),
       }),
     onFailure: reportReadFailure("grant"),
   },
   preconditions: ({ planned, facts }) => [
-    ...unknownNames("user", "account", [accountName(planned)], facts.accounts),
+    ...reportUnknownNames("user", "account", [accountName(planned)], facts.accounts),
     ...unknownPrivileges(without(wantedPrivileges(planned, facts), facts.held), facts.all),
   ],
   apply: ({ desired, facts }) => changePrivileges(desired, facts),

@@ -2,7 +2,7 @@
  * @module Reads accounts from `mysql.user`.
  */
 
-import { definite, knownSettings, type Planned, type Stored } from "../../framework/index.ts";
+import { definiteValue, knownSettings, type Planned, type Stored } from "../../framework/index.ts";
 import { queryFacts } from "../shared/client.ts";
 import { byDialect, columnsOf, hostOfAccount, literal, mysql, rowsByTag } from "../shared/mysql.ts";
 import { loginNames } from "../shared/settings.ts";
@@ -50,7 +50,7 @@ export const connectsToSocket = ({
   login_host: host,
   login_port: port,
 }: Pick<Planned<AccountSettings>, "login_host" | "login_port">): boolean =>
-  definite(host)?.startsWith("/") || ((host ?? "localhost") === "localhost" && port === null);
+  definiteValue(host)?.startsWith("/") || ((host ?? "localhost") === "localhost" && port === null);
 
 const querySettings = ["name", "host", ...loginNames] as const;
 

@@ -12,14 +12,14 @@ import {
   type ApplyRequest,
   type Diagnostic,
   defineStep,
-  lastingObstacle,
+  errorAt,
+  findUnmetSettings,
+  knownStrings,
   type Operation,
   observedValues,
-  obstacle,
   type Planned,
-  stringsOf,
-  unknownNames,
-  unmetBy,
+  persistentErrorAt,
+  reportUnknownNames,
   warningAt,
 } from "../../framework/index.ts";
 import { execute } from "../shared/client.ts";
@@ -48,7 +48,7 @@ export const mysqlUserKind = defineStep({
   validate: ({ config: { name, state } }) =>
     name === "" && state === "present"
       ? [
-          obstacle(
+          errorAt(
             "name",
             "anonymous-database-account",
             "Anonymous account is not allowed",
@@ -102,7 +102,7 @@ const dropAccount = (settings: Subject, { user }: UserFacts): readonly Operation
 
 /** The plugin that the account is to have; undefined for MySQL's default, which depends on version and configuration. */
 const pluginOf = (settings: Account, { user, isMariadb }: UserFacts): string | undefined =>
-  stringsOf([settings.plugin, user?.plugin ?? null, isMariadb ? nativePlugin : null])[0];
+  knownStrings([settings.plugin, user?.plugin ?? null, isMariadb ? nativePlugin : null])[0];
 
 const takesPassword = (plugin: string | undefined): boolean =>
   plugin === undefined || /_password$|^ed25519$|^parsec$/.test(plugin);
@@ -111,23 +111,23 @@ const isNewPlugin = (settings: Account, facts: UserFacts): boolean =>
   facts.user === undefined || pluginOf(settings, facts) !== facts.user.plugin;
 
 function checkAccount(settings: Account, facts: UserFacts): readonly Diagnostic[] {
-  const unknown = unknownNames(
+  const unknown = reportUnknownNames(
     "plugin",
     "active plugin",
-    isNewPlugin(settings, facts) ? stringsOf([settings.plugin]) : [],
+    isNewPlugin(settings, facts) ? knownStrings([settings.plugin]) : [],
     facts.plugins,
   );
   if (unknown.length > 0) return unknown;
   if (typeof settings.password === "string" && !takesPassword(pluginOf(settings, facts))) {
     const detail =
       'The authentication plugin of this account does not use a password. Set "plugin" to a password-based plugin, or remove "password".';
-    return [lastingObstacle("password", "password-ignored", "Password would be ignored", detail)];
+    return [persistentErrorAt("password", "password-ignored", "Password would be ignored", detail)];
   }
   if (opensToAll(settings, facts)) {
     const detail =
       'Any client could log in to this account without a password. Set "password", use a plugin that does not need one (unix_socket or auth_socket), or set locked = true.';
     return [
-      lastingObstacle("password", "account-without-password", "Account would have no password", detail),
+      persistentErrorAt("password", "account-without-password", "Account would have no password", detail),
     ];
   }
   return locksOut(settings, facts) ? [lockOut] : [];
@@ -202,7 +202,7 @@ function createOrAlter({
   const { user } = facts;
   const { password } = desired;
   const [name, plugin] = [account(desired.name, desired), pluginOf(desired, facts)];
-  const differing = unmetBy(accountSettings, desired, user ?? newUser);
+  const differing = findUnmetSettings(accountSettings, desired, user ?? newUser);
   const clauses = [
     isNewPlugin(desired, facts) && identified(plugin, password, facts),
     differing.includes("require_tls") && `REQUIRE ${desired.require_tls ? "SSL" : "NONE"}`,

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_mysql_user`.
  */
 
-import { bool, number, onRemoveUnused, string } from "../../framework/index.ts";
+import { bool, number, onRemoveKeepByDefault, string } from "../../framework/index.ts";
 import { droppableState } from "../shared/dropping.ts";
 import { accountHost, badMysqlName, mysqlLogin } from "../shared/mysql.ts";
 import { passwordSettings } from "../shared/password.ts";
@@ -41,5 +41,5 @@ export const accountSettings = {
   }),
   state: droppableState("the account with this `name` and `host` is dropped."),
   ...mysqlLogin,
-  on_remove: onRemoveUnused("the account is dropped"),
+  on_remove: onRemoveKeepByDefault("the account is dropped"),
 };

@@ -12,17 +12,17 @@ import {
   type Desired,
   type Diagnostic,
   defineStep,
+  findUnmetSettings,
   knownSettings,
-  lastingObstacle,
+  knownStrings,
   nameImport,
   type Operation,
   observedValues,
+  type PartialValues,
   type Planned,
-  type SomeValues,
+  persistentErrorAt,
+  reportUnknownNames,
   type Stored,
-  stringsOf,
-  unknownNames,
-  unmetBy,
 } from "../../framework/index.ts";
 import { execute } from "../shared/client.ts";
 import {
@@ -53,7 +53,7 @@ interface DatabaseFacts extends PostgresqlServer {
   /** The settings that can be altered; undefined where it does not exist. */
   readonly database?: { readonly owner: string; readonly connection_limit: number };
   /** The settings that are fixed when it is created. */
-  readonly fixed?: SomeValues<DatabaseSettings>;
+  readonly fixed?: PartialValues<DatabaseSettings>;
   /** Extensions; asked only where some are wanted. */
   readonly installed?: readonly string[];
   readonly available?: readonly string[];
@@ -122,7 +122,7 @@ function query({ name, extensions }: Subject): string {
     },
     `FROM pg_database WHERE datname = ${literal(name)}`,
   );
-  if (stringsOf(extensions).length === 0) return itself;
+  if (knownStrings(extensions).length === 0) return itself;
   return `${itself}
 ${selectJson({ available: "ARRAY(SELECT name FROM pg_available_extensions)" })}
 ${inDatabase(name, selectJson({ installed: "ARRAY(SELECT extname FROM pg_extension)" }))}`;
@@ -133,11 +133,16 @@ function checkDatabase(
   { database, fixed = {}, roles, databases, available = [] }: DatabaseFacts,
 ): readonly Diagnostic[] {
   return [
-    ...unknownNames("owner", "role", stringsOf([planned.owner]), roles),
-    ...unknownNames("template", "database", database ? [] : stringsOf([planned.template]), databases),
-    ...unknownNames("extensions", "extension", stringsOf(planned.extensions), available),
-    ...unmetBy(databaseSettings, planned, fixed).map((name) =>
-      lastingObstacle(
+    ...reportUnknownNames("owner", "role", knownStrings([planned.owner]), roles),
+    ...reportUnknownNames(
+      "template",
+      "database",
+      database ? [] : knownStrings([planned.template]),
+      databases,
+    ),
+    ...reportUnknownNames("extensions", "extension", knownStrings(planned.extensions), available),
+    ...findUnmetSettings(databaseSettings, planned, fixed).map((name) =>
+      persistentErrorAt(
         name,
         "in-place-update-unsupported",
         "Database cannot be changed in place",
@@ -151,12 +156,12 @@ function createOrAlter(
   desired: Desired<DatabaseSettings>,
   { database, installed = [] }: DatabaseFacts,
 ): readonly Operation[] {
-  const alterations = unmetBy(databaseSettings, desired, database ?? {}).map((setting) =>
+  const alterations = findUnmetSettings(databaseSettings, desired, database ?? {}).map((setting) =>
     setting === "owner"
       ? `OWNER TO ${identifier(desired.owner!)}`
       : `CONNECTION LIMIT ${desired.connection_limit}`,
   );
-  const missing = without(stringsOf(desired.extensions), installed);
+  const missing = without(knownStrings(desired.extensions), installed);
   return execute(psql, desired, `${database ? "alter" : "create"} the database`, [
     ...(database ? [] : [create(desired)]),
     ...alterations.map((alteration) => `ALTER DATABASE ${identifier(desired.name)} ${alteration};`),

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_postgresql_database`.
  */
 
-import { number, onRemoveUnused, sameSet, string, stringList } from "../../framework/index.ts";
+import { isSameSet, number, onRemoveKeepByDefault, string, stringList } from "../../framework/index.ts";
 import { droppableState } from "../shared/dropping.ts";
 import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";
 import { badCount, keptUnlessSet } from "../shared/settings.ts";
@@ -60,12 +60,12 @@ export const databaseSettings = {
     observed: true,
     description:
       "The extensions to install in the database, together with their dependencies. Conn3x never drops an extension.",
-    equivalent: sameSet,
+    equivalent: isSameSet,
     check: (names) => names.map(badIdentifier).find(Boolean),
   }),
   state: droppableState(
     "the database is dropped with all of its data, even if Conn3x did not create it. System databases cannot be dropped.",
   ),
   ...postgresqlLogin,
-  on_remove: onRemoveUnused("the database is dropped with all of its data"),
+  on_remove: onRemoveKeepByDefault("the database is dropped with all of its data"),
 };

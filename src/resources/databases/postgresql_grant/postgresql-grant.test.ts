@@ -32,7 +32,7 @@ test("revokes everything when the step is removed", () => {
 });
 
 test("reads the schema public by default, and rejects a schema for a grant on the database", () => {
-  expect(kind.facts.ask([kind.facts.subject(grant({}))]).text).toContain("public");
+  expect(kind.facts.buildScript([kind.facts.subject(grant({}))]).text).toContain("public");
   expect(kind.check!(grant({ on: "database" }))).toEqual([]);
   expect(kind.check!(grant({ on: "database", schema: "public" }))).toMatchObject([
     { code: "inapplicable-setting" },

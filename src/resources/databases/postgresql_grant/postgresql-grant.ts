@@ -12,17 +12,17 @@ import {
   type Desired,
   type Diagnostic,
   defineStep,
+  errorAt,
   ignored,
+  isSameSet,
   knownSettings,
+  knownStrings,
   type Operation,
-  obstacle,
+  type PartialValues,
   type Planned,
   reportReadFailure,
-  type SomeValues,
+  reportUnknownNames,
   type Stored,
-  sameSet,
-  stringsOf,
-  unknownNames,
 } from "../../framework/index.ts";
 import { execute } from "../shared/client.ts";
 import { expandPrivileges, unknownPrivileges, without } from "../shared/privileges.ts";
@@ -156,10 +156,10 @@ const optionDiffers = (
 ): boolean => holdings.some(({ held, grantable }) => grantable.length !== (option ? held.length : 0));
 
 /** Of several objects, the first that differs stands for all. */
-function observe(facts: GrantFacts, grant: Stored<GrantSettings>): SomeValues<GrantSettings> {
+function observe(facts: GrantFacts, grant: Stored<GrantSettings>): PartialValues<GrantSettings> {
   const wanted = wantedPrivileges(grant, facts);
   return {
-    privileges: facts.holdings?.find(({ held }) => !sameSet(held, wanted))?.held,
+    privileges: facts.holdings?.find(({ held }) => !isSameSet(held, wanted))?.held,
     grant_option: optionDiffers(grant, facts) ? !grant.grant_option : undefined,
   };
 }
@@ -168,13 +168,13 @@ const missing = (
   grant: Planned<GrantSettings>,
   { roles, databases, schemas, names }: GrantFacts,
 ): readonly Diagnostic[] => [
-  ...unknownNames("role", "role", isPublic(grant) ? [] : [grant.role], roles),
-  ...unknownNames("creator", "role", stringsOf([grant.creator]), roles),
-  ...unknownNames("database", "database", [grant.database], databases),
+  ...reportUnknownNames("role", "role", isPublic(grant) ? [] : [grant.role], roles),
+  ...reportUnknownNames("creator", "role", knownStrings([grant.creator]), roles),
+  ...reportUnknownNames("database", "database", [grant.database], databases),
   ...(schemas && grant.on !== "database"
-    ? unknownNames("schema", "schema", stringsOf([grant.schema]), schemas)
+    ? reportUnknownNames("schema", "schema", knownStrings([grant.schema]), schemas)
     : []),
-  ...(names ? unknownNames("object", grant.on, stringsOf([grant.object]), names) : []),
+  ...(names ? reportUnknownNames("object", grant.on, knownStrings([grant.object]), names) : []),
 ];
 
 function checkObjects(grant: Planned<GrantSettings>, facts: GrantFacts): readonly Diagnostic[] {
@@ -182,7 +182,7 @@ function checkObjects(grant: Planned<GrantSettings>, facts: GrantFacts): readonl
   if (absent.length > 0) return absent;
   if (facts.all === undefined)
     return [
-      obstacle(
+      errorAt(
         "database",
         "database-connection-not-allowed",
         "Database does not accept connections",

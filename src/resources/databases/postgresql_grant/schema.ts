@@ -4,7 +4,7 @@
 
 import {
   type Diagnostic,
-  obstacle,
+  errorAt,
   oneOf,
   onRemove,
   string,
@@ -67,7 +67,7 @@ export function checkGrant({ config, isSet }: ValidateRequest<GrantSettings>): r
   };
   if (applies.object && config.object === null)
     return [
-      obstacle(
+      errorAt(
         "object",
         "missing-argument",
         "Missing required setting",
@@ -77,7 +77,7 @@ export function checkGrant({ config, isSet }: ValidateRequest<GrantSettings>): r
   return (["schema", "object", "creator"] as const)
     .filter((setting) => !applies[setting] && isSet(setting) && typeof config[setting] === "string")
     .map((setting) =>
-      obstacle(
+      errorAt(
         setting,
         "inapplicable-setting",
         "Setting does not apply",

@@ -10,19 +10,19 @@ import {
   type Desired,
   type Diagnostic,
   defineStep,
-  entriesOf,
+  findUnmetSettings,
+  knownEntries,
   knownSettings,
-  lastingObstacle,
+  knownStrings,
   nameImport,
   type Operation,
   observedValues,
+  type PartialValues,
   type Planned,
   type Problems,
-  type SomeValues,
+  persistentErrorAt,
+  reportUnknownNames,
   type Stored,
-  stringsOf,
-  unknownNames,
-  unmetBy,
 } from "../../framework/index.ts";
 import { execute } from "../shared/client.ts";
 import { isDropped, observeDropped, reportUnlessDropped, unlessRefused } from "../shared/dropping.ts";
@@ -44,7 +44,7 @@ import { hashPassword, isHashOf } from "./scram.ts";
 
 interface RoleFacts extends PostgresqlServer {
   /** Its observed settings; undefined where it does not exist. */
-  readonly role?: SomeValues<RoleSettings>;
+  readonly role?: PartialValues<RoleSettings>;
   /** Empty without a password; undefined where the login may not read it, as on managed servers. */
   readonly hash?: string;
 }
@@ -101,7 +101,7 @@ const checkDrop = ({ name }: { readonly name: string }, { role, self }: RoleFact
 function checkRole(planned: Planned<RoleSettings>, { roles, self, role }: RoleFacts): Problems {
   const isOwnRole = planned.name === self;
   return [
-    ...unknownNames("member_of", "role", stringsOf(planned.member_of), roles),
+    ...reportUnknownNames("member_of", "role", knownStrings(planned.member_of), roles),
     ...(isOwnRole && endsLogin(planned) ? [lockOut] : []),
     ...(isOwnRole && planned.superuser === false && role?.superuser === true ? [selfDemotion] : []),
   ];
@@ -110,7 +110,7 @@ function checkRole(planned: Planned<RoleSettings>, { roles, self, role }: RoleFa
 const dropRole = (settings: Subject, { role }: RoleFacts): readonly Operation[] =>
   execute(psql, settings, "drop the role", role ? [`DROP ROLE ${identifier(settings.name)};`] : []);
 
-const selfDemotion = lastingObstacle(
+const selfDemotion = persistentErrorAt(
   "superuser",
   lockOut.code,
   lockOut.summary,
@@ -138,7 +138,7 @@ ${selectJson({ hash: "coalesce(rolpassword, '')" }, `FROM pg_authid WHERE rolnam
 }
 
 /** What CREATE ROLE makes. Only what differs is named, since a login that is no superuser may not even say NOSUPERUSER. */
-const newRole: SomeValues<RoleSettings> = {
+const newRole: PartialValues<RoleSettings> = {
   ...Object.fromEntries(roleFlags.map(({ name }) => [name, name === "inherit"])),
   connection_limit: -1,
   valid_until: "infinity",
@@ -155,7 +155,7 @@ function createOrAlter({
   const { password } = configured;
   const desired = role ? configured : { ...configured, login: configured.login ?? password !== null };
   const name = identifier(desired.name);
-  const differing = unmetBy(roleSettings, desired, role ?? newRole);
+  const differing = findUnmetSettings(roleSettings, desired, role ?? newRole);
   const options = differing.flatMap((setting) => option(setting, desired));
   if (password !== null) {
     const isSet =
@@ -168,7 +168,7 @@ function createOrAlter({
       ? []
       : [`${role ? "ALTER" : "CREATE"} ROLE ${name} ${options.join(" ")};`]),
     ...(differing.includes("member_of")
-      ? memberships(name, stringsOf(desired.member_of), stringsOf(role?.member_of))
+      ? memberships(name, knownStrings(desired.member_of), knownStrings(role?.member_of))
       : []),
     ...(differing.includes("settings") ? sessionDefaults(name, desired.settings) : []),
   ];
@@ -201,7 +201,7 @@ const listParameter = /^(?:search_path|temp_tablespaces|\w+_preload_libraries)$/
 
 const sessionDefaults = (role: string, settings: Desired<RoleSettings>["settings"]): readonly string[] => [
   `ALTER ROLE ${role} RESET ALL;`,
-  ...entriesOf(settings).map(([name, value]) =>
+  ...knownEntries(settings).map(([name, value]) =>
     listParameter.test(name)
       ? `SELECT pg_catalog.set_config(${literal(name)}, ${literal(value)}, true); ALTER ROLE ${role} SET ${name} FROM CURRENT;`
       : `ALTER ROLE ${role} SET ${identifier(name)} = ${literal(value)};`,

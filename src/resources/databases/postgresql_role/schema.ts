@@ -4,10 +4,10 @@
 
 import {
   bool,
-  entriesOf,
+  knownEntries,
   number,
-  onRemoveUnused,
-  sameSet as sameNames,
+  onRemoveKeepByDefault,
+  isSameSet as sameNames,
   string,
   stringList,
   stringMap,
@@ -33,7 +33,7 @@ const isTime = (text: string): boolean =>
   /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d))?$/.test(text) && !Number.isNaN(Date.parse(text));
 
 const assignments = (settings: Readonly<Record<string, string>>) =>
-  entriesOf(settings).map(([name, value]) => `${name.toLowerCase()}=${value}`);
+  knownEntries(settings).map(([name, value]) => `${name.toLowerCase()}=${value}`);
 
 export type RoleSettings = typeof roleSettings;
 
@@ -103,5 +103,5 @@ export const roleSettings = {
   }),
   state: droppableState("the role is dropped. This fails if the role still owns any objects."),
   ...postgresqlLogin,
-  on_remove: onRemoveUnused("the role is dropped, which fails if it still owns any objects"),
+  on_remove: onRemoveKeepByDefault("the role is dropped, which fails if it still owns any objects"),
 };

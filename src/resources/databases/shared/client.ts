@@ -4,15 +4,15 @@
  */
 
 import {
-  AnswerError,
   checkServerSocket,
   type FactQuery,
-  type Found,
   groupBy,
   lines,
   notKnownYet,
   type Operation,
   type Plain,
+  type ReadResult,
+  ResponseError,
   type Script,
   script,
 } from "../../framework/index.ts";
@@ -53,8 +53,8 @@ export const queryFacts = <C, F, Q extends Login & Plain, O>(
 ): FactQuery<F & ServerIdentity, Q | null, O> => ({
   subject: queries.subject,
   // Hashes of passwords are among the rows.
-  hidesAnswer: true,
-  ask: (subjects) =>
+  hidesResponse: true,
+  buildScript: (subjects) =>
     lines(
       byServer(subjects).map((group) => {
         const sql = [client.serverQuery, queries.common, ...group.map(queries.each)].map(
@@ -67,10 +67,10 @@ export const queryFacts = <C, F, Q extends Login & Plain, O>(
     const groups = byServer(subjects);
     const sections = stdout.toString("utf8").split(new RegExp(`(?<=^|\\n)${endRow}\\n`));
     if (sections.length !== 2 * groups.length + groups.flat().length + 1)
-      throw new AnswerError("could not be read: the server did not return a result for every query");
+      throw new ResponseError("could not be read: the server did not return a result for every query");
     let next = 0;
     const rows = () => sections[next++]!.split("\n").slice(0, -1);
-    const found = new Map<Q | null, Found<F & ServerIdentity>>([[null, notKnownYet]]);
+    const found = new Map<Q | null, ReadResult<F & ServerIdentity>>([[null, notKnownYet]]);
     for (const group of groups) {
       const server: ServerIdentity = { serverId: rows().join(" ") };
       const common = queries.parseCommon(rows());

@@ -4,9 +4,9 @@
 import {
   asRefusal,
   type Diagnostic,
-  lastingObstacle,
   type MaybeUnknown,
   type Operation,
+  persistentErrorAt,
   presence,
   type ReadFailureRequest,
   reportReadFailure,
@@ -59,7 +59,7 @@ export const databaseDataLoss = {
 export const protectSystemDatabase = (systemNames: RegExp, name: string): readonly Diagnostic[] =>
   systemNames.test(name)
     ? [
-        lastingObstacle(
+        persistentErrorAt(
           "name",
           "system-database",
           "Cannot drop a system database",

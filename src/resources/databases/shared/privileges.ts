@@ -4,11 +4,11 @@
 import {
   bool,
   type Diagnostic,
+  errorAt,
+  isSameSet,
+  knownStrings,
   type MaybeUnknown,
-  obstacle,
-  sameSet,
   stringList,
-  stringsOf,
   suggestion,
 } from "../../framework/index.ts";
 
@@ -20,7 +20,7 @@ export const privilegeSettings = {
     observed: true,
     description:
       'The complete list of privileges to grant, such as `["SELECT", "INSERT"]` or `["ALL"]`. Any other privileges on the same object are revoked, so `[]` revokes all of them.',
-    equivalent: (a, b) => sameSet(a.map(spelled), b.map(spelled)),
+    equivalent: (a, b) => isSameSet(a.map(spelled), b.map(spelled)),
     // They stand in SQL without quotes.
     check: (privileges) =>
       privileges.every((privilege) => /^\w+(?: \w+)*$/.test(privilege))
@@ -48,7 +48,7 @@ export function expandPrivileges(
   all: readonly string[],
   aliases: Readonly<Record<string, string>>,
 ): readonly string[] {
-  const names = stringsOf(privileges)
+  const names = knownStrings(privileges)
     .map(spelled)
     .map((name) => (all.includes(name) ? name : (aliases[name] ?? name)));
   return [...new Set(names.flatMap((name) => (name === "ALL" ? all : name)))];
@@ -57,7 +57,7 @@ export function expandPrivileges(
 /** An error for each privilege that the server does not have for such an object. */
 export const unknownPrivileges = (wanted: readonly string[], all: readonly string[]): readonly Diagnostic[] =>
   without(wanted, all).map((name) => ({
-    ...obstacle(
+    ...errorAt(
       "privileges",
       "unknown-privilege",
       "Unknown privilege",

@@ -2,7 +2,7 @@
  * @module PostgreSQL through psql(1): logging in, quoting, and queries whose rows are JSON.
  */
 
-import { AnswerError, asUser, lines, type Plain, raw, script } from "../../framework/index.ts";
+import { lines, type Plain, ResponseError, raw, runAsUser, script } from "../../framework/index.ts";
 import { type Client, queryFacts, requireServerSocket } from "./client.ts";
 import { badName, type Login, loginSettings, type ServerIdentity } from "./settings.ts";
 
@@ -67,7 +67,7 @@ const input = script`printf '%s\n' "$c3x_sql"`;
 const asActingUser = script`${input} | ${raw(client)}`;
 
 /** Root owns `/`: that is found out without a process. */
-const asPostgresIfRoot = script`if [ -O / ]; then ${asUser({ user: "postgres", command: `exec ${client}`, input })}
+const asPostgresIfRoot = script`if [ -O / ]; then ${runAsUser({ user: "postgres", command: `exec ${client}`, input })}
 else ${asActingUser}; fi`;
 
 export interface PostgresqlServer extends ServerIdentity {
@@ -107,6 +107,6 @@ function membersOf(rows: readonly string[]): object {
   try {
     return Object.assign({}, ...rows.map((row) => JSON.parse(row)));
   } catch (cause) {
-    throw new AnswerError("could not be read: psql returned unexpected output", { cause });
+    throw new ResponseError("could not be read: psql returned unexpected output", { cause });
   }
 }

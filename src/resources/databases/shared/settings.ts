@@ -5,9 +5,9 @@
 import {
   type Attribute,
   type IdHooks,
-  lastingObstacle,
   type ModifyRequest,
   number,
+  persistentErrorAt,
   type SettingDeclarations,
   type SettingName,
   type Stored,
@@ -55,7 +55,7 @@ export const loginSettings = (description: { readonly host: string; readonly use
   }),
 });
 
-export const lockOut = lastingObstacle(
+export const lockOut = persistentErrorAt(
   "login_user",
   "database-lockout",
   "Step would lock itself out",

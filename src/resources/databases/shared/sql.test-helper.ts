@@ -4,7 +4,7 @@
 import type { Plain, PlainObject } from "../../../values/plain.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import type { Operation } from "../../framework/operation.ts";
-import type { Found } from "../../framework/reading.ts";
+import type { ReadResult } from "../../framework/reading.ts";
 
 /**
  * Parses the rows that a client would print for one object.
@@ -17,7 +17,7 @@ export function readRows(
   object: PlainObject,
   common: readonly string[],
   own: readonly string[],
-): Found<unknown> {
+): ReadResult<unknown> {
   const output = [["server"], common, own].flatMap((rows) => [...rows, "conn3x-end"]).join("\n");
   return kind.facts.parse(Buffer.from(`${output}\n`), [kind.facts.subject(object)])[0]!;
 }

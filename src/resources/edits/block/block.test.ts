@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { editsOf } from "../../framework/text/testing/edits.ts";
+import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { blockKind } from "./block.ts";
 
-const { edit, planned, imported } = editsOf(blockKind, {
+const { edit, planned, imported } = createEditTester(blockKind, {
   name: "a",
   marker: "# {mark} {name}",
   content: "x",

@@ -5,9 +5,9 @@
 import {
   absolutePath,
   anchorSettings,
-  badName,
+  checkEntryName,
   createSettings,
-  fileOfPart,
+  occupiesFilePart,
   onRemove,
   partPresence,
   string,
@@ -18,12 +18,12 @@ import { blockPart, sameContent, standardMarker } from "./edit.ts";
 export type BlockSettings = typeof blockSettings;
 
 export const blockSettings = {
-  path: absolutePath(fileOfPart(blockPart)),
+  path: absolutePath(occupiesFilePart(blockPart)),
   name: string({
     required: true,
     identity: true,
     description: "The name of the block, which distinguishes it from other blocks in the same file.",
-    check: badName,
+    check: checkEntryName,
   }),
   content: string({
     optional: true,

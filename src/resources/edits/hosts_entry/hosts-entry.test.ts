@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { editsOf } from "../../framework/text/testing/edits.ts";
+import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { hostsEntryKind } from "./hosts-entry.ts";
 
-const { edit, imported } = editsOf(hostsEntryKind, { name: "db", addresses: ["10.0.0.1"] });
+const { edit, imported } = createEditTester(hostsEntryKind, { name: "db", addresses: ["10.0.0.1"] });
 
 test.each([
   ["both families", "", { addresses: ["10.0.0.1", "fd00::1"] }, "10.0.0.1\tdb\nfd00::1\tdb\n"],

@@ -12,11 +12,11 @@ import {
   checkPresence,
   type Diagnostic,
   defineStep,
+  errorAt,
   filePartHooks,
+  knownStrings,
   nameImport,
-  obstacle,
-  stringsOf,
-  systemFileOfPart,
+  occupiesSystemFilePart,
 } from "../../framework/index.ts";
 import { hostsFile, hostsPart, sameWords } from "./edit.ts";
 import { type HostsEntrySettings, hostsEntrySettings } from "./schema.ts";
@@ -39,7 +39,7 @@ export const hostsEntryKind = defineStep({
   occupies: {
     ...file.occupies,
     id: { from: ["name"], format: ({ settings }) => settings.name.toLowerCase() },
-    paths: [{ pattern: hostsFile, occupies: systemFileOfPart(hostsPart) }],
+    paths: [{ pattern: hostsFile, occupies: occupiesSystemFilePart(hostsPart) }],
   },
   import: nameImport,
 });
@@ -49,9 +49,9 @@ const localhost = /^(?:localhost[46]?(?:\.localdomain[46]?)?|ip6-localhost|ip6-l
 /** Programs send credentials to `localhost` without encryption, and a host can report that as its name (RFC 6761, 6.3). */
 function checkLocalhost({ name, aliases, addresses }: Config<HostsEntrySettings>): readonly Diagnostic[] {
   const isLoopback = (address: string) => address.startsWith("127.") || sameWords([address], ["::1"]);
-  const names = [...stringsOf([name]), ...stringsOf(aliases)];
-  if (!names.some((one) => localhost.test(one)) || stringsOf(addresses).every(isLoopback)) return [];
+  const names = [...knownStrings([name]), ...knownStrings(aliases)];
+  if (!names.some((one) => localhost.test(one)) || knownStrings(addresses).every(isLoopback)) return [];
   const detail =
     "The name or one of the aliases refers to localhost, which may only resolve to addresses in 127.0.0.0/8 or to ::1. If the name comes from the facts of a host, set the hostname of that host first.";
-  return [obstacle("addresses", "invalid-localhost-address", "Invalid address for localhost", detail)];
+  return [errorAt("addresses", "invalid-localhost-address", "Invalid address for localhost", detail)];
 }

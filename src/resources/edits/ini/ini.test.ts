@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { editsOf } from "../../framework/text/testing/edits.ts";
+import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { iniKind } from "./ini.ts";
 
-const { edit, imported } = editsOf(iniKind, { section: "s", key: "k", value: "v" });
+const { edit, imported } = createEditTester(iniKind, { section: "s", key: "k", value: "v" });
 
 test.each([
   ["other spacing is no change", "[s]\n  k   =v \n", {}, "unchanged"],

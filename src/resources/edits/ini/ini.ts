@@ -14,10 +14,10 @@ import {
   type Diagnostic,
   type Displayed,
   defineStep,
+  errorAt,
   filePartHooks,
-  obstacle,
+  knownStrings,
   splitImportId,
-  stringsOf,
   warningAt,
 } from "../../framework/index.ts";
 import { iniPart } from "./edit.ts";
@@ -76,9 +76,9 @@ function checkContinuation(config: Config<IniSettings>): readonly Diagnostic[] {
   const detail =
     "systemd, Samba and Git treat a trailing backslash as a line continuation, so the setting on the next line of the file would be lost. Remove the trailing backslash, or quote the value.";
   const report =
-    typeof config.path === "string" && filesWithContinuations.test(config.path) ? obstacle : warningAt;
+    typeof config.path === "string" && filesWithContinuations.test(config.path) ? errorAt : warningAt;
   return (["value", "values"] as const)
-    .filter((name) => stringsOf([config[name]].flat()).some((text) => text.endsWith("\\")))
+    .filter((name) => knownStrings([config[name]].flat()).some((text) => text.endsWith("\\")))
     .map((name) => report(name, "value-ends-with-backslash", "Value ends with a backslash", detail));
 }
 
@@ -87,7 +87,7 @@ function checkLengths(config: Config<IniSettings>): readonly Diagnostic[] {
   const key = typeof config.key === "string" ? config.key : "";
   return (["section", "key", "value", "values"] as const)
     .flatMap((name) =>
-      stringsOf([config[name]].flat()).flatMap((text) =>
+      knownStrings([config[name]].flat()).flatMap((text) =>
         checkLineLength(config, name, name.startsWith("value") ? key + text : text),
       ),
     )

@@ -4,11 +4,11 @@
 
 import {
   absolutePath,
-  badName,
   bool,
+  checkEntryName,
   createSettings,
-  fileOfPart,
   hasLineBreak,
+  occupiesFilePart,
   onRemove,
   partPresence,
   string,
@@ -22,7 +22,7 @@ function badSection(name: string): string | undefined {
   if (/^\[.*\]$/.test(name)) return "must not be enclosed in brackets";
   if (/\]./.test(name.replace(/"(?:\\.|[^"\\])*"/g, '""')))
     return 'must not have text after a "]" outside double quotes, because the bracket ends the section header';
-  return badName(name);
+  return checkEntryName(name);
 }
 
 const badValue = (value: string): string | undefined =>
@@ -33,7 +33,7 @@ const badValue = (value: string): string | undefined =>
 export type IniSettings = typeof iniSettings;
 
 export const iniSettings = {
-  path: absolutePath(fileOfPart(iniPart)),
+  path: absolutePath(occupiesFilePart(iniPart)),
   section: string({
     optional: true,
     identity: true,
@@ -46,7 +46,7 @@ export const iniSettings = {
     identity: true,
     description: "The name of the key.",
     check: (key) =>
-      /^[#;[]|=/.test(key) ? 'must not contain "=" or start with "#", ";" or "["' : badName(key),
+      /^[#;[]|=/.test(key) ? 'must not contain "=" or start with "#", ";" or "["' : checkEntryName(key),
   }),
   value: string({
     optional: true,

@@ -9,22 +9,23 @@
  */
 
 import {
-  askDatabase,
-  askSections,
+  type AccountDatabase,
+  type AccountRequirement,
   at,
+  buildAccountsScript,
+  buildSectionsScript,
   type Config,
-  type Database,
   type Diagnostic,
   defineStep,
   errorDiagnostic,
   type FactQuery,
-  isOfPlan,
-  type NamedNeed,
+  getFileText,
+  isPlanRead,
   nameImport,
   type PathSubject,
   type Plain,
   type Planned,
-  parseDatabase,
+  parseAccounts,
   parseSections,
   planRenderedText,
   type Refusal,
@@ -32,7 +33,6 @@ import {
   type Settings,
   script,
   type TextFile,
-  textOf,
   Unknown,
 } from "../../framework/index.ts";
 import { findLockouts } from "./lockout.ts";
@@ -42,7 +42,7 @@ interface LimitsFacts extends TextFile {
   /** `fs.nr_open`; only read for a change. */
   readonly mostOpenFiles?: number;
   /** Only read for a change. */
-  readonly database?: Database;
+  readonly database?: AccountDatabase;
 }
 
 const types = ["soft", "hard"] as const;
@@ -84,12 +84,15 @@ export const limitsKind = defineStep({
     ...file.read,
     query,
     followUp: {
-      ask: ({ purpose }) =>
-        purpose === "act" || isOfPlan(purpose)
+      buildProbe: ({ purpose }) =>
+        purpose === "act" || isPlanRead(purpose)
           ? {
               ask: "script",
-              hidesAnswer: true,
-              script: askSections(askDatabase([], []), script`c3x_section nr_open; cat /proc/sys/fs/nr_open`),
+              hidesResponse: true,
+              script: buildSectionsScript(
+                buildAccountsScript([], []),
+                script`c3x_section nr_open; cat /proc/sys/fs/nr_open`,
+              ),
             }
           : undefined,
       parse({ response, facts }) {
@@ -97,12 +100,12 @@ export const limitsKind = defineStep({
         return {
           ...facts,
           mostOpenFiles: Number(sections.get("nr_open")),
-          database: parseDatabase(sections),
+          database: parseAccounts(sections),
         };
       },
     },
     values: (request) => ({
-      ...(request.isImport && parseLimits(textOf(request.facts))),
+      ...(request.isImport && parseLimits(getFileText(request.facts))),
       ...file.read.values(request),
     }),
   },
@@ -168,7 +171,7 @@ function checkLimits({ soft, hard }: Config<LimitsSettings>): readonly Diagnosti
     }));
 }
 
-function namedDomain({ domain }: Planned<LimitsSettings>): readonly NamedNeed[] {
+function namedDomain({ domain }: Planned<LimitsSettings>): readonly AccountRequirement[] {
   if (typeof domain !== "string" || /[*%:]/.test(domain)) return [];
   return [
     { what: domain.startsWith("@") ? "group" : "user", name: domain.replace(/^@/, ""), attribute: "domain" },

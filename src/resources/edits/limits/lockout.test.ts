@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { Database } from "../../framework/accounts/database.ts";
+import type { AccountDatabase } from "../../framework/accounts/database.ts";
 import { findLockouts } from "./lockout.ts";
 
-const database: Database = {
+const database: AccountDatabase = {
   users: new Map([
     ["me", { name: "me", uid: 1000, gid: 100, comment: "", home: "/", shell: "", isLocal: true }],
   ]),

@@ -3,10 +3,10 @@
  */
 
 import {
-  allGroupsOf,
-  type Database,
+  type AccountDatabase,
   type Diagnostic,
-  entriesOf,
+  knownEntries,
+  listUserGroups,
   lockoutWarning,
   type Planned,
   type RunLogin,
@@ -14,8 +14,8 @@ import {
 import type { LimitsSettings } from "./schema.ts";
 
 /** Returns whether a domain covers a user: by name, wildcard, group, or range of user or group IDs. */
-function coversUser(domain: string, name: string, database: Database): boolean {
-  const groups = allGroupsOf(database, name);
+function coversUser(domain: string, name: string, database: AccountDatabase): boolean {
+  const groups = listUserGroups(database, name);
   const [, sign, min, max] = /^([@%]?)(\d*):(\d*)$/.exec(domain) ?? [];
   if (sign === undefined)
     return ["*", "%", name, ...groups.flatMap((group) => [`@${group}`, `%${group}`])].includes(domain);
@@ -30,13 +30,13 @@ function coversUser(domain: string, name: string, database: Database): boolean {
 /** Returns a warning for each limit that prevents the run's next login, or its privilege escalation. */
 export function findLockouts(
   planned: Partial<Pick<Planned<LimitsSettings>, "domain" | "soft" | "hard">>,
-  database: Database,
+  database: AccountDatabase,
   { user, sudo }: RunLogin,
 ): readonly Diagnostic[] {
   if (user === "root" || typeof planned.domain !== "string" || !coversUser(planned.domain, user, database))
     return [];
   return (["soft", "hard"] as const).flatMap((type) =>
-    entriesOf(planned[type]).flatMap(([item, value]) => {
+    knownEntries(planned[type]).flatMap(([item, value]) => {
       const warn = (effect: string) =>
         lockoutWarning(
           type,

@@ -4,13 +4,13 @@
 
 import {
   at,
+  checkInPlaceWrite,
   type Diagnostic,
-  isPrivate,
-  nothingMatches,
-  noWritingInPlace,
-  otherNames,
+  isPrivateMode,
   type PathFacts,
   type Planned,
+  unmatchedAnchorWarning,
+  warnAboutHardLinks,
   warningDiagnostic,
 } from "../../framework/index.ts";
 import { consequences } from "./edit.ts";
@@ -25,13 +25,13 @@ export function checkEdit(
   file: Pick<PathFacts, "names" | "mode" | "shared">,
   isKnown: boolean,
 ): readonly Diagnostic[] {
-  const about = [...otherNames(planned, file.names), ...noWritingInPlace(planned, file)];
+  const about = [...warnAboutHardLinks(planned, file.names), ...checkInPlaceWrite(planned, file)];
   if (!isKnown) return about;
   const { goes, misses } = consequences(content, planned);
   return [
     ...about,
     ...(goes.length === 0 ? [] : [linesGo(planned, goes, file)]),
-    ...(misses === undefined ? [] : [nothingMatches(planned.path, misses, "line")]),
+    ...(misses === undefined ? [] : [unmatchedAnchorWarning(planned.path, misses, "line")]),
   ];
 }
 
@@ -52,7 +52,7 @@ export function linesGo(
   const found = warningDiagnostic(
     state === "absent" ? "lines-removed" : "line-replaced",
     state === "absent" ? "Lines will be removed" : "Line will be replaced",
-    isPrivate(file.mode) ? `${sentence}.` : [`${sentence}:`, ...shown, ...more].join("\n"),
+    isPrivateMode(file.mode) ? `${sentence}.` : [`${sentence}:`, ...shown, ...more].join("\n"),
     // What a sensitive line replaces is hidden with it.
     { attribute: at(state === "absent" ? "path" : "line") },
   );

@@ -6,10 +6,10 @@ import {
   at,
   type Config,
   checkLineLength,
-  compile,
+  compileRegexp,
   type Diagnostic,
   errorDiagnostic,
-  unknownReference,
+  findUnknownBackreference,
   warningDiagnostic,
 } from "../../framework/index.ts";
 import type { LineSettings } from "./schema.ts";
@@ -25,7 +25,7 @@ export function checkLine(config: Config<LineSettings>): readonly Diagnostic[] {
 /** An expression that an edit makes false finds the line once only: an edited line is then added beside the old one. */
 function regexpMisses({ line, regexp, state, backrefs }: Config<LineSettings>): readonly Diagnostic[] {
   const isKnown = typeof line === "string" && typeof regexp === "string" && backrefs !== true;
-  if (!isKnown || state !== "present" || compile(regexp).test(line)) return [];
+  if (!isKnown || state !== "present" || compileRegexp(regexp).test(line)) return [];
   return [
     warningDiagnostic(
       "regexp-does-not-match-line",
@@ -77,7 +77,7 @@ function whyWrong(config: Config<LineSettings>): readonly Diagnostic[] {
     );
   }
   if (typeof line !== "string" || typeof regexp !== "string") return [];
-  const unknown = unknownReference(line, compile(regexp));
+  const unknown = findUnknownBackreference(line, compileRegexp(regexp));
   if (unknown === undefined) return [];
   return wrong(
     "line",
@@ -92,6 +92,6 @@ function whyWrong(config: Config<LineSettings>): readonly Diagnostic[] {
 
 /** Whether an expression matches whatever it is tried on: it is empty, or as good as that. */
 function matchesAll(source: string): boolean {
-  const regexp = compile(source);
+  const regexp = compileRegexp(source);
   return ["", "\u0001", "conn3x 0 #"].every((text) => regexp.test(text));
 }

@@ -4,13 +4,13 @@
 
 import {
   type Anchors,
-  compile,
-  expand,
+  compileRegexp,
+  expandBackreferences,
+  findUnmatchedAnchor,
   insertionIndex,
   insertLine,
   joinLines,
   type MaybeUnknown,
-  missedAnchor,
   replaceLine,
   splitLines,
   type TextLine,
@@ -39,11 +39,11 @@ export function findLine(content: Buffer, settings: Line): LineFound {
 function find(lines: readonly TextLine[], settings: Line): LineFound {
   const line = String(settings.line);
   if (typeof settings.regexp === "string") {
-    const regexp = compile(settings.regexp);
+    const regexp = compileRegexp(settings.regexp);
     const index = lines.findLastIndex(({ text }) => regexp.test(text));
     if (index >= 0) {
       const { text } = lines[index]!;
-      const wanted = settings.backrefs === true ? expand(line, regexp, text) : line;
+      const wanted = settings.backrefs === true ? expandBackreferences(line, regexp, text) : line;
       return text === wanted ? { state: "as_wanted" } : { state: "other", index, text, wanted };
     }
     // Without a match there is nothing that the references could stand for.
@@ -64,7 +64,7 @@ export const hasUnwanted = (content: Buffer, settings: Line): boolean =>
 
 const isUnwanted = (settings: Line): ((line: TextLine) => boolean) => {
   if (typeof settings.regexp !== "string") return ({ text }) => text === settings.line;
-  const regexp = compile(settings.regexp);
+  const regexp = compileRegexp(settings.regexp);
   return ({ text }) => regexp.test(text);
 };
 
@@ -105,6 +105,6 @@ export function consequences(
   const found = find(lines, settings);
   if (found.state === "other") return { goes: [found.text] };
   if (found.state === "as_wanted") return { goes: [] };
-  const misses = missedAnchor(lines, settings);
+  const misses = findUnmatchedAnchor(lines, settings);
   return { goes: [], ...(misses === undefined ? {} : { misses }) };
 }

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { type Show, showValues } from "../../../values/schema/schema.ts";
-import { largestContent } from "../../framework/paths/file-contents.ts";
+import { maxContentBytes } from "../../framework/paths/file-contents.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
-import { AnswerError } from "../../framework/reading.ts";
+import { ResponseError } from "../../framework/reading.ts";
 import { regularFile } from "../../framework/text/testing/files.ts";
 import { lineKind } from "./line.ts";
 
@@ -42,7 +42,7 @@ describe("facts", () => {
     writeFileSync(join(root, "text"), "a\nb");
     writeFileSync(join(root, "binary"), Buffer.from([0, 10, 255, 10]));
     writeFileSync(join(root, "empty"), "");
-    writeFileSync(join(root, "large"), Buffer.alloc(largestContent + 1));
+    writeFileSync(join(root, "large"), Buffer.alloc(maxContentBytes + 1));
     execFileSync("mkdir", [join(root, "dir")]);
     execFileSync("mkfifo", [join(root, "fifo")]);
     symlinkSync("text", join(root, "link"));
@@ -56,8 +56,8 @@ describe("facts", () => {
   test.each(shells)("with %s", (program, ...args) => {
     const paths = names.map((name): PathSubject => [join(root, name), true]);
     const { stdout, stderr } = spawnSync(program!, args, {
-      input: lineKind.facts.ask(paths).text,
-      maxBuffer: 2 * largestContent,
+      input: lineKind.facts.buildScript(paths).text,
+      maxBuffer: 2 * maxContentBytes,
     });
     expect(stderr.toString()).toBe("");
     const read = (content: Buffer) => ({
@@ -68,14 +68,14 @@ describe("facts", () => {
       read(Buffer.from("a\nb")),
       read(Buffer.from([0, 10, 255, 10])),
       read(Buffer.alloc(0)),
-      { state: "unreadable", why: `is larger than the limit of ${largestContent} bytes` },
+      { state: "unreadable", why: `is larger than the limit of ${maxContentBytes} bytes` },
       file(undefined),
       { state: "unreadable", why: "is not a regular file" },
       { state: "unreadable", why: "is not a regular file" },
       { ...read(Buffer.from("a\nb")), realNames: { [join(root, "link")]: join(root, "text") } },
       { ...file(undefined), realNames: { [join(root, "dangling")]: join(root, "nowhere") } },
     ]);
-    expect(() => lineKind.facts.parse(stdout.subarray(0, -1), paths)).toThrow(AnswerError);
+    expect(() => lineKind.facts.parse(stdout.subarray(0, -1), paths)).toThrow(ResponseError);
   });
 });
 
@@ -170,7 +170,7 @@ describe("operate", () => {
   test("a missing file has no unwanted line", () => {
     const absent = want({ line: "a", state: "absent" });
     expect(lineKind.operate(absent, file(undefined))).toEqual([]);
-    expect(lineKind.isOurs?.({ content: undefined }, absent)).toBe(true);
+    expect(lineKind.exists?.({ content: undefined }, absent)).toBe(true);
     expect(lineKind.planCheck?.(absent, file(undefined))).toEqual([]);
   });
 
@@ -214,9 +214,9 @@ describe("a file that was made for the line", () => {
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
   test("is one that was missing", () => {
-    expect(lineKind.makesHolder?.(file(undefined))).toBe(true);
-    expect(lineKind.makesHolder?.(file(""))).toBe(false);
-    expect(lineKind.makesHolder?.({ state: "unreadable", why: "" })).toBe(false);
+    expect(lineKind.createsContainer?.(file(undefined))).toBe(true);
+    expect(lineKind.createsContainer?.(file(""))).toBe(false);
+    expect(lineKind.createsContainer?.({ state: "unreadable", why: "" })).toBe(false);
   });
 
   test("goes with its last line, behind a link too, unless somebody wrote into it", () => {

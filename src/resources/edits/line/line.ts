@@ -13,18 +13,18 @@ import {
   type DeleteRequest,
   type Diagnostic,
   defineStep,
+  defineTextFileQuery,
   editBatch,
   errorDiagnostic,
   importByRegexp,
   type JsonObject,
   type Operation,
+  type PartialValues,
   type Planned,
   type ReadRequest,
   refuseUnreadableFile,
-  type SomeValues,
   type Stored,
   type TextFile,
-  textFileFacts,
   toWriteOptions,
   Unknown,
   writeRemainder,
@@ -63,7 +63,7 @@ export const lineKind = defineStep({
     createsContainer: createsFile,
   },
   read: {
-    query: textFileFacts(({ path, follow }: Planned<LineSettings>) => [path, follow === true]),
+    query: defineTextFileQuery(({ path, follow }: Planned<LineSettings>) => [path, follow === true]),
     exists: ({ settings, facts: { content } }) =>
       settings.state === "absent" ||
       (content !== undefined && findLine(content, settings).state !== "missing"),
@@ -102,7 +102,7 @@ function hashStoredId(stored: JsonObject): JsonObject {
 function readValues({
   settings,
   facts: { content },
-}: ReadRequest<LineSettings, TextFile>): SomeValues<LineSettings> {
+}: ReadRequest<LineSettings, TextFile>): PartialValues<LineSettings> {
   if (content === undefined) return {};
   if (settings.state === "absent") return hasUnwanted(content, settings) ? { state: "present" } : {};
   const found = findLine(content, settings);

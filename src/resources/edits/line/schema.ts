@@ -5,8 +5,8 @@
 import {
   absolutePath,
   anchorSettings,
-  badRegexp,
   bool,
+  checkRegexp,
   hideValues,
   type Occupant,
   type Occupies,
@@ -33,7 +33,7 @@ const fileOfLine: Occupies<EditSetting | "follow"> = (known) => {
 function editOf(known: SettingReader<EditSetting>): Occupant["edits"] {
   const [line, regexp, state, backrefs] = editSettings.map(known);
   const isKnown = line !== undefined && regexp !== undefined && state !== undefined && backrefs !== undefined;
-  if (!isKnown || (typeof regexp === "string" && badRegexp(regexp, hideValues) !== undefined))
+  if (!isKnown || (typeof regexp === "string" && checkRegexp(regexp, hideValues) !== undefined))
     return undefined;
   // The core reads these settings from the same step, but without their types.
   const settings = { line, regexp, state, backrefs } as Line;
@@ -59,7 +59,7 @@ export const lineSettings = {
     optional: true,
     description:
       'A regular expression that identifies the line. The last matching line is replaced with `line`. With `state = "absent"`, all matching lines are removed, and the plan lists them. The pattern must not match every possible line, and Conn3x warns if it does not match `line` itself. If the pattern is omitted or no line matches, Conn3x searches for the exact text of `line` and inserts it if it is missing.',
-    check: badRegexp,
+    check: checkRegexp,
   }),
   backrefs: bool({
     default: false,

@@ -1,7 +1,13 @@
 /**
  * @module Replaces every match of a regular expression in a text.
  */
-import { compile, EditError, expandMatch, type Plain, withPlainEnds } from "../../framework/index.ts";
+import {
+  compileRegexp,
+  EditError,
+  expandMatch,
+  normalizeLineEndings,
+  type Plain,
+} from "../../framework/index.ts";
 
 /** The settings that determine the edit. */
 export type Replacement = {
@@ -23,7 +29,7 @@ export function knownReplacement(
 }
 
 /** `^` and `$` match at each line. */
-const multiline = (source: string) => compile(`(?m)${source}`);
+const multiline = (source: string) => compileRegexp(`(?m)${source}`);
 
 /** The searched part; undefined where one of its bounds is missing. */
 function region(
@@ -45,7 +51,7 @@ export interface Replaced {
 }
 
 export function replaceAll(original: string, settings: Replacement): Replaced {
-  const [text, restore] = withPlainEnds(original);
+  const [text, restore] = normalizeLineEndings(original);
   const bounds = region(text, settings);
   if (bounds === undefined) return { text: original, matches: 0, changes: 0 };
   const [start, end] = bounds;

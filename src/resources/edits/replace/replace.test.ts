@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { editsOf } from "../../framework/text/testing/edits.ts";
+import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { replaceKind } from "./replace.ts";
 
-const { edit, planned } = editsOf(replaceKind, { regexp: "old", replacement: "new" });
+const { edit, planned } = createEditTester(replaceKind, { regexp: "old", replacement: "new" });
 
 test.each([
   ["every match", "old 😀 old\nold", {}, "new 😀 new\nnew"],

@@ -10,27 +10,27 @@
 
 import {
   at,
-  attempt,
   type CheckRequest,
   type Config,
   checkWrite,
-  compile,
+  compileRegexp,
   type Diagnostic,
   decodeUtf8,
   defineStep,
+  defineTextFileQuery,
   EditError,
   editBatch,
   errorDiagnostic,
+  findUnknownBackreference,
+  getFileText,
   importByRegexp,
   type Operation,
   type Planned,
   refuseEdit,
   refuseUnreadableFile,
   type TextFile,
-  textFileFacts,
-  textOf,
   toWriteOptions,
-  unknownReference,
+  tryEdit,
   type WriteSettings,
   warningDiagnostic,
   writeText,
@@ -57,11 +57,11 @@ export const replaceKind = defineStep({
     lock: ({ settings }) => settings.path,
   },
   read: {
-    query: textFileFacts(({ path, follow }: Planned<ReplaceSettings>) => [path, follow === true]),
+    query: defineTextFileQuery(({ path, follow }: Planned<ReplaceSettings>) => [path, follow === true]),
     exists: ({ facts }) => facts.content !== undefined,
     values({ settings, facts }) {
       const edit = knownReplacement(settings);
-      return { pending: edit === undefined ? 0 : replaceAll(textOf(facts), edit).changes };
+      return { pending: edit === undefined ? 0 : replaceAll(getFileText(facts), edit).changes };
     },
     differences: {
       pending({ found: { pending } }) {
@@ -93,7 +93,7 @@ export const replaceKind = defineStep({
 
 function checkReferences({ regexp, replacement }: Config<ReplaceSettings>): readonly Diagnostic[] {
   if (typeof regexp !== "string" || typeof replacement !== "string") return [];
-  if (unknownReference(replacement, compile(regexp)) === undefined) return [];
+  if (findUnknownBackreference(replacement, compileRegexp(regexp)) === undefined) return [];
   const detail =
     'The setting "replacement" refers to a capture group that "regexp" does not define. To insert a literal backslash, write two backslashes.';
   return [
@@ -107,8 +107,8 @@ function replaceInFile(desired: Replacement & WriteSettings, facts: TextFile): r
   const { content } = facts;
   if (content === undefined)
     return [refuseEdit(desired.path, new EditError("does not exist. Create it in an earlier step"))];
-  if (replaceAll(textOf(facts), desired).changes === 0) return [];
-  const text = attempt(() => replaceForGood(decodeUtf8(content), desired));
+  if (replaceAll(getFileText(facts), desired).changes === 0) return [];
+  const text = tryEdit(() => replaceForGood(decodeUtf8(content), desired));
   return text instanceof EditError
     ? [refuseEdit(desired.path, text)]
     : writeText(facts, text, toWriteOptions(desired));
@@ -121,7 +121,7 @@ function checkPlan({ planned, facts }: CheckRequest<ReplaceSettings, TextFile>):
   const problems = checkWrite(planned, facts, operations);
   const { file } = facts;
   if (file === undefined || operations[0]?.do === "refuse") return problems;
-  const old = textOf(facts);
+  const old = getFileText(facts);
   const { text, matches } = replaceAll(old, edit);
   if (matches === 0) return mayBeReplaced(old, edit.replacement) ? [] : [noMatch(planned.path)];
   const staying = new Set(text.split(/\r?\n/));

@@ -4,7 +4,7 @@
 
 import {
   absolutePath,
-  badRegexp,
+  checkRegexp,
   hideValues,
   number,
   type Occupies,
@@ -19,7 +19,7 @@ const editedFile: Occupies<(typeof editSettings)[number] | "follow"> = (known) =
   const file = { what: "file", followsLinks: known("follow") === true } as const;
   const [regexp, replacement, after, before] = editSettings.map(known);
   const edit = knownReplacement({ regexp, replacement, after, before });
-  const isBad = (source: string | null) => source !== null && badRegexp(source, hideValues) !== undefined;
+  const isBad = (source: string | null) => source !== null && checkRegexp(source, hideValues) !== undefined;
   if (edit === undefined || [edit.regexp, edit.after, edit.before].some(isBad)) return file;
   return { ...file, edits: (content) => replaceAll(Buffer.from(content).toString(), edit).changes > 0 };
 };
@@ -31,7 +31,7 @@ export const replaceSettings = {
   regexp: string({
     required: true,
     inheritsHostValue: true,
-    check: badRegexp,
+    check: checkRegexp,
     description:
       "The regular expression to search for, in RE2 syntax. It is matched against the whole file. `^` and `$` match at the start and end of each line, `\\n` matches a line ending, and `(?s)` allows `.` to match line endings.",
   }),
@@ -42,13 +42,13 @@ export const replaceSettings = {
   }),
   after: string({
     optional: true,
-    check: badRegexp,
+    check: checkRegexp,
     description:
       "A regular expression that marks the start of the search. Only the text after its first match is searched. If it does not match, the file is left unchanged.",
   }),
   before: string({
     optional: true,
-    check: badRegexp,
+    check: checkRegexp,
     description:
       "A regular expression that marks the end of the search. The search stops at its first match that follows `after`. If it does not match, the file is left unchanged.",
   }),

@@ -6,13 +6,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Context, createContext, runInContext } from "node:vm";
 import {
-  attempt,
   decodeUtf8,
   EditError,
   type FilePart,
   isPlainObject,
+  normalizeLineEndings,
   type Plain,
-  withPlainEnds,
+  tryEdit,
 } from "../../framework/index.ts";
 import { type Key, nested, type Parse } from "./format.ts";
 
@@ -30,7 +30,7 @@ export const valuePart = (parse: Parse): FilePart<{ readonly key: Key }, { reado
 
 /** The text without byte order mark and carriage returns, and how to put those back. */
 function decode(content: Buffer): readonly [text: string, encode: (edited: string) => Buffer] {
-  const [text, restore] = withPlainEnds(decodeUtf8(content));
+  const [text, restore] = normalizeLineEndings(decodeUtf8(content));
   const mark = text.startsWith("\ufeff") ? "\ufeff" : "";
   return [text.slice(mark.length), (edited) => Buffer.from(mark + restore(edited))];
 }
@@ -44,7 +44,7 @@ const parsed = new WeakMap<Buffer, { readonly parse: Parse; readonly data: Plain
 
 function dataOf(parse: Parse, content: Buffer): Plain {
   if (parsed.get(content)?.parse !== parse)
-    parsed.set(content, { parse, data: attempt(() => readData(parse, content)) });
+    parsed.set(content, { parse, data: tryEdit(() => readData(parse, content)) });
   const { data } = parsed.get(content)!;
   if (data instanceof EditError) throw data;
   return data;
@@ -110,7 +110,7 @@ function unset(parse: Parse, text: string, key: Key): string {
 function checked(parse: Parse, content: Buffer, key: Key, edit: (text: string) => string): Buffer {
   const [text, encode] = decode(content);
   const result = encode(limited(content, () => edit(text)));
-  const after = attempt(() => dataOf(parse, result));
+  const after = tryEdit(() => dataOf(parse, result));
   if (
     !(after instanceof EditError) &&
     isDeepStrictEqual(besides(after, key), besides(dataOf(parse, content), key))

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import type { Plain } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
-import { editsOf } from "../../framework/text/testing/edits.ts";
+import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { jsonValueKind, tomlValueKind, yamlValueKind } from "./structured.ts";
 
 /** Undefined for the value removes the key; a regular expression is the reason of a refusal. */
@@ -104,7 +104,7 @@ describe.each([
     "[t]\nb.a = 1\n[t.a]\nb = 1\n",
   ],
 ] as const)("%s", (_, kind, rows, read, start) => {
-  const { edit, imported } = editsOf(kind);
+  const { edit, imported } = createEditTester(kind);
   const settings = (key: readonly string[], wanted: Plain | undefined) =>
     wanted === undefined ? { key, state: "absent" } : { key, value: wanted };
 

@@ -14,12 +14,12 @@ import {
   checkPresence,
   createSettings,
   defineStep,
-  definite,
+  definiteValue,
   dynamic,
-  fileOfPart,
   filePartHooks,
   type MaybeUnknown,
   type Occupies,
+  occupiesFilePart,
   onRemove,
   partPresence,
   splitImportId,
@@ -40,7 +40,7 @@ const formatKey = (key: readonly string[]): string =>
 const displayKey = (key: readonly MaybeUnknown<string>[] | string | null | undefined): string =>
   typeof key === "string"
     ? key
-    : formatKey((key ?? []).map((name) => definite(name) ?? "(known after apply)"));
+    : formatKey((key ?? []).map((name) => definiteValue(name) ?? "(known after apply)"));
 
 const parseKey = (text: string): readonly string[] =>
   (text.match(/(?:\\.|[^.])+/g) ?? []).map((name) => name.replace(/\\(.)/g, "$1"));
@@ -77,7 +77,7 @@ function valueKind(format: string, parse: Parse, notes: string, example: string)
     name: `${format.toLowerCase()}_value`,
     description: `Manages a single value in a ${format} file. The rest of the file, including comments, is preserved byte for byte. ${notes} The import ID is \`PATH:NAME.NAME\`. Write a dot inside a name as \`\\.\`.`,
     example,
-    settings: valueSettings(fileOfPart(part)),
+    settings: valueSettings(occupiesFilePart(part)),
     validate: ({ config }) => checkPresence(config, ["value"]),
     ...file,
     occupies: {

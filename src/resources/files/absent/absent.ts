@@ -11,16 +11,16 @@ import {
   bool,
   type Config,
   defineStep,
-  definite,
+  definiteValue,
+  enterParentDirectory,
+  errorAt,
   type FactQuery,
-  goToHolder,
-  lastingObstacle,
   lines,
   type Operation,
-  obstacle,
   type Problems,
   pathId,
   pathLock,
+  persistentErrorAt,
   plainPath,
   raw,
   removeFileAt,
@@ -58,7 +58,7 @@ type Entry = LinkFacts | null;
 /** A missing entry is the desired state, so the query never reports the object as absent. */
 const entryFacts: FactQuery<Entry, LinkSubject, { readonly path: string }> = {
   subject: ({ path }) => [path, ""],
-  ask: linkFacts.ask,
+  buildScript: linkFacts.buildScript,
   parse: (...answer) =>
     linkFacts
       .parse(...answer)
@@ -113,7 +113,7 @@ const willBeDeleted = (
   entry: Entry,
 ): entry is LinkFacts => entry !== null && exists !== true;
 
-const notEmpty = lastingObstacle(
+const notEmpty = persistentErrorAt(
   "path",
   "directory-not-empty",
   "Directory is not empty",
@@ -121,16 +121,16 @@ const notEmpty = lastingObstacle(
 );
 
 function checkPath({ config }: ValidateRequest<AbsentSettings>): Problems {
-  const path = definite(config.path);
+  const path = definiteValue(config.path);
   if (!path?.startsWith("/")) return [];
   if (/\/(?:\/|$)/.test(path)) {
     const detail =
       "The path ends with a slash or contains two consecutive slashes, which can happen if an interpolated variable is empty. Check the variables in the path, or remove the extra slash.";
-    return [obstacle("path", "empty-path-component", "Empty path component", detail)];
+    return [errorAt("path", "empty-path-component", "Empty path component", detail)];
   }
   return config.recurse === true && plainPath(path).lastIndexOf("/") === 0
     ? [
-        obstacle(
+        errorAt(
           "recurse",
           "path-too-close-to-root",
           "Cannot recursively delete a top-level directory",
@@ -144,6 +144,9 @@ function deleteEntry(path: string, { kind }: LinkFacts): Operation {
   const operation = { do: "script", purpose: `remove ${path}`, own: false } as const;
   if (kind === "directory") return { ...operation, script: removeWithContents(path), own: true };
   if (kind === "empty")
-    return { ...operation, script: lines([goToHolder(path, false), raw('rmdir -- "./$c3x_name"')]) };
+    return {
+      ...operation,
+      script: lines([enterParentDirectory(path, false), raw('rmdir -- "./$c3x_name"')]),
+    };
   return { ...operation, script: removeFileAt(path, { follow: false }) };
 }

@@ -3,28 +3,28 @@
  */
 
 import {
-  AnswerError,
-  askNames,
   at,
-  type CommandAnswer,
-  type Detail,
+  buildOwnerAliasScript,
+  type CommandResponse,
   type Diagnostic,
   type Displayed,
-  definite,
-  hasOtherNames,
+  definiteValue,
+  hasDifferentOwnerNames,
   hasUnknown,
   lines,
   type ModifyRequest,
+  type PartialValues,
   type PathFacts,
+  type PlanDetail,
   type Planned,
-  type Question,
+  type Probe,
   quoted,
+  ResponseError,
   raw,
   type SettingsDiff,
-  type SomeValues,
   type Stored,
   script,
-  takeNames,
+  takeOwnerAliases,
   Unknown,
   warningDiagnostic,
 } from "../../framework/index.ts";
@@ -51,50 +51,50 @@ export function settingsForRemoval({
   prior,
 }: {
   readonly prior: Stored<DirectorySettings>;
-}): SomeValues<DirectorySettings> {
+}): PartialValues<DirectorySettings> {
   const values = { recurse: null, purge: null, goes: prior.on_remove === "delete" };
   return values;
 }
 
 /** Returns the query for the names of the owners, the entries that `recurse` changes, and the entries that `purge` removes. */
-export function askContents(facts: PathFacts, settings: PlannedDirectory): Question | undefined {
+export function askContents(facts: PathFacts, settings: PlannedDirectory): Probe | undefined {
   if (settings.goes !== undefined) return settings.goes ? askAll(settings.path) : undefined;
   const isUnknown = settings.managed instanceof Unknown || settings.keep instanceof Unknown;
   const recurse = settings.recurse === true && !isUnknown && isRecursionKnown(settings);
   const purge = settings.purge === true && !isUnknown;
   if (!recurse && !purge) {
-    return hasOtherNames(settings, facts)
-      ? { ask: "script", script: lines([askNames(settings, facts), raw("echo - && echo -")]) }
+    return hasDifferentOwnerNames(settings, facts)
+      ? { ask: "script", script: lines([buildOwnerAliasScript(settings, facts), raw("echo - && echo -")]) }
       : undefined;
   }
   return {
     ask: "slow",
     script: lines([
-      askNames(settings, facts),
+      buildOwnerAliasScript(settings, facts),
       recurse ? script`echo differing && ${findOthers(settings)} && echo || exit` : raw("echo -"),
       purge ? script`echo extra && ${findExtra(settings)}` : raw("echo -"),
     ]),
   };
 }
 
-const askAll = (path: string): Question => ({
+const askAll = (path: string): Probe => ({
   ask: "slow",
   script: script`printf '\n\n-\nextra\n' && ${findAll(path)}`,
 });
 
 function isRecursionKnown(settings: Planned<DirectorySettings>): boolean {
-  const names = definite(settings.hands_on);
+  const names = definiteValue(settings.hands_on);
   return names !== undefined && !recursive.some((name) => names.includes(name) && hasUnknown(settings[name]));
 }
 
-/** @throws AnswerError when the host answered something else */
+/** @throws ResponseError when the host answered something else */
 export function parseContents(
-  { status, stdout: answer, stderr }: CommandAnswer,
+  { status, stdout: answer, stderr }: CommandResponse,
   found: PathFacts,
 ): PathFacts & Contents {
-  const { facts, rest } = takeNames(answer, found);
+  const { facts, rest } = takeOwnerAliases(answer, found);
   if (status !== 0) {
-    throw new AnswerError(`could not be searched: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`);
+    throw new ResponseError(`could not be searched: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`);
   }
   const recurse = section(rest, "differing", "\n");
   const purge = section(recurse.rest, "extra", "");
@@ -121,7 +121,7 @@ function section(
   if (reported === "-\n") return { rest: after };
   const length = end === "" ? after.length : lengthOfNames(after);
   if (reported !== `${word}\n` || length < 0)
-    throw new AnswerError("could not be searched: the directory listing is truncated");
+    throw new ResponseError("could not be searched: the directory listing is truncated");
   return { names: after.subarray(0, length), rest: after.subarray(length + end.length) };
 }
 
@@ -186,7 +186,7 @@ export const willBeSet = (
   names: readonly string[],
 ) =>
   listed(planned, names, "recurse", "recursive-permission-change", "Owner or mode will change recursively", [
-    `Because "recurse" is enabled, the ${definite(settings)?.join(" and ") ?? ""} of ${path} will also be applied to these entries:`,
+    `Because "recurse" is enabled, the ${definiteValue(settings)?.join(" and ") ?? ""} of ${path} will also be applied to these entries:`,
     'To leave an entry unchanged, add it to "keep".',
   ]);
 
@@ -217,7 +217,7 @@ type DisplayedPurge = Pick<Displayed<DirectorySettings>, "path" | "keep" | "mana
  * Returns a line of the plan for each entry that a purge removes, because the warning has no names under an external engine. There
  * are no lines if the names are sensitive, or if they were listed under other settings than the planned ones.
  */
-export function purgedNames(before: DisplayedPurge, after: DisplayedPurge): readonly Detail[] {
+export function purgedNames(before: DisplayedPurge, after: DisplayedPurge): readonly PlanDetail[] {
   const isEdited = (["path", "keep", "exclude", "managed"] as const).some(
     (name) => String(before[name]) !== String(after[name]),
   );
@@ -232,13 +232,13 @@ const namesListed = 1000;
 /**
  * @param names each after `./` and before a NUL
  * @returns names relative to the directory, in the order of their bytes
- * @throws AnswerError when it is not of that form
+ * @throws ResponseError when it is not of that form
  */
 export function parseNames(names: Buffer): readonly string[] {
   if (names.length === 0) return [];
   const all = names.toString("utf8").split("\0");
   if (all.pop() !== "" || !all.every((name) => name.startsWith("./"))) {
-    throw new AnswerError("could not be searched: the directory listing is malformed");
+    throw new ResponseError("could not be searched: the directory listing is malformed");
   }
   return listNames(all.map((name) => name.slice(2)));
 }

@@ -13,9 +13,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { keptAnswer, type Operation } from "../../framework/operation.ts";
+import { keptResponse, type Operation } from "../../framework/operation.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
-import type { Found } from "../../framework/reading.ts";
+import type { ReadResult } from "../../framework/reading.ts";
 import { directoryKind } from "./directory.ts";
 
 let root: string;
@@ -32,7 +32,7 @@ const want = (path: string, settings: PlainObject = {}): PlainObject => ({
   on_remove: null,
   ...settings,
 });
-const there: Found<PathFacts> = {
+const there: ReadResult<PathFacts> = {
   state: "present",
   facts: {
     kind: "directory",
@@ -81,7 +81,7 @@ describe("operate", () => {
 
   test("does nothing to one that is as wanted, refuses where a file is", () => {
     expect(directoryKind.operate(want("/srv", { mode: "755", owner: "root" }), there)).toEqual([]);
-    const file: Found<PathFacts> = { state: "present", facts: { ...there.facts, kind: "file" } };
+    const file: ReadResult<PathFacts> = { state: "present", facts: { ...there.facts, kind: "file" } };
     expect(directoryKind.operate(want("/srv"), file)).toMatchObject([{ do: "refuse" }]);
     expect(directoryKind.planCheck?.(want("/srv"), file)).toMatchObject([{ severity: "warning" }]);
     expect(directoryKind.planCheck?.(want("/srv"), there)).toEqual([]);
@@ -90,9 +90,9 @@ describe("operate", () => {
 
 test("a link to a directory is one that was there, and none that Conn3x made", () => {
   const link = { ...there.facts, link: true } as PathFacts;
-  expect(directoryKind.isOurs?.(link, want("/srv"), false)).toBe(true);
-  expect(directoryKind.isOurs?.(link, want("/srv"), true)).toBe(false);
-  expect(directoryKind.isOurs?.({ ...link, link: false }, want("/srv"), true)).toBe(true);
+  expect(directoryKind.exists?.(link, want("/srv"), false)).toBe(true);
+  expect(directoryKind.exists?.(link, want("/srv"), true)).toBe(false);
+  expect(directoryKind.exists?.({ ...link, link: false }, want("/srv"), true)).toBe(true);
 });
 
 describe("remove", () => {
@@ -123,12 +123,12 @@ describe("remove", () => {
     mkdirSync(join(root, "theirs"));
     const path = join(root, "link");
     symlinkSync("theirs", path);
-    const link: Found<PathFacts> = { state: "present", facts: { ...there.facts, link: true } };
+    const link: ReadResult<PathFacts> = { state: "present", facts: { ...there.facts, link: true } };
     for (const on_remove of [null, "delete"]) {
       const [operation] = directoryKind.remove(want(path, { on_remove }), link);
       if (operation?.do !== "script") throw new Error("not a script");
       expect(spawnSync("/bin/sh", [], { input: operation.script.text, encoding: "utf8" }).stdout).toBe(
-        keptAnswer,
+        keptResponse,
       );
     }
     expect(readdirSync(root).sort()).toEqual(["link", "theirs"]);
@@ -139,8 +139,10 @@ test.each([
   ["delete", ["removes a"]],
   [null, undefined],
 ])("with on_remove = %s, the plan of a removal lists the contents as %j", (onRemove, text) => {
-  const removal = directoryKind.gone!(want("/srv", { on_remove: onRemove, purge: true }));
+  const removal = directoryKind.removalSettings!(want("/srv", { on_remove: onRemove, purge: true }));
   const facts = { kind: "directory", link: false, extra: ["a"] };
-  expect(directoryKind.closer!.ask(facts, removal, "plan_check") !== undefined).toBe(text !== undefined);
-  expect(directoryKind.besides!(facts, removal, { named: new Set() })?.text).toEqual(text);
+  expect(directoryKind.followUp!.buildProbe(facts, removal, "plan_check") !== undefined).toBe(
+    text !== undefined,
+  );
+  expect(directoryKind.sideEffects!(facts, removal, { named: new Set() })?.text).toEqual(text);
 });

@@ -7,27 +7,26 @@
 
 import {
   type ApplyRequest,
-  askPaths,
   at,
+  buildPathsScript,
   type DanglingLink,
   type DeleteRequest,
   type Desired,
   type Difference,
   defineStep,
   describeEach,
+  describePathConflict,
+  enterParentDirectory,
   errorDiagnostic,
   exactPrincipals,
   type FactQuery,
   type FailureCause,
   findKeyPathLockout,
-  goToHolder,
-  inTheWay,
-  keptAnswer,
+  keptResponse,
   lines,
-  metadataChange,
-  namedOwners,
   type Operation,
   observeMetadata,
+  type PartialValues,
   type PathFacts,
   type PathSubject,
   type PlanContext,
@@ -35,24 +34,25 @@ import {
   type Problems,
   parsePaths,
   pathBatch,
+  pathConflictWarning,
   pathId,
   pathImport,
   pathLock,
   pathSubject,
   pathsQuery,
+  planMetadataChange,
   type ReadRequest,
   type Refusal,
   raw,
-  refusedFor,
-  refuseSquatted,
   refuseUnreadablePath,
+  refuseUntrustedEntry,
   removeWithContents,
   reportKept,
+  requireOwnerAndGroup,
   type Script,
   type SideEffects,
-  type SomeValues,
-  sharing,
   sweepIn,
+  useSharedQuery,
   type ValidateRequest,
 } from "../../framework/index.ts";
 import {
@@ -76,8 +76,8 @@ type DirectoryFacts = (PathFacts & Contents) | DanglingLink;
 
 const directoryFacts: FactQuery<DirectoryFacts, PathSubject, Planned<DirectorySettings>> = {
   subject: pathSubject,
-  split: sharing(pathsQuery),
-  ask: (paths) => askPaths(paths, false),
+  split: useSharedQuery(pathsQuery),
+  buildScript: (paths) => buildPathsScript(paths, false),
   parse: (stdout, paths) => parsePaths(stdout, paths, false),
 };
 
@@ -104,7 +104,8 @@ export const directoryKind = defineStep({
     query: directoryFacts,
     absent: null,
     followUp: {
-      ask: ({ facts, settings }) => (facts.kind === "directory" ? askContents(facts, settings) : undefined),
+      buildProbe: ({ facts, settings }) =>
+        facts.kind === "directory" ? askContents(facts, settings) : undefined,
       parse: ({ response, facts }) => (facts.kind === "dangling" ? facts : parseContents(response, facts)),
     },
     // Conn3x never creates a link here, so a link that has replaced its directory is another object.
@@ -130,7 +131,7 @@ export const directoryKind = defineStep({
   plan: {
     modify: planContents,
     check: ({ planned, facts, context }) => (facts === null ? [] : checkPlan(planned, facts, context)),
-    needs: ({ planned }) => namedOwners(planned),
+    needs: ({ planned }) => requireOwnerAndGroup(planned),
     sideEffects: ({ planned, facts }) => listDeletedContents(planned, facts),
   },
   apply: applyDirectory,
@@ -149,7 +150,7 @@ export const directoryKind = defineStep({
 function readValues({
   facts,
   settings,
-}: ReadRequest<DirectorySettings, DirectoryFacts>): SomeValues<DirectorySettings> {
+}: ReadRequest<DirectorySettings, DirectoryFacts>): PartialValues<DirectorySettings> {
   if (facts.kind === "dangling") return { differing: null, extra: null };
   return {
     ...observeMetadata(facts, settings),
@@ -197,7 +198,8 @@ function checkPlan(
 ): Problems {
   // A removal keeps any other object that has replaced the directory, so nothing is in its way.
   if (planned.goes !== undefined) return [];
-  if (facts.kind !== "directory") return [inTheWay(`${planned.path} is ${describeNonDirectory(facts)}`)];
+  if (facts.kind !== "directory")
+    return [pathConflictWarning(`${planned.path} is ${describeNonDirectory(facts)}`)];
   return [
     ...findKeyPathLockout(planned, facts, context),
     ...willBeRemoved(planned, facts.extra ?? []),
@@ -224,10 +226,10 @@ function applyDirectory({
   const { path } = desired;
   if (facts === null) return [makeDirectory(desired)];
   if (facts.kind !== "directory") return [refuse("create", `${path} is ${describeNonDirectory(facts)}`)];
-  const squatted = refuseSquatted(path, facts, desired.owner ?? undefined);
+  const squatted = refuseUntrustedEntry(path, facts, desired.owner ?? undefined);
   if (squatted !== undefined) return [squatted];
   const { differing = [], extra = [] } = facts;
-  const change = metadataChange(desired, facts);
+  const change = planMetadataChange(desired, facts);
   return [
     ...(desired.purge && extra.length > 0 ? [purgeContents(desired)] : []),
     // The contents come first: until the directory has its new owner, that user cannot put anything into it.
@@ -267,9 +269,9 @@ function removeDirectory({
 export const onlyWhenEmpty = (path: string): Script =>
   lines([
     sweepIn(path),
-    goToHolder(path, false),
+    enterParentDirectory(path, false),
     raw(
-      `rmdir -- "./$c3x_name" 2>/dev/null || { [ -d "./$c3x_name" ] && [ -n "$(ls -A -- "./$c3x_name")" ] && printf ${keptAnswer}; } || rmdir -- "./$c3x_name"`,
+      `rmdir -- "./$c3x_name" 2>/dev/null || { [ -d "./$c3x_name" ] && [ -n "$(ls -A -- "./$c3x_name")" ] && printf ${keptResponse}; } || rmdir -- "./$c3x_name"`,
     ),
   ]);
 
@@ -277,7 +279,7 @@ const refuse = (verb: "create" | "remove", problem: string, cause?: FailureCause
   do: "refuse",
   code: "directory-change-blocked",
   summary: `Cannot ${verb} the directory`,
-  detail: refusedFor(problem, cause),
+  detail: describePathConflict(problem, cause),
 });
 
 /** Describes the entries whose metadata `recurse` has to set. */

@@ -7,18 +7,18 @@
 
 import {
   allBelow,
-  enter,
-  follows,
+  chunkPaths,
+  enterDirectory,
+  knownStrings,
   lines,
-  mounts,
   type PathSettings,
   type Planned,
   plainPath,
+  printMountsFunction,
   raw,
   type Script,
   script,
-  slices,
-  stringsOf,
+  shouldFollowLink,
   temporaryNamePattern,
 } from "../../framework/index.ts";
 import type { DirectorySettings } from "./schema.ts";
@@ -34,26 +34,26 @@ export type SearchSettings = PathSettings &
 export function inside(settings: SearchSettings, sparing: Sparing, body: Script): Script {
   const { path, managed, keep } = settings;
   const directory = path.replace(/\/+$/, "");
-  const ours = stringsOf(managed).filter((one) => one !== "" && !one.endsWith(allBelow));
-  const filled = stringsOf(managed).flatMap((one) =>
+  const ours = knownStrings(managed).filter((one) => one !== "" && !one.endsWith(allBelow));
+  const filled = knownStrings(managed).flatMap((one) =>
     one.endsWith(allBelow) ? [one.slice(0, -allBelow.length)] : [],
   );
-  const kept = stringsOf(keep)
+  const kept = knownStrings(keep)
     .flatMap((one) => below(one, directory))
     .flatMap((name) => [name, `${name}/*`]);
   return script`(
-${enter(directory, follows(settings))}
+${enterDirectory(directory, shouldFollowLink(settings))}
 c3x_check_ancestors "$PWD" || c3x_refuse "$c3x_reason"
 set -f
 IFS='
 '
 d=$PWD
 case $d in / | //) echo 'the path is the root directory' >&2; exit 1 ;; esac
-${mounts}
+${printMountsFunction}
 set -- ! -name ${temporaryNamePattern} ! -path ${`*/${temporaryNamePattern}/*`} ! -name ${backup} ${kept.flatMap((name) => ["!", "-path", `./${name}`])}
 ${raw(spareMounts)}
 ${sparePaths(ours, filled, sparing)}
-${lines(slices(ours.map(plainPath)).map(spareFiles))}
+${lines(chunkPaths(ours.map(plainPath)).map(spareFiles))}
 ${body}
 )`;
 }

@@ -5,12 +5,11 @@
 import {
   changeMode,
   changeOwner,
-  definite,
-  enter,
-  follows,
-  goToHolder,
+  definiteValue,
+  enterDirectory,
+  enterEntryFunction,
+  enterParentDirectory,
   held,
-  into,
   lines,
   type MetadataChange,
   type MetadataSettings,
@@ -20,6 +19,7 @@ import {
   type Script,
   type ScriptOperation,
   script,
+  shouldFollowLink,
 } from "../../framework/index.ts";
 
 /** One script, so that a directory is never there with the wrong owner and mode for longer than it takes to set them. */
@@ -40,9 +40,9 @@ const replacedStatus = 97;
  * and lets no other user list it.
  */
 const makeOrNothing = (settings: PathSettings & MetadataSettings): Script => {
-  const owner = definite(settings.owner);
-  const group = definite(settings.group);
-  const mode = changeMode(".", definite(settings.mode) ?? "0755");
+  const owner = definiteValue(settings.owner);
+  const group = definiteValue(settings.group);
+  const mode = changeMode(".", definiteValue(settings.mode) ?? "0755");
   const settle = lines([
     ...(group === undefined ? [raw('c3x_is_trusted "$c3x_owner" || chgrp -- "$(id -g)" . || exit')] : []),
     ...(owner === undefined && group === undefined
@@ -53,10 +53,10 @@ const makeOrNothing = (settings: PathSettings & MetadataSettings): Script => {
   return script`set -e
 trap c3x_remove_created EXIT
 trap 'exit 1' HUP INT TERM PIPE
-${goToHolder(settings.path, follows(settings), true)}
+${enterParentDirectory(settings.path, shouldFollowLink(settings), true)}
 ${requireNoSquattedParent(owner)}
 c3x_mkdir 066 "./$c3x_name"
-${into}
+${enterEntryFunction}
 ( c3x_cd_entry
   [ -z "$c3x_shared" ] || { c3x_is_new_directory 066 && c3x_is_empty; } || { (c3x_refuse "$c3x_reason") || exit ${replacedStatus}; }
   ${settle}
@@ -68,7 +68,7 @@ trap - EXIT`;
 export const setDirectory = (settings: PathSettings, change: MetadataChange): ScriptOperation => ({
   do: "script",
   script: script`(
-${enter(settings.path, follows(settings))}
+${enterDirectory(settings.path, shouldFollowLink(settings))}
 ${held}
 [ -z "$c3x_shared" ] || c3x_is_cwd_safe_to ${change.operation} || c3x_refuse "$c3x_reason. Set its owner and mode manually, or remove it"
 ${change.at(".")}

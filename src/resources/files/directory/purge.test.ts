@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { quote } from "../../../host/shell/script.ts";
-import { AnswerError } from "../../framework/reading.ts";
+import { ResponseError } from "../../framework/reading.ts";
 import { parseNames, willBeRemoved } from "./contents.ts";
 import type { SearchSettings } from "./inside.ts";
 import { findExtra, removeExtra } from "./purge.ts";
@@ -265,5 +265,5 @@ test("of very many names the first are told, and how many more there are", () =>
 });
 
 test.each(["x\0", "./x", "./x\0./y"])("what is no list of names is refused: %j", (answer) => {
-  expect(() => parseNames(Buffer.from(answer))).toThrow(AnswerError);
+  expect(() => parseNames(Buffer.from(answer))).toThrow(ResponseError);
 });

@@ -6,13 +6,13 @@
  * mounted there.
  */
 import {
-  enter,
-  noneMovedBelow,
-  notMovedHere,
+  enterDirectory,
+  forEachEntry,
+  notMovedFunction,
   raw,
+  refuseMovedSubdirectories,
   type Script,
   script,
-  toEach,
 } from "../../framework/index.ts";
 import { inside, type SearchSettings } from "./inside.ts";
 
@@ -22,7 +22,7 @@ export const findExtra = (settings: SearchSettings): Script =>
 
 /** Prints all that is in it, in the same form. */
 export const findAll = (path: string): Script => script`(
-${enter(path, false)}
+${enterDirectory(path, false)}
 find . -mindepth 1 -xdev -print0
 )`;
 
@@ -35,9 +35,9 @@ export const removeExtra = (settings: SearchSettings): Script =>
   inside(
     settings,
     "purge",
-    script`${notMovedHere}
+    script`${notMovedFunction}
 c3x_not_moved || exit
-${noneMovedBelow}
+${refuseMovedSubdirectories}
 # shellcheck disable=SC2185 # The option --version needs no path.
 if ! [ -d /proc/1 ] || find --version 2>/dev/null | grep -q '(GNU findutils)'; then
   find . -mindepth 1 -xdev -depth "$@" ! -type d -delete || exit
@@ -51,4 +51,4 @@ fi`,
 
 /** A directory that has something in it by then stays. */
 const removeEach = (how: "rm -f" | "rmdir"): Script =>
-  toEach(raw(`c3x_act() { ${how} -- "$@"${how === "rmdir" ? " 2>/dev/null || :" : ""}; }`));
+  forEachEntry(raw(`c3x_act() { ${how} -- "$@"${how === "rmdir" ? " 2>/dev/null || :" : ""}; }`));

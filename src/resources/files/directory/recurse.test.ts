@@ -141,18 +141,20 @@ describe("the kind", () => {
   const object = { ...want({ mode: "0755" }), path: "/srv/tree" };
 
   test("looks into it only where that is asked for", () => {
-    expect(directoryKind.closer?.ask(facts, object, "refresh")).toMatchObject({ ask: "slow" });
-    expect(directoryKind.closer?.ask(facts, object, "plan_check")).toMatchObject({ ask: "slow" });
-    expect(directoryKind.closer?.ask(facts, { ...object, recurse: null }, "refresh")).toBe(undefined);
-    expect(directoryKind.closer?.ask({ ...facts, kind: "file" }, object, "refresh")).toBe(undefined);
+    expect(directoryKind.followUp?.buildProbe(facts, object, "refresh")).toMatchObject({ ask: "slow" });
+    expect(directoryKind.followUp?.buildProbe(facts, object, "plan_check")).toMatchObject({ ask: "slow" });
+    expect(directoryKind.followUp?.buildProbe(facts, { ...object, recurse: null }, "refresh")).toBe(
+      undefined,
+    );
+    expect(directoryKind.followUp?.buildProbe({ ...facts, kind: "file" }, object, "refresh")).toBe(undefined);
   });
 
   test("shows drift in it, and puts it back", () => {
     const closer = () => {
-      const question = directoryKind.closer!.ask(facts, want({ mode: "0755" }), "refresh");
+      const question = directoryKind.followUp!.buildProbe(facts, want({ mode: "0755" }), "refresh");
       if (question?.ask !== "slow") throw new Error("nothing is asked");
       const stdout = spawnSync("/bin/sh", { input: question.script.text }).stdout;
-      return directoryKind.closer!.parse({ status: 0, stdout, stderr: Buffer.alloc(0) }, facts);
+      return directoryKind.followUp!.parse({ status: 0, stdout, stderr: Buffer.alloc(0) }, facts);
     };
     const other = closer();
     spawnSync("/bin/sh", { input: setAll(want({ mode: "0755" })).text });

@@ -5,7 +5,9 @@
 
 import {
   classifyOperation,
-  definite,
+  definiteValue,
+  forEachEntry,
+  forEachPinnedEntry,
   formatMode,
   type Planned,
   parseMode,
@@ -15,8 +17,6 @@ import {
   sweepFunction,
   temporaryFamily,
   temporaryNamePattern,
-  toEach,
-  toEachHeld,
 } from "../../framework/index.ts";
 import { inside, type SearchSettings } from "./inside.ts";
 import type { DirectorySettings } from "./schema.ts";
@@ -37,7 +37,7 @@ export type RecursionSettings = SearchSettings &
 
 function selectMetadata(settings: RecursionSettings): RecursiveMetadata {
   const [owner, group, mode] = recursive.map((name) =>
-    definite(settings.hands_on)?.includes(name) ? definite(settings[name]) : undefined,
+    definiteValue(settings.hands_on)?.includes(name) ? definiteValue(settings[name]) : undefined,
   );
   return { owner, group, mode: mode === undefined ? undefined : parseMode(mode) };
 }
@@ -116,7 +116,7 @@ export const findOthers = (settings: RecursionSettings): Script => {
 
 /** Takes away what a recursion left behind that was killed, anywhere in the tree. */
 const sweepAll = (path: string): Script =>
-  script`find . -xdev -type d -name ${temporaryNamePattern} -prune -print0 | ${toEach(script`${sweepFunction}
+  script`find . -xdev -type d -name ${temporaryNamePattern} -prune -print0 | ${forEachEntry(script`${sweepFunction}
 c3x_act() { c3x_check_ancestors "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}`;
 
 /** Sets what differs: what is in a directory before that itself, so that nobody has a directory whose content is not theirs yet. */
@@ -124,7 +124,7 @@ export const setAll = (settings: RecursionSettings): Script => {
   const metadata = selectMetadata(settings);
   const { owner, group, mode } = metadata;
   const operation = classifyOperation(owner, group, mode === undefined ? undefined : formatMode(mode));
-  const each = toEachHeld(settings.path, change(metadata), operation);
+  const each = forEachPinnedEntry(settings.path, change(metadata), operation);
   return inside(
     settings,
     "recurse",

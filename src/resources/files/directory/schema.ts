@@ -8,10 +8,10 @@ import {
   fileMode,
   follow,
   group,
+  isSameSet,
   onRemove,
   owner,
   type Show,
-  sameSet,
   stringList,
 } from "../../framework/index.ts";
 
@@ -49,7 +49,7 @@ export const directorySettings = {
   }),
   keep: stringList({
     optional: true,
-    equivalent: sameSet,
+    equivalent: isSameSet,
     description:
       "Additional paths that `purge` and `recurse` skip, including all of their contents. Each path is absolute or relative to the directory. The wildcards `*`, `?` and `[…]` work as in the `-path` test of find(1), so `*` also matches slashes.",
     check: badNames,

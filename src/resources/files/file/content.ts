@@ -4,20 +4,20 @@
 import { isUtf8 } from "node:buffer";
 import {
   type Contents,
+  computeSha256,
   type Desired,
-  definite,
+  definiteValue,
   type FileFacts,
   hasDesiredHash,
-  hashOf,
-  isPrivate,
+  isPrivateMode,
   type LocalContent,
   type LocalFiles,
-  largeContent,
   type ModifyRequest,
-  type Need,
-  namedOwners,
   otherContent,
   type Planned,
+  type Requirement,
+  requireOwnerAndGroup,
+  spaceCheckThreshold,
   standInFor,
   Unknown,
 } from "../../framework/index.ts";
@@ -41,14 +41,14 @@ export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): voi
     diff.setNew("sha256", null);
     return;
   }
-  const source = definite(diff.get("source"));
+  const source = definiteValue(diff.get("source"));
   if (source === undefined) {
     const bytes = inlineContent({
       content: diff.get("content"),
       content_base64: diff.get("content_base64"),
       secret_content: null,
     });
-    if (bytes !== undefined) diff.setNew("sha256", hashOf(bytes));
+    if (bytes !== undefined) diff.setNew("sha256", computeSha256(bytes));
     return;
   }
   const file = localFiles.get(source);
@@ -77,16 +77,16 @@ export function desiredContent(
     return { content: { localPath: desired.source, sha256 }, sha256 };
   }
   const content = inlineContent(desired);
-  return content === undefined ? undefined : { content, sha256: hashOf(content) };
+  return content === undefined ? undefined : { content, sha256: computeSha256(content) };
 }
 
 /** Returns the bytes of the setting that contains the content, or undefined if none is set and known. */
 function inlineContent(
   settings: Pick<Planned<FileSettings>, (typeof inlineSettings)[number]>,
 ): Buffer | undefined {
-  const base64 = definite(settings.content_base64);
+  const base64 = definiteValue(settings.content_base64);
   if (base64 !== undefined) return Buffer.from(base64, "base64");
-  const text = definite(settings.content) ?? definite(settings.secret_content);
+  const text = definiteValue(settings.content) ?? definiteValue(settings.secret_content);
   return text === undefined ? undefined : Buffer.from(text, "utf8");
 }
 
@@ -96,11 +96,11 @@ interface ContentRequest {
 }
 
 /** Returns the owner and group, and for large content the disk space. The old file stays until the new one is complete. */
-export function fileNeeds({ planned, localFiles }: ContentRequest): readonly Need<FileFacts>[] {
-  const owners = namedOwners(planned);
+export function fileNeeds({ planned, localFiles }: ContentRequest): readonly Requirement<FileFacts>[] {
+  const owners = requireOwnerAndGroup(planned);
   const [attribute, bytes] = measureContent(planned, localFiles) ?? ["content", 0];
-  if (bytes <= largeContent) return owners;
-  const space: Need<FileFacts> = {
+  if (bytes <= spaceCheckThreshold) return owners;
+  const space: Requirement<FileFacts> = {
     what: "space",
     path: planned.path,
     bytes,
@@ -134,9 +134,9 @@ export function compareContents({
 }: ContentRequest & { readonly facts: FileFacts }): Contents | undefined {
   if (facts.kind !== "file" || !hasOtherContent(facts, planned)) return undefined;
   const { content, size, lineCount, mode } = facts;
-  const sourcePath = definite(planned.source);
+  const sourcePath = definiteValue(planned.source);
   if (sourcePath === undefined) {
-    const bytes = isPrivate(mode) ? inlineContent(planned) : undefined;
+    const bytes = isPrivateMode(mode) ? inlineContent(planned) : undefined;
     return bytes && { before: otherContent(size, lineCount), after: standInFor(bytes) };
   }
   const source = localFiles.get(sourcePath);

@@ -4,31 +4,31 @@
 
 import { isUtf8 } from "node:buffer";
 import {
-  askNames,
-  definite,
+  buildOwnerAliasScript,
+  computeSha256,
+  definiteValue,
   type FetchedContent,
   type FileFacts,
   type FollowUpHooks,
-  follows,
   hasDesiredHash,
-  hashOf,
-  hasOtherNames,
+  hasDifferentOwnerNames,
   isBinary,
-  isOfPlan,
-  isPrivate,
-  type Look,
-  largestCompared,
+  isPlanRead,
+  isPrivateMode,
   lines,
+  maxDiffBytes,
   observeMetadata,
   otherContent,
+  type PartialValues,
   type PathFacts,
   type Planned,
-  printHeld,
+  printPinnedFile,
+  type ReadPurpose,
   type ReadRequest,
   raw,
-  type SomeValues,
   type Stored,
-  takeNames,
+  shouldFollowLink,
+  takeOwnerAliases,
 } from "../../framework/index.ts";
 import type { FileSettings } from "./schema.ts";
 
@@ -40,27 +40,33 @@ const largestShown = 1024 * 1024;
  * two lines with the names, a line with a keyword, and the content.
  */
 export const differingContent: FollowUpHooks<FileSettings, FileFacts> = {
-  ask({ facts, settings, purpose }) {
+  buildProbe({ facts, settings, purpose }) {
     if (facts.kind !== "file") return undefined;
     const fetched = (settings.source === null ? selectInlineFetch : selectCopyFetch)(
       facts,
       settings,
       purpose,
     );
-    if (fetched === undefined && !hasOtherNames(settings, facts)) return undefined;
+    if (fetched === undefined && !hasDifferentOwnerNames(settings, facts)) return undefined;
     const [word, filter] = fetched === "content" ? [shownWord, raw("cat")] : [countedWord, raw("wc -l")];
     const content =
-      fetched === undefined ? raw("echo -") : printHeld(settings.path, follows(settings), word, filter);
-    return { ask: "script", script: lines([askNames(settings, facts), content]), hidesAnswer: true };
+      fetched === undefined
+        ? raw("echo -")
+        : printPinnedFile(settings.path, shouldFollowLink(settings), word, filter);
+    return {
+      ask: "script",
+      script: lines([buildOwnerAliasScript(settings, facts), content]),
+      hidesResponse: true,
+    };
   },
   parse({ response: { status, stdout }, facts: found }) {
     if (found.kind !== "file") return found;
-    const { facts, rest } = takeNames(stdout, found);
+    const { facts, rest } = takeOwnerAliases(stdout, found);
     if (status === 0 && rest.toString("utf8", 0, countedWord.length) === countedWord)
       return { ...facts, lineCount: Number.parseInt(rest.toString("utf8", countedWord.length), 10) || 0 };
     const content = rest.subarray(shownWord.length);
     return status === 0 && rest.toString("utf8", 0, shownWord.length) === shownWord
-      ? { ...facts, sha256: hashOf(content), content }
+      ? { ...facts, sha256: computeSha256(content), content }
       : facts;
   },
 };
@@ -69,10 +75,10 @@ export const differingContent: FollowUpHooks<FileSettings, FileFacts> = {
 function selectInlineFetch(
   facts: PathFacts,
   settings: Planned<FileSettings>,
-  look: Look,
+  look: ReadPurpose,
 ): "content" | "lines" | undefined {
-  if (!isToBeShown(facts, settings) || !(isOfPlan(look) || look === "refresh")) return undefined;
-  if (isPrivate(facts.mode)) return "lines";
+  if (!isToBeShown(facts, settings) || !(isPlanRead(look) || look === "refresh")) return undefined;
+  if (isPrivateMode(facts.mode)) return "lines";
   return look === "plan_check" ? undefined : "content";
 }
 
@@ -89,10 +95,10 @@ const isPublic = (mode: number): boolean => (mode & 0o004) !== 0;
 function selectCopyFetch(
   facts: PathFacts,
   settings: Planned<FileSettings>,
-  look: Look,
+  look: ReadPurpose,
 ): "content" | "lines" | undefined {
-  if (!isOfPlan(look) || !hasOtherContent(facts, settings) || facts.size > largestCompared) return undefined;
-  const mode = definite(settings.mode);
+  if (!isPlanRead(look) || !hasOtherContent(facts, settings) || facts.size > maxDiffBytes) return undefined;
+  const mode = definiteValue(settings.mode);
   const plannedBits = mode === undefined ? facts.mode : Number.parseInt(mode, 8);
   return isPublic(facts.mode) && isPublic(plannedBits) ? "content" : "lines";
 }
@@ -110,7 +116,7 @@ const isToBeShown = (facts: PathFacts, settings: Planned<FileSettings>): boolean
 /** Returns whether the content must stay on the host: it is `secret_content`, or an import finds a file that only its owner may read. */
 function isSecret({ mode }: PathFacts, settings: Planned<FileSettings>): boolean {
   if (typeof settings.secret_content === "string" || typeof settings.secret_intact === "boolean") return true;
-  return isNew(settings) && isPrivate(mode);
+  return isNew(settings) && isPrivateMode(mode);
 }
 
 /** Whether nothing is known of the object yet, as in an import. */
@@ -120,7 +126,7 @@ const isNew = (settings: Planned<FileSettings>): boolean =>
   );
 
 /** Reports only whether secret content is intact. A refresh replaces that value after it has compared the fingerprints. */
-const readSecretValues = (facts: PathFacts, settings: Stored<FileSettings>): SomeValues<FileSettings> => ({
+const readSecretValues = (facts: PathFacts, settings: Stored<FileSettings>): PartialValues<FileSettings> => ({
   ...observeMetadata(facts, settings),
   sha256: null,
   secret_intact:
@@ -133,7 +139,7 @@ const readSecretValues = (facts: PathFacts, settings: Stored<FileSettings>): Som
 export function readValues({
   facts,
   settings,
-}: ReadRequest<FileSettings, FileFacts>): SomeValues<FileSettings> {
+}: ReadRequest<FileSettings, FileFacts>): PartialValues<FileSettings> {
   if (facts.kind === "dangling") return {};
   if (isSecret(facts, settings)) return readSecretValues(facts, settings);
   const isSame = facts.sha256 !== undefined && facts.sha256 === settings.sha256;
@@ -149,7 +155,7 @@ export function readValues({
 function readContent(
   { content, size, lineCount }: PathFacts & FetchedContent,
   settings: Stored<FileSettings>,
-): SomeValues<FileSettings> {
+): PartialValues<FileSettings> {
   if (isNew(settings)) return content === undefined ? {} : exactContent(content);
   return settings.content_base64 === null
     ? { content: (content && asText(content)) ?? otherContent(size, lineCount) }
@@ -169,7 +175,7 @@ function asText(content: Buffer): string | undefined {
  * Content in a form from which exactly these bytes can be written again. Engines bring text into Unicode's normal form C, and
  * what is no UTF-8 is no text for them.
  */
-function exactContent(content: Buffer): SomeValues<FileSettings> {
+function exactContent(content: Buffer): PartialValues<FileSettings> {
   const text = content.toString("utf8");
   return isUtf8(content) && text === text.normalize("NFC")
     ? { content: text }

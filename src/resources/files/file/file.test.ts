@@ -6,10 +6,10 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { showValues } from "../../../values/schema/schema.ts";
-import { keptAnswer } from "../../framework/operation.ts";
+import { keptResponse } from "../../framework/operation.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
 import type { FileFacts } from "../../framework/paths/whole-file.ts";
-import type { Found } from "../../framework/reading.ts";
+import type { ReadResult } from "../../framework/reading.ts";
 import { fileKind } from "./file.ts";
 
 /** `printf 'hello\n' | sha256sum` */
@@ -39,7 +39,7 @@ const facts: PathFacts = {
   group: "UNKNOWN",
   sha256: hello,
 };
-const present = (changes: Partial<PathFacts> = {}): Found<FileFacts> => ({
+const present = (changes: Partial<PathFacts> = {}): ReadResult<FileFacts> => ({
   state: "present",
   facts: { ...facts, ...changes },
 });
@@ -154,19 +154,19 @@ describe("operate", () => {
     ["replaced", false, false],
     ["replaced by default", null, false],
   ])("a link that leads nowhere is %s", (_, follow, follows) => {
-    const dangling: Found<FileFacts> = { state: "present", facts: { kind: "dangling", link: true } };
+    const dangling: ReadResult<FileFacts> = { state: "present", facts: { kind: "dangling", link: true } };
     expect(fileKind.operate({ ...want, follow }, dangling)).toMatchObject([{ do: "put", follow: follows }]);
   });
 
   test("a link to a file with the wanted content is as wanted where links are followed", () => {
     const following = { ...want, follow: true };
     expect(fileKind.operate(following, present({ link: true }))).toEqual([]);
-    expect(fileKind.isOurs?.({ ...facts, link: true }, following)).toBe(true);
+    expect(fileKind.exists?.({ ...facts, link: true }, following)).toBe(true);
     for (const follow of [false, null]) {
       expect(fileKind.operate({ ...want, follow }, present({ link: true }))).toMatchObject([
         { do: "put", follow: false },
       ]);
-      expect(fileKind.isOurs?.({ ...facts, link: true }, { ...want, follow })).toBe(false);
+      expect(fileKind.exists?.({ ...facts, link: true }, { ...want, follow })).toBe(false);
     }
   });
 
@@ -224,9 +224,9 @@ describe("observe", () => {
 
   test("a large file that differs is told by its hash alone", () => {
     const large = { ...facts, ...other, size: 2 ** 31 };
-    expect(fileKind.closer?.ask(large, want, "refresh")).toBeUndefined();
-    expect(fileKind.closer?.ask({ ...large, size: 9 }, want, "refresh")).toBeDefined();
-    expect(fileKind.closer?.ask({ ...large, size: 9 }, want, "act")).toBeUndefined();
+    expect(fileKind.followUp?.buildProbe(large, want, "refresh")).toBeUndefined();
+    expect(fileKind.followUp?.buildProbe({ ...large, size: 9 }, want, "refresh")).toBeDefined();
+    expect(fileKind.followUp?.buildProbe({ ...large, size: 9 }, want, "act")).toBeUndefined();
     expect(fileKind.observe(large, want)).toMatchObject({
       content: expect.stringContaining("2147483648 bytes"),
       sha256: other.sha256,
@@ -279,7 +279,7 @@ describe("remove", () => {
     test("leaves a file that Conn3x did not write, and says so", () => {
       writeFileSync(join(root, "theirs"), "other");
       symlinkSync("theirs", join(root, "link"));
-      expect(remove(join(root, "link"), other)).toMatchObject({ status: 0, stdout: keptAnswer });
+      expect(remove(join(root, "link"), other)).toMatchObject({ status: 0, stdout: keptResponse });
       expect(readdirSync(root).sort()).toEqual(["link", "theirs"]);
     });
 

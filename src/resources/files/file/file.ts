@@ -9,17 +9,18 @@
 import {
   type ApplyRequest,
   adjustMetadata,
+  checkUnitsLeftRunning,
   checkWholeFile,
   type Desired,
   defineStep,
   deleteWholeFile,
   describeNonFile,
+  describePathConflict,
+  errorAt,
   type FailureCause,
   type FileFacts,
   isFile,
-  leftRunningBy,
   type Operation,
-  obstacle,
   type Problems,
   pathBatch,
   pathId,
@@ -27,8 +28,7 @@ import {
   pathLock,
   putContent,
   type Refusal,
-  refusedFor,
-  refuseSquattedFile,
+  refuseUntrustedFile,
   toWriteOptions,
   type ValidateRequest,
   wholeFileRead,
@@ -71,7 +71,7 @@ export const fileKind = defineStep({
   },
   apply: writeFile,
   delete: deleteWholeFile,
-  removal: { checkLeftovers: ({ prior }) => leftRunningBy(prior.path) },
+  removal: { checkLeftovers: ({ prior }) => checkUnitsLeftRunning(prior.path) },
   import: pathImport,
   execution: { batch: pathBatch },
 });
@@ -80,7 +80,7 @@ function checkContentIsSet({ isSet }: ValidateRequest<FileSettings>): Problems {
   if (contentSettings.some(isSet)) return undefined;
   const detail =
     'A file requires one of "content", "content_base64", "source" and "secret_content". To set only the mode or owner of a file, use a permissions step.';
-  return [obstacle("content", "missing-argument", "Missing content", detail)];
+  return [errorAt("content", "missing-argument", "Missing content", detail)];
 }
 
 function writeFile({ desired, facts }: ApplyRequest<FileSettings, FileFacts | null>): readonly Operation[] {
@@ -92,7 +92,7 @@ function writeFile({ desired, facts }: ApplyRequest<FileSettings, FileFacts | nu
   const problem = describeNonFile(path, desired, facts);
   if (problem !== undefined) return [refuseWrite(problem)];
   if (!isFile(facts, desired) || facts.kind !== "file" || facts.sha256 !== body.sha256) return [put];
-  const squatted = refuseSquattedFile(path, facts, desired);
+  const squatted = refuseUntrustedFile(path, facts, desired);
   if (squatted) return [squatted];
   const adjust = adjustMetadata(path, desired, facts);
   // If other users can swap the file meanwhile, only a new file is safe to give an owner and a mode.
@@ -122,6 +122,6 @@ function refuseWrite(problem: string, cause?: FailureCause): Refusal {
     do: "refuse",
     code: "file-change-blocked",
     summary: "Cannot write the file",
-    detail: refusedFor(problem, cause),
+    detail: describePathConflict(problem, cause),
   };
 }

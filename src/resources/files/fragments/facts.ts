@@ -4,27 +4,27 @@
 
 import { posix } from "node:path";
 import {
-  AnswerError,
-  askContents,
   asTextFile,
+  buildContentsScript,
   checkSourcesOfFile,
   compileGlob,
-  definite,
+  defineTextQuery,
+  definiteValue,
   type FailureCause,
   type FollowUpHooks,
   lines,
-  mostOfContents,
+  maxContentsResponseBytes,
+  normalizeSlashes,
   type PathSubject,
   type Planned,
   parseContents,
   parseFailureCause,
   pathSubject,
   plainPath,
+  ResponseError,
   raw,
   script,
-  simplePath,
   type TextFile,
-  textFacts,
   walk,
 } from "../../framework/index.ts";
 import listLibrary from "./facts.sh";
@@ -45,26 +45,31 @@ export type FragmentSubject = readonly [file: PathSubject, directory: string | n
 
 const leftOver = /(~|\.(bak|orig|swp|rpm(new|save|orig)|pac(new|save)|apk-new|(dpkg|ucf)-\w+))$/;
 
-export const fragmentFacts = textFacts<FragmentFacts, FragmentSubject, string, Planned<FragmentsSettings>>({
+export const fragmentFacts = defineTextQuery<
+  FragmentFacts,
+  FragmentSubject,
+  string,
+  Planned<FragmentsSettings>
+>({
   subject: (settings) => [
     pathSubject(settings),
-    definite(settings.directory) ?? null,
-    definite(settings.pattern) ?? "*",
+    definiteValue(settings.directory) ?? null,
+    definiteValue(settings.pattern) ?? "*",
   ],
   files: ([file]) => [file],
-  also: {
-    ask: (subjects) =>
+  extraQuery: {
+    buildScript: (subjects) =>
       lines([
         walk,
         raw(listLibrary),
         ...subjects.map(([, directory]) =>
-          directory === null ? script`printf '/\0'` : script`c3x_list ${simplePath(directory)}`,
+          directory === null ? script`printf '/\0'` : script`c3x_list ${normalizeSlashes(directory)}`,
         ),
       ]),
     parse(stdout, subjects) {
       const listings = stdout.toString().split("\0").slice(0, -1);
       if (listings.length !== subjects.length)
-        throw new AnswerError("could not be inspected: the list of parts is truncated");
+        throw new ResponseError("could not be inspected: the list of parts is truncated");
       return listings;
     },
   },
@@ -91,19 +96,24 @@ const untrustedStatus = 77;
 
 /** An empty directory is checked too: a user who can delete parts also decides the content. */
 export const otherParts: FollowUpHooks<FragmentsSettings, FragmentFacts> = {
-  ask({ facts, settings }) {
-    const directory = definite(settings.directory);
+  buildProbe({ facts, settings }) {
+    const directory = definiteValue(settings.directory);
     if (directory === undefined || facts.problem !== undefined) return undefined;
     const check = checkSourcesOfFile(
       [directory, ...facts.paths],
       posix.dirname(settings.path),
-      definite(settings.owner) ?? facts.file?.uid.toString(),
+      definiteValue(settings.owner) ?? facts.file?.uid.toString(),
     );
     const read = lines([
       script`${check} 2>&1 || exit ${untrustedStatus}`,
-      ...(facts.paths.length === 0 ? [] : [askContents(subjectsOf(facts))]),
+      ...(facts.paths.length === 0 ? [] : [buildContentsScript(subjectsOf(facts))]),
     ]);
-    return { ask: "script", script: read, hidesAnswer: true, most: mostOfContents(4) };
+    return {
+      ask: "script",
+      script: read,
+      hidesResponse: true,
+      maxResponseBytes: maxContentsResponseBytes(4),
+    };
   },
   parse({ response: { status, stdout, cause }, facts }) {
     if (status === untrustedStatus) return { ...facts, problem: stdout.toString("utf8").trim(), cause };

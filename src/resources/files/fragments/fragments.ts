@@ -11,13 +11,14 @@
 import {
   checkWrite,
   defineStep,
-  definite,
+  definiteValue,
+  errorAt,
   exactPrincipals,
+  getFileText,
   type ModifyRequest,
-  namedOwners,
   type Operation,
   observeMetadata,
-  obstacle,
+  type PartialValues,
   type Planned,
   pathId,
   pathImport,
@@ -25,15 +26,14 @@ import {
   planRenderedText,
   type ReadRequest,
   type Refusal,
-  refuseSquattedFile,
+  redactPrivateText,
   refuseUnreadableFile,
+  refuseUntrustedFile,
   removeText,
-  type SomeValues,
+  requireOwnerAndGroup,
   type Stored,
-  textOf,
   toWriteOptions,
   withFailureCause,
-  withheldText,
   writeText,
 } from "../../framework/index.ts";
 import { type FragmentFacts, fragmentFacts, otherParts } from "./facts.ts";
@@ -57,7 +57,7 @@ export const fragmentsKind = defineStep({
   validate: ({ isSet }) =>
     isSet("parts") || isSet("directory")
       ? []
-      : [obstacle("parts", "missing-argument", "Missing parts", 'Set "parts", "directory" or both.')],
+      : [errorAt("parts", "missing-argument", "Missing parts", 'Set "parts", "directory" or both.')],
   occupies: { id: pathId, lock: pathLock },
   read: {
     query: fragmentFacts,
@@ -77,7 +77,7 @@ export const fragmentsKind = defineStep({
   plan: {
     modify: planAssembly,
     check: ({ planned, facts }) => checkWrite(planned, facts, writeAssembled(planned, facts)),
-    needs: ({ planned }) => namedOwners(planned),
+    needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
   apply: ({ desired, facts, prior }) => writeAssembled(desired, facts, prior),
   delete: ({ prior, facts }) => removeText(facts, toWriteOptions(prior)),
@@ -96,8 +96,8 @@ function assemble(
   const parts = [...new Map([...others, ...configured])]
     .sort(([a], [b]) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
     .flatMap(([, part]) => (part.length === 0 ? [] : [withFinalNewline(part)]));
-  const header = withFinalNewline(Buffer.from(definite(settings.header) ?? ""));
-  const separator = withFinalNewline(Buffer.from(definite(settings.separator) ?? ""));
+  const header = withFinalNewline(Buffer.from(definiteValue(settings.header) ?? ""));
+  const separator = withFinalNewline(Buffer.from(definiteValue(settings.separator) ?? ""));
   return Buffer.concat([header, ...parts.flatMap((part, i) => (i === 0 ? [part] : [separator, part]))]);
 }
 
@@ -126,7 +126,7 @@ function planAssembly({ diff }: ModifyRequest<FragmentsSettings>): void {
 function readValues({
   settings,
   facts,
-}: ReadRequest<FragmentsSettings, FragmentFacts>): SomeValues<FragmentsSettings> {
+}: ReadRequest<FragmentsSettings, FragmentFacts>): PartialValues<FragmentsSettings> {
   const { file, content, others, problem } = facts;
   const metadata = file ? observeMetadata(file, settings) : {};
   if (settings.directory !== null)
@@ -135,7 +135,7 @@ function readValues({
       assembled: problem === undefined && content?.equals(assemble(settings, others)) === true,
     };
   if (settings.parts === null) return metadata;
-  return { ...metadata, rendered: withheldText(facts, settings.rendered ?? "") ?? textOf(facts) };
+  return { ...metadata, rendered: redactPrivateText(facts, settings.rendered ?? "") ?? getFileText(facts) };
 }
 
 function writeAssembled(
@@ -154,7 +154,7 @@ function writeAssembled(
     };
     return [withFailureCause(refusal, facts.cause)];
   }
-  const squatted = refuseSquattedFile(settings.path, facts.file, settings);
+  const squatted = refuseUntrustedFile(settings.path, facts.file, settings);
   if (squatted) return [squatted];
   const keepsContent = settings.rendered === null && settings.assembled === null && prior?.assembled !== true;
   const options = { ...toWriteOptions(settings), parents: true };

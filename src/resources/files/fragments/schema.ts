@@ -3,8 +3,8 @@
  */
 import {
   absolutePath,
-  badGlob,
   bool,
+  checkGlob,
   fileMode,
   group,
   onRemove,
@@ -42,7 +42,7 @@ export const fragmentsSettings = {
   pattern: string({
     optional: true,
     default: "*",
-    check: badGlob,
+    check: checkGlob,
     description:
       "A pattern that selects the files in `directory` to use as parts, such as `*.conf`. The syntax is the same as for `fileset`. Defaults to `*`.",
   }),

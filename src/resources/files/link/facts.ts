@@ -4,25 +4,25 @@
  */
 
 import {
-  AnswerError,
-  definite,
+  definiteValue,
   type FactQuery,
-  type Found,
-  foundAs,
   groupBy,
   lines,
   type Planned,
   parseFailureCause,
   plainPath,
   quoted,
+  type ReadResult,
+  ResponseError,
   raw,
-  realPath,
   script,
   squattedTest,
   sweepBeside,
   tidy,
+  toRealNames,
   unreadable,
   walk,
+  withRealNames,
 } from "../../framework/index.ts";
 import linksLibrary from "./facts.sh";
 import type { LinkSettings } from "./schema.ts";
@@ -72,8 +72,8 @@ export const linkFacts: FactQuery<
   LinkSubject,
   Pick<Planned<LinkSettings>, "path" | "kind" | "target">
 > = {
-  subject: ({ path, kind, target }) => [path, kind === "hard" ? (definite(target) ?? "") : ""],
-  ask: (links, acts) =>
+  subject: ({ path, kind, target }) => [path, kind === "hard" ? (definiteValue(target) ?? "") : ""],
+  buildScript: (links, acts) =>
     tidy(
       lines([
         ...(acts ? [sweepBeside(links.map(([path]) => path))] : []),
@@ -88,7 +88,7 @@ export const linkFacts: FactQuery<
     ),
   parse(stdout, links) {
     const answer = stdout.toString("utf8").split("\n");
-    const found: Found<LinkFacts>[] = [];
+    const found: ReadResult<LinkFacts>[] = [];
     for (const [directory, at] of groups(links)) {
       const real = answer[0]?.startsWith("@") ? answer.shift()!.slice(1) : directory;
       const [marker, cause] = (answer[0] ?? "").split(" ");
@@ -100,20 +100,20 @@ export const linkFacts: FactQuery<
       const words = answer.splice(0, at.length);
       const targets = answer.splice(0, words.filter((word) => word === "link").length);
       for (const [n, i] of at.entries())
-        found[i] = foundAs(
+        found[i] = withRealNames(
           foundOf(words[n], words[n] === "link" ? targets.shift() : ""),
-          realPath(links[i]![0], `${real}/${split(links[i]![0])[1]}`),
+          toRealNames(links[i]![0], `${real}/${split(links[i]![0])[1]}`),
         );
     }
     if (answer.length !== 1 || answer[0] !== "")
-      throw new AnswerError("could not be inspected: the response has an unexpected number of lines");
+      throw new ResponseError("could not be inspected: the response has an unexpected number of lines");
     return found;
   },
 };
 
-function foundOf(word: string | undefined, target: string | undefined): Found<LinkFacts> {
+function foundOf(word: string | undefined, target: string | undefined): ReadResult<LinkFacts> {
   if (target === undefined)
-    throw new AnswerError("could not be inspected: the response has an unexpected number of lines");
+    throw new ResponseError("could not be inspected: the response has an unexpected number of lines");
   switch (word) {
     case "link":
       return { state: "present", facts: { kind: "link", target } };
@@ -127,6 +127,6 @@ function foundOf(word: string | undefined, target: string | undefined): Found<Li
     case "absent":
       return { state: "absent" };
     default:
-      throw new AnswerError(`could not be inspected: the response contains the unexpected value "${word}"`);
+      throw new ResponseError(`could not be inspected: the response contains the unexpected value "${word}"`);
   }
 }

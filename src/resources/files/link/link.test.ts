@@ -12,8 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
-import { keptAnswer, type ScriptOperation } from "../../framework/operation.ts";
-import { AnswerError, type Found } from "../../framework/reading.ts";
+import { keptResponse, type ScriptOperation } from "../../framework/operation.ts";
+import { type ReadResult, ResponseError } from "../../framework/reading.ts";
 import { type LinkFacts, type LinkSubject, linkFacts } from "./facts.ts";
 import { linkKind } from "./link.ts";
 
@@ -33,12 +33,12 @@ const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter
 );
 
 describe.each(shells)("with %s", (program, ...args) => {
-  const lookAt = (links: readonly (readonly [string, string])[]): readonly Found<LinkFacts>[] => {
-    const { stdout, stderr } = spawnSync(program!, args, { input: linkKind.facts.ask(links).text });
+  const lookAt = (links: readonly (readonly [string, string])[]): readonly ReadResult<LinkFacts>[] => {
+    const { stdout, stderr } = spawnSync(program!, args, { input: linkKind.facts.buildScript(links).text });
     expect(stderr.toString()).toBe("");
     return linkFacts.parse(stdout, links);
   };
-  const look = (...names: readonly string[]): readonly Found<LinkFacts>[] => {
+  const look = (...names: readonly string[]): readonly ReadResult<LinkFacts>[] => {
     const paths = names.map(path);
     return lookAt(paths.map((one) => [one, ""]));
   };
@@ -146,8 +146,8 @@ describe.each(shells)("with %s", (program, ...args) => {
       writeFileSync(path("it's a file"), "new");
       const facts = { kind: "file" } as const;
       expect(found(want())).toEqual({ state: "present", facts });
-      expect(linkKind.isOurs?.(facts, want(), true)).toBe(true);
-      expect(linkKind.isOurs?.(facts, want(), false)).toBe(false);
+      expect(linkKind.exists?.(facts, want(), true)).toBe(true);
+      expect(linkKind.exists?.(facts, want(), false)).toBe(false);
       expect(linkKind.observe(facts, want())).toMatchObject({ kind: "hard", target: "(another file)" });
       expect(linkKind.operate(want(), found(want()))).toMatchObject([{ do: "refuse" }]);
       act(want(), want());
@@ -192,8 +192,8 @@ test("a target with a line end spoils no other's answer", () => {
     ["/a", ""],
     ["/b", ""],
   ] as const;
-  expect(() => linkKind.facts.parse(Buffer.from("link\nlink\na\nb\nc\n"), links)).toThrow(AnswerError);
-  expect(() => linkKind.facts.parse(Buffer.from("what\n"), [["/a", ""]])).toThrow(AnswerError);
+  expect(() => linkKind.facts.parse(Buffer.from("link\nlink\na\nb\nc\n"), links)).toThrow(ResponseError);
+  expect(() => linkKind.facts.parse(Buffer.from("what\n"), [["/a", ""]])).toThrow(ResponseError);
 });
 
 test("removal leaves what has taken its place", () => {
@@ -206,7 +206,7 @@ test("removal leaves what has taken its place", () => {
     { purpose: "remove the link /srv/link" },
   ]);
   expect(linkKind.remove(hard, { state: "present", facts: { kind: "file" } })).toMatchObject([
-    { script: { text: `printf ${keptAnswer}` } },
+    { script: { text: `printf ${keptResponse}` } },
   ]);
 });
 

@@ -9,29 +9,29 @@
 import {
   type ApplyRequest,
   type CheckRequest,
+  checkUnitsLeftRunning,
   type DeleteRequest,
   defineStep,
-  definite,
+  definiteValue,
+  describePathConflict,
+  errorAt,
   type FailureCause,
   hasUnknown,
-  inTheWay,
-  leftRunningBy,
   makeLink,
   type Operation,
-  obstacle,
+  type PartialValues,
   type Planned,
   type Problems,
   pathBatch,
+  pathConflictWarning,
   pathId,
   pathImport,
   pathLock,
   type ReadRequest,
   type Refusal,
-  refusedFor,
   refuseUnreadablePath,
   removeLinkAt,
   reportKept,
-  type SomeValues,
   type Stored,
   type ValidateRequest,
 } from "../../framework/index.ts";
@@ -74,23 +74,23 @@ export const linkKind = defineStep({
   },
   apply: setLink,
   delete: removeLink,
-  removal: { checkLeftovers: ({ prior }) => leftRunningBy(prior.path) },
+  removal: { checkLeftovers: ({ prior }) => checkUnitsLeftRunning(prior.path) },
   import: pathImport,
   execution: { batch: pathBatch },
 });
 
 function checkHardLinkTarget({ config }: ValidateRequest<LinkSettings>): Problems {
-  const target = definite(config.target);
+  const target = definiteValue(config.target);
   if (config.kind !== "hard" || target === undefined || target.startsWith("/")) return undefined;
   const detail =
     'The target of a hard link must be an absolute path. Set "target" to a path that starts with "/".';
-  return [obstacle("target", "relative-link-target", "Invalid hard link target", detail)];
+  return [errorAt("target", "relative-link-target", "Invalid hard link target", detail)];
 }
 
 /** The observed target of a hard link that has another inode than its configured target. */
 const anotherFile = "(another file)";
 
-function readValues({ facts }: ReadRequest<LinkSettings, LinkFacts>): SomeValues<LinkSettings> {
+function readValues({ facts }: ReadRequest<LinkSettings, LinkFacts>): PartialValues<LinkSettings> {
   if (facts.kind === "link") return { kind: "symbolic", target: facts.target };
   return { kind: "hard", target: facts.kind === "same" ? undefined : anotherFile };
 }
@@ -129,7 +129,7 @@ const willChange = (planned: Planned<LinkSettings>, facts: LinkFacts): boolean =
 function warnOfOtherEntry({ planned, facts }: CheckRequest<LinkSettings, LinkFacts | null>): Problems {
   if (facts === null || !willChange(planned, facts) || findReplaced(planned, facts) !== "nothing")
     return undefined;
-  return [inTheWay(`${planned.path} is ${describeEntry(facts)}`)];
+  return [pathConflictWarning(`${planned.path} is ${describeEntry(facts)}`)];
 }
 
 /** Keeps any other entry that has replaced the link. */
@@ -145,5 +145,5 @@ const refuse = (verb: "create" | "remove", problem: string, cause?: FailureCause
   do: "refuse",
   code: "link-change-blocked",
   summary: `Cannot ${verb} the link`,
-  detail: refusedFor(problem, cause),
+  detail: describePathConflict(problem, cause),
 });

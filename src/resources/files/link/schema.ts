@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_link`.
  */
-import { absolutePath, bool, oneOf, onRemove, string, unexpandedHome } from "../../framework/index.ts";
+import { absolutePath, bool, checkUnexpandedHome, oneOf, onRemove, string } from "../../framework/index.ts";
 
 export type LinkSettings = typeof linkSettings;
 
@@ -21,7 +21,7 @@ export const linkSettings = {
       "The target of the link. For a symbolic link, this is an absolute path or a path relative to the link's directory. For a hard link, it is the absolute path of a file on the same file system.",
     check: (target, show) => {
       if (target === "") return "must not be empty";
-      const advice = unexpandedHome(target, show);
+      const advice = checkUnexpandedHome(target, show);
       if (advice !== undefined)
         return `would create a dangling link: ${advice}. To refer to a file with that literal name, prefix it with "./"`;
       return /[\n\0]/.test(target) ? "must be a single line" : undefined;

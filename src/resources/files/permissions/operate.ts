@@ -3,16 +3,16 @@
  */
 
 import {
-  changeHeld,
+  changePinnedPath,
   type Desired,
-  definite,
+  definiteValue,
   formatMode,
   lines,
-  metadataChange,
   type Operation,
   type PathFacts,
   type Planned,
   parseModeChange,
+  planMetadataChange,
   raw,
   requireTrustedContent,
   type Script,
@@ -25,7 +25,7 @@ import type { PermissionsSettings } from "./schema.ts";
 export const desiredBits = (
   settings: Pick<Planned<PermissionsSettings>, "mode">,
   { mode, kind }: PathFacts,
-): number => parseModeChange(definite(settings.mode) ?? "")?.(mode, kind === "directory") ?? mode;
+): number => parseModeChange(definiteValue(settings.mode) ?? "")?.(mode, kind === "directory") ?? mode;
 
 /** Returns the operation that sets the owner, group and mode of an existing object, or none if they are up to date. */
 export function setPermissions(
@@ -34,9 +34,9 @@ export function setPermissions(
 ): readonly Operation[] {
   const { path } = desired;
   const bits = desiredBits(desired, target);
-  const change = metadataChange({ ...desired, mode: formatMode(bits) }, target);
+  const change = planMetadataChange({ ...desired, mode: formatMode(bits) }, target);
   if (change === undefined) return [];
-  const changesOwner = metadataChange({ ...desired, mode: null }, target) !== undefined;
+  const changesOwner = planMetadataChange({ ...desired, mode: null }, target) !== undefined;
   const newSetId = bits & setIdBits & (changesOwner ? setIdBits : ~target.mode);
   const action = lines([
     raw("c3x_act() {"),
@@ -46,7 +46,7 @@ export function setPermissions(
     raw("}"),
   ]);
   const purpose = `set the owner and mode of ${path}`;
-  return [{ do: "script", script: changeHeld(path, action, change.operation), purpose, own: false }];
+  return [{ do: "script", script: changePinnedPath(path, action, change.operation), purpose, own: false }];
 }
 
 /** The new bits follow from those that were read: a user must not choose them on one object and then put another there. */

@@ -6,18 +6,16 @@
  */
 
 import {
-  askPaths,
+  buildPathsScript,
   type DanglingLink,
   type Diagnostic,
   defineStep,
+  errorAt,
   exactPrincipals,
   type FactQuery,
-  type Found,
   findKeyPathLockout,
-  foundAs,
-  namedOwners,
   observeMetadata,
-  obstacle,
+  type PartialValues,
   type PathFacts,
   type PathSubject,
   type Planned,
@@ -26,8 +24,10 @@ import {
   pathImport,
   pathLock,
   type ReadRequest,
+  type ReadResult,
   reportReadFailure,
-  type SomeValues,
+  requireOwnerAndGroup,
+  withRealNames,
 } from "../../framework/index.ts";
 import { desiredBits, setPermissions } from "./operate.ts";
 import { type PermissionsSettings, permissionsSettings } from "./schema.ts";
@@ -40,7 +40,7 @@ interface PermissionFacts {
 /** The query that other kinds share hashes each file, which may be a large log or a database here. */
 const permissionFacts: FactQuery<PermissionFacts, PathSubject, Planned<PermissionsSettings>> = {
   subject: ({ path }) => [path, true],
-  ask: (paths) => askPaths(paths, false),
+  buildScript: (paths) => buildPathsScript(paths, false),
   parse: (stdout, paths) => parsePaths(stdout, paths, false).map(asTarget),
 };
 
@@ -61,7 +61,7 @@ export const permissionsKind = defineStep({
     isSet("mode") || isSet("owner") || isSet("group")
       ? []
       : [
-          obstacle(
+          errorAt(
             "mode",
             "missing-argument",
             "Missing owner, group or mode",
@@ -82,17 +82,17 @@ export const permissionsKind = defineStep({
     check: ({ planned, facts: { target }, context }) =>
       target && findKeyPathLockout(planned, target, context, desiredBits(planned, target)),
     // If a program is not installed, its account is missing along with its files.
-    needs: ({ planned }) => (planned.ignore_missing ? [] : namedOwners(planned)),
+    needs: ({ planned }) => (planned.ignore_missing ? [] : requireOwnerAndGroup(planned)),
   },
   apply: ({ desired, facts: { target } }) => (target ? setPermissions(desired, target) : []),
   import: pathImport,
   display: { title: ({ settings }) => `of ${settings.path}` },
 });
 
-function asTarget(found: Found<PathFacts | DanglingLink>): Found<PermissionFacts> {
+function asTarget(found: ReadResult<PathFacts | DanglingLink>): ReadResult<PermissionFacts> {
   if (found.state === "unreadable") return found;
   const facts = found.state === "present" && found.facts.kind !== "dangling" ? { target: found.facts } : {};
-  return foundAs({ state: "present", facts }, found.realNames);
+  return withRealNames({ state: "present", facts }, found.realNames);
 }
 
 /** An import takes all three values. Otherwise only the configured ones are observed. */
@@ -100,7 +100,7 @@ function readValues({
   settings,
   facts: { target },
   isImport,
-}: ReadRequest<PermissionsSettings, PermissionFacts>): SomeValues<PermissionsSettings> {
+}: ReadRequest<PermissionsSettings, PermissionFacts>): PartialValues<PermissionsSettings> {
   if (target === undefined) return {};
   const found = observeMetadata(target, { ...settings, mode: null });
   if (isImport) return found;
@@ -112,7 +112,7 @@ function readValues({
 }
 
 const missingPath = (path: string): Diagnostic =>
-  obstacle(
+  errorAt(
     "path",
     "file-not-found",
     "File not found",

@@ -3,17 +3,17 @@
  */
 
 import {
-  type Detail,
+  createExcludeMatcher,
   type Difference,
   type Displayed,
   excerpt,
-  excludedBy,
   formatMode,
-  metadataChange,
+  knownStrings,
+  type PartialValues,
+  type PlanDetail,
   type Planned,
+  planMetadataChange,
   type ReadRequest,
-  type SomeValues,
-  stringsOf,
 } from "../../framework/index.ts";
 import { listNames, onOneLine } from "../directory/contents.ts";
 import type { EntryFacts, TreeFacts } from "./facts.ts";
@@ -23,7 +23,7 @@ import type { TreeSettings } from "./schema.ts";
 export const typeOf = ({ link, kind }: EntryFacts): Entry["type"] => (link ? "link" : kind);
 
 export const exclusionsOf = ({ exclude }: Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "exclude">) =>
-  excludedBy(stringsOf(exclude));
+  createExcludeMatcher(knownStrings(exclude));
 
 /** What is there, in words; undefined where it is as wanted. */
 export function difference(entry: Entry, found: EntryFacts, tree: Planned<TreeSettings>): string | undefined {
@@ -34,7 +34,7 @@ export function difference(entry: Entry, found: EntryFacts, tree: Planned<TreeSe
     ...(entry.mode !== undefined && entry.mode !== formatMode(found.mode)
       ? [`mode ${formatMode(found.mode)}`]
       : []),
-    ...(metadataChange(tree, found) === undefined ? [] : [`owner ${found.owner}:${found.group}`]),
+    ...(planMetadataChange(tree, found) === undefined ? [] : [`owner ${found.owner}:${found.group}`]),
   ];
   return differing.length === 0 ? undefined : `${entry.type} with ${differing.join(", ")}`;
 }
@@ -51,7 +51,7 @@ export function extraOf({ leaves = [] }: TreeFacts, tree: Planned<TreeSettings>)
 export function readValues({
   facts,
   settings: tree,
-}: ReadRequest<TreeSettings, TreeFacts>): SomeValues<TreeSettings> {
+}: ReadRequest<TreeSettings, TreeFacts>): PartialValues<TreeSettings> {
   // An import knows no source, and a state must have every required setting.
   if (tree.files === null) return { source: tree.source ?? "" };
   const stored = storedEntries(tree);
@@ -67,11 +67,11 @@ export function readValues({
 export function changedPaths(
   before: Displayed<TreeSettings>,
   after: Displayed<TreeSettings>,
-): readonly Detail[] {
+): readonly PlanDetail[] {
   // A stand-in for what is sensitive or not known yet.
   if ([before.files, after.files, after.exclude].some((value) => typeof value === "string")) return [];
   const [old, wanted, isExcluded] = [storedEntries(before), storedEntries(after), exclusionsOf(after)];
-  return [...new Set([...old.keys(), ...wanted.keys()])].sort().flatMap((name): readonly Detail[] => {
+  return [...new Set([...old.keys(), ...wanted.keys()])].sort().flatMap((name): readonly PlanDetail[] => {
     const [was, will] = [old.get(name), wanted.get(name)];
     if (was === will || isExcluded(name)) return [];
     const shown = onOneLine((will ?? was)?.startsWith("directory") ? `${name}/` : name);

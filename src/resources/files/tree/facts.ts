@@ -6,33 +6,33 @@
  */
 
 import {
-  AnswerError,
-  askRecords,
-  definite,
+  buildRecordsScript,
+  chunkPaths,
+  definiteValue,
+  type EntryOwnership,
+  enterEntryFunction,
   type FactQuery,
   type FollowUpHooks,
-  type Found,
-  follows,
   hasUnknown,
   held,
-  into,
   lines,
+  normalizeSlashes,
   type PathFacts,
   type Planned,
   parseFailureCause,
   parseRecords,
-  parseSquatter,
+  parseUntrustedOwner,
+  printUntrustedOwner,
+  type ReadResult,
   type ResolvedDirectory,
+  ResponseError,
   raw,
   reportSlowRead,
-  reportSquatter,
   type Script,
   type Sections,
-  type Squatter,
   type Stored,
   script,
-  simplePath,
-  slices,
+  shouldFollowLink,
   unreadable,
   walk,
 } from "../../framework/index.ts";
@@ -50,7 +50,7 @@ export interface TreeFacts extends ResolvedDirectory {
   /** By relative path; nothing below what is not a directory. */
   readonly entries: ReadonlyMap<string, EntryFacts>;
   /** The owner of the tree's own directory; set only if that directory is squatted. */
-  readonly root?: Squatter;
+  readonly root?: EntryOwnership;
   /** With `purge`: all that no other step put there, but for directories with something in them. Names need not be UTF-8. */
   readonly leaves?: readonly Buffer[];
 }
@@ -58,15 +58,20 @@ export interface TreeFacts extends ResolvedDirectory {
 export type TreeSubject = readonly [path: string, follow: boolean, files: Stored<TreeSettings>["files"]];
 
 export const treeFacts: FactQuery<TreeFacts, TreeSubject, Planned<TreeSettings>> = {
-  subject: (settings) => [simplePath(settings.path), follows(settings), definite(settings.files) ?? null],
-  hidesAnswer: true,
-  most: (trees) => trees * 64 * 1024 * 1024,
-  ask: (subjects) => askRecords(subjects.map(askTree), lines([walk, held, into, functions])),
+  subject: (settings) => [
+    normalizeSlashes(settings.path),
+    shouldFollowLink(settings),
+    definiteValue(settings.files) ?? null,
+  ],
+  hidesResponse: true,
+  maxResponseBytes: (trees) => trees * 64 * 1024 * 1024,
+  buildScript: (subjects) =>
+    buildRecordsScript(subjects.map(askTree), lines([walk, held, enterEntryFunction, functions])),
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseTree),
 };
 
 const functions = script`c3x_report_squatter() {
-${reportSquatter}
+${printUntrustedOwner}
 }
 ${raw(treeLibrary)}`;
 
@@ -75,12 +80,12 @@ function askTree([path, follow, files]: TreeSubject): Script {
   return script`(
 c3x_enter_tree ${path} ${follow ? "y" : "n"}
 ${reportSlowRead}
-${lines(slices(entries.map(([name]) => `./${name}`)).map((some) => script`c3x_print_entries ${some}`))}
+${lines(chunkPaths(entries.map(([name]) => `./${name}`)).map((some) => script`c3x_print_entries ${some}`))}
 ${lines(entries.flatMap(([name, entry]) => (entry.type === "link" ? [script`c3x_check_target ${`./${name}`} ${entry.target}`] : [])))}
 )`;
 }
 
-function parseTree(record: Sections): Found<TreeFacts> {
+function parseTree(record: Sections): ReadResult<TreeFacts> {
   const why = record.get("unreadable");
   if (why !== undefined) return unreadable(why, parseFailureCause(record.get("cause")));
   if (!record.has("entries")) return { state: "absent" };
@@ -110,7 +115,7 @@ function parseTree(record: Sections): Found<TreeFacts> {
       ...(printed.has(`squatted:./${name}`) && { squatted: true }),
     });
   }
-  const root = parseSquatter(record);
+  const root = parseUntrustedOwner(record);
   return { state: "present", facts: { entries, realPath: record.get("real"), ...(root && { root }) } };
 }
 
@@ -123,13 +128,13 @@ function typeAndMode(hex: string): Pick<PathFacts, "kind" | "link" | "mode"> {
 }
 
 export const otherLeaves: FollowUpHooks<TreeSettings, TreeFacts> = {
-  ask: ({ settings }) =>
+  buildProbe: ({ settings }) =>
     settings.purge === true && !hasUnknown([settings.managed, settings.files])
       ? { ask: "slow", script: findExtra(settings) }
       : undefined,
   parse({ response: { status, stdout, stderr }, facts }) {
     if (status !== 0)
-      throw new AnswerError(`could not be searched: ${stderr.toString().trim().split("\n", 1)[0]}`);
+      throw new ResponseError(`could not be searched: ${stderr.toString().trim().split("\n", 1)[0]}`);
     const names = stdout.toString("latin1").split("\0").slice(0, -1);
     return { ...facts, leaves: names.map((name) => Buffer.from(name.slice("./".length), "latin1")) };
   },

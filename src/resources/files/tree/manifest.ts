@@ -5,9 +5,9 @@
 import { isDeepStrictEqual } from "node:util";
 import {
   type Displayed,
-  definite,
-  entriesOf,
+  definiteValue,
   formatMode,
+  knownEntries,
   type LocalEntry,
   type LocalTree,
   type Planned,
@@ -36,7 +36,8 @@ function parseEntry(text: string): Entry {
 type WithFiles = Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "files">;
 
 /** Returns the stored form of the entries, with each directory before its contents. The map is empty while they are unknown. */
-export const storedEntries = ({ files }: WithFiles): ReadonlyMap<string, string> => new Map(entriesOf(files));
+export const storedEntries = ({ files }: WithFiles): ReadonlyMap<string, string> =>
+  new Map(knownEntries(files));
 
 /** Like {@link storedEntries}, with parsed entries. */
 export const manifestOf = (tree: WithFiles): ReadonlyMap<string, Entry> =>
@@ -63,8 +64,8 @@ export function planFiles(diff: SettingsDiff<TreeSettings>, tree: LocalTree | un
     return;
   }
   const [file = 0o644, directory] = [
-    definite(diff.get("file_mode")),
-    definite(diff.get("directory_mode")),
+    definiteValue(diff.get("file_mode")),
+    definiteValue(diff.get("directory_mode")),
   ].map((mode) => (mode === undefined ? undefined : parseMode(mode)));
   const files = Object.fromEntries(
     [...tree.entries].map(([name, entry]) => [name, formatEntry(entry, file, directory)]),

@@ -5,30 +5,30 @@
 
 import {
   type DeleteRequest,
-  definite,
-  enter,
+  definiteValue,
+  describePathConflict,
+  enterDirectory,
   type FailureCause,
-  follows,
+  forEachEntry,
+  knownStrings,
   lines,
   makeLink,
-  metadataChange,
-  noneMovedBelow,
-  notMovedHere,
+  normalizeSlashes,
+  notMovedFunction,
   type Operation,
   type Planned,
   plainPath,
+  planMetadataChange,
   putContent,
   type Refusal,
   raw,
-  refusedFor,
-  refuseSquatted,
-  refuseSquattedFile,
+  refuseMovedSubdirectories,
+  refuseUntrustedEntry,
+  refuseUntrustedFile,
   type Script,
   type Stored,
   script,
-  simplePath,
-  stringsOf,
-  toEach,
+  shouldFollowLink,
   toWriteOptions,
 } from "../../framework/index.ts";
 import { onlyWhenEmpty } from "../directory/directory.ts";
@@ -45,13 +45,13 @@ type Entries = readonly (readonly [name: string, entry: Entry])[];
 /** A plan builds the operations too, to report their refusals, so some settings may be unknown. */
 type Tree = Planned<TreeSettings>;
 
-const rootOf = ({ path }: Tree): string => simplePath(path);
+const rootOf = ({ path }: Tree): string => normalizeSlashes(path);
 
 const refuse = (problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
   code: "tree-change-blocked",
   summary: "Cannot update the directory tree",
-  detail: refusedFor(problem, cause),
+  detail: describePathConflict(problem, cause),
 });
 
 /** Returns the error for a tree that could not be read. */
@@ -72,7 +72,7 @@ export function updateTree(
       makeDirectory({ ...tree, path: rootOf(tree), mode: tree.directory_mode }),
       ...writeAll(tree, new Map()),
     ];
-  const squatted = refuseSquatted(rootOf(tree), facts.root, definite(tree.owner));
+  const squatted = refuseUntrustedEntry(rootOf(tree), facts.root, definiteValue(tree.owner));
   if (squatted !== undefined) return [squatted];
   const isExcluded = exclusionsOf(tree);
   const old = [...manifestOf(prior ?? {})].filter(
@@ -116,8 +116,8 @@ function write(tree: Tree, name: string, entry: Entry, found: EntryFacts | undef
   const path = `${rootOf(tree)}/${name}`;
   const squatted =
     entry.type === "file"
-      ? refuseSquattedFile(path, found, tree)
-      : refuseSquatted(path, found, definite(tree.owner));
+      ? refuseUntrustedFile(path, found, tree)
+      : refuseUntrustedEntry(path, found, definiteValue(tree.owner));
   if (squatted !== undefined) return [squatted];
   if (found !== undefined && difference(entry, found, tree) === undefined) return [];
   const type = found && typeOf(found);
@@ -133,9 +133,9 @@ function write(tree: Tree, name: string, entry: Entry, found: EntryFacts | undef
     return [
       found === undefined
         ? makeDirectory(settings)
-        : setDirectory(settings, metadataChange(settings, found)!),
+        : setDirectory(settings, planMetadataChange(settings, found)!),
     ];
-  const content = { localPath: `${definite(tree.source)}/${name}`, sha256: entry.sha256 };
+  const content = { localPath: `${definiteValue(tree.source)}/${name}`, sha256: entry.sha256 };
   return [{ ...putContent(content, toWriteOptions(settings)), concurrent: true, isNew: found === undefined }];
 }
 
@@ -148,13 +148,13 @@ function removeNames(names: readonly Buffer[]): Script {
       .replace(/[^\w./-]/g, (byte) => `\\${byte.charCodeAt(0).toString(8).padStart(3, "0")}`);
   return script`{
 ${lines(innermostFirst.map((name) => script`printf ${`./${octal(name)}\\000`}`))}
-} | ${toEach(raw(removeLeaves))}`;
+} | ${forEachEntry(raw(removeLeaves))}`;
 }
 
 function removeEntries(tree: Tree, entries: Entries): readonly Operation[] {
   if (entries.length === 0) return [];
   const remove = lines([
-    enter(rootOf(tree), follows(tree)),
+    enterDirectory(rootOf(tree), shouldFollowLink(tree)),
     removeNames(entries.map(([name]) => Buffer.from(name))),
   ]);
   return [{ do: "script", script: remove, purpose: `remove copied files from ${rootOf(tree)}`, own: true }];
@@ -164,14 +164,14 @@ function removeEntries(tree: Tree, entries: Entries): readonly Operation[] {
 function purge(tree: Tree, leaves: readonly Buffer[]): readonly Operation[] {
   if (leaves.length === 0) return [];
   const wanted = manifestOf(tree);
-  const managed = new Set(stringsOf(tree.managed).map(plainPath));
+  const managed = new Set(knownStrings(tree.managed).map(plainPath));
   const parents = [...new Set(leaves.flatMap((name) => parentsOf(name.toString("latin1"))))]
     .map((name) => Buffer.from(name, "latin1"))
     .filter((name) => !wanted.has(String(name)) && !managed.has(`${rootOf(tree)}/${name}`));
   const remove = lines([
-    notMovedHere,
+    notMovedFunction,
     raw("c3x_not_moved || exit"),
-    noneMovedBelow,
+    refuseMovedSubdirectories,
     removeNames([...leaves, ...parents]),
   ]);
   const purpose = `remove unmanaged files from ${rootOf(tree)}`;

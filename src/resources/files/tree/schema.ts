@@ -3,8 +3,8 @@
  */
 import {
   absolutePath,
-  badGlob,
   bool,
+  checkGlob,
   fileMode,
   group,
   onRemove,
@@ -40,7 +40,7 @@ export const treeSettings = {
     ...inFiles,
     description:
       "Patterns for entries that are neither copied nor removed, such as `.git`, `*.log` or `/cache`. Excluding a directory also excludes its contents. The syntax is the same as for `fileset`, and a pattern without a slash matches at any depth.",
-    check: (patterns, show) => patterns.map((pattern) => badGlob(pattern, show)).find(Boolean),
+    check: (patterns, show) => patterns.map((pattern) => checkGlob(pattern, show)).find(Boolean),
   }),
   file_mode: string({
     ...inFiles,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { treeKind } from "./tree.ts";
 
@@ -11,7 +11,7 @@ const object = (values: PlainObject = {}) =>
   testObject(treeKind, { path: "/srv/site", source: "site", files, ...values });
 
 const parse = (sections: Record<string, string | readonly string[]>) =>
-  treeKind.facts.parse(answerOf(sections), [treeKind.facts.subject(object())])[0]!;
+  treeKind.facts.parse(encodeResponse(sections), [treeKind.facts.subject(object())])[0]!;
 /** The modes are `st_mode` in hexadecimal, as `stat -c %f` prints them. */
 const withFile = (mode: string, hash: string) =>
   parse({
@@ -61,9 +61,9 @@ test("refuses to replace a directory with a file", () => {
 });
 
 test("counts the root as created only if it was absent", () => {
-  expect([parse({}), parse({ unreadable: "is not a directory" }), intact].map(treeKind.makesHolder!)).toEqual(
-    [true, false, false],
-  );
+  expect(
+    [parse({}), parse({ unreadable: "is not a directory" }), intact].map(treeKind.createsContainer!),
+  ).toEqual([true, false, false]);
 });
 
 test("deletes the root only if the step created it", () => {

@@ -16,20 +16,20 @@ import {
   type Desired,
   type Diagnostic,
   defineStep,
-  definite,
+  definiteValue,
   describeEach,
   findKeyPathLockout,
   hasUnknown,
-  lastingObstacle,
-  namedOwners,
   type PlanContext,
   type Planned,
   type Problems,
   pathImport,
   pathLock,
+  persistentErrorAt,
   type ReadFailureRequest,
   type Refusal,
   realPathId,
+  requireOwnerAndGroup,
 } from "../../framework/index.ts";
 import { plannedNames, purgedNames, willBeRemoved } from "../directory/contents.ts";
 import { changedPaths, describeEntries, extraOf, readValues } from "./compare.ts";
@@ -77,16 +77,16 @@ export const treeKind = defineStep({
   },
   plan: {
     localTree({ config }) {
-      const path = definite(config.source);
+      const path = definiteValue(config.source);
       if (path === undefined || hasUnknown(config.exclude)) return undefined;
-      return { path, exclude: definite(config.exclude) ?? [] };
+      return { path, exclude: definiteValue(config.exclude) ?? [] };
     },
     modify({ diff, localTree }) {
       planFiles(diff, localTree);
       if (!diff.isIgnored("purge")) diff.setNew("extra", plannedNames(diff.get("purge")));
     },
     check: checkPlan,
-    needs: ({ planned }) => namedOwners(planned),
+    needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
   apply: (request) => updateTree(withEditedFiles(request), request.facts, request.prior),
   delete: removeTree,
@@ -120,7 +120,7 @@ function hasAnyFile({ entries }: TreeFacts, settings: Planned<TreeSettings>): bo
 const canCheck = ({ files, follow }: Planned<TreeSettings>): boolean => !hasUnknown([files, follow]);
 
 const asPlanError = ({ code, summary, detail }: Refusal): Diagnostic =>
-  lastingObstacle("path", code, summary, detail);
+  persistentErrorAt("path", code, summary, detail);
 
 function reportUnreadable({
   settings,

@@ -16,10 +16,10 @@ export interface SshConnection {
   readonly serverPort: number;
 }
 
-/** A script fragment for `askSections` that prints the SSH connection details for {@link parseConnection}. */
-export const askConnection: Script = raw(connectionQuery);
+/** A script fragment for `buildSectionsScript` that prints the SSH connection details for {@link parseConnection}. */
+export const connectionScript: Script = raw(connectionQuery);
 
-/** Parses the output of {@link askConnection}. Returns undefined if `SSH_CONNECTION` is not available on the host. */
+/** Parses the output of {@link connectionScript}. Returns undefined if `SSH_CONNECTION` is not available on the host. */
 export function parseConnection(sections: Sections): SshConnection | undefined {
   const [, clientAddress, port] =
     /^([\da-f.:]+)\S* \d+ \S+ (\d+)$/.exec(sections.get("connection") ?? "") ?? [];
@@ -27,20 +27,20 @@ export function parseConnection(sections: Sections): SshConnection | undefined {
 }
 
 /**
- * Returns a script fragment for `askSections` that handles an unconfirmed change left behind by a killed run. An apply
+ * Returns a script fragment for `buildSectionsScript` that handles an unconfirmed change left behind by a killed run. An apply
  * rolls the change back, while other reads only report it. Place the fragment before any fragment that reads the
  * affected objects.
  *
  * @param isApplying whether the query runs immediately before a change
  */
-export const askTrial = (acts = false): Script =>
-  acts ? abortLeftTrial : script`if ${isOnTrial}; then c3x_section trial; fi`;
+export const buildUnconfirmedChangeScript = (isApplying = false): Script =>
+  isApplying ? abortLeftTrial : script`if ${isOnTrial}; then c3x_section trial; fi`;
 
-/** Returns whether {@link askTrial} found an unconfirmed change. */
-export const parseTrial = (sections: Sections): boolean => sections.has("trial");
+/** Returns whether {@link buildUnconfirmedChangeScript} found an unconfirmed change. */
+export const hasUnconfirmedChange = (sections: Sections): boolean => sections.has("trial");
 
 /** Returns the lock key that serialises unconfirmed changes, because a host can only have one at a time. */
-export const trialLock = (): string => trialDirectory;
+export const unconfirmedChangeLock = (): string => trialDirectory;
 
 /** Returns a warning that a setting would lock the current login out of the host. */
 export const lockoutWarning = (setting: string, detail: string): Diagnostic =>

@@ -5,7 +5,7 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { AnswerError } from "../reading.ts";
+import { ResponseError } from "../reading.ts";
 import type { Sections } from "../sections.ts";
 import databaseLibrary from "./database.sh";
 
@@ -31,7 +31,7 @@ export interface Group {
 }
 
 /** The users and groups of a host, keyed by name. */
-export interface Database {
+export interface AccountDatabase {
   readonly users: ReadonlyMap<string, User>;
   readonly groups: ReadonlyMap<string, Group>;
   /** Returns the names of a user's local supplementary groups. */
@@ -40,10 +40,10 @@ export interface Database {
 }
 
 /**
- * Returns a script fragment for `askSections` that prints all local users and groups, and also looks up the given names
+ * Returns a script fragment for `buildSectionsScript` that prints all local users and groups, and also looks up the given names
  * in directory services. The names must not contain white space.
  */
-export const askDatabase = (users: readonly string[], groups: readonly string[]): Script =>
+export const buildAccountsScript = (users: readonly string[], groups: readonly string[]): Script =>
   lines([
     raw(databaseLibrary),
     script`c3x_print_database passwd ${[...new Set(users)]}
@@ -52,12 +52,12 @@ c3x_programs usermod`,
   ]);
 
 /**
- * Parses the output of {@link askDatabase}.
+ * Parses the output of {@link buildAccountsScript}.
  *
- * @throws AnswerError if the output contains no users
+ * @throws ResponseError if the output contains no users
  */
-export function parseDatabase(sections: Sections): Database {
-  const users = entries(
+export function parseAccounts(sections: Sections): AccountDatabase {
+  const users = parseEntries(
     sections,
     "passwd",
     ([name = "", , uid, gid, comment = "", home = "", shell = ""]) => ({
@@ -69,12 +69,12 @@ export function parseDatabase(sections: Sections): Database {
       shell,
     }),
   );
-  const groups = entries(sections, "group", ([name = "", , gid, members = ""]) => ({
+  const groups = parseEntries(sections, "group", ([name = "", , gid, members = ""]) => ({
     name,
     gid: Number(gid),
     members: members.split(",").filter((member) => member !== ""),
   }));
-  if (users.size === 0) throw new AnswerError("could not be looked up: /etc/passwd is empty or unreadable");
+  if (users.size === 0) throw new ResponseError("could not be looked up: /etc/passwd is empty or unreadable");
   const memberships = groupBy(
     [...groups.values()].flatMap(({ name, members, isLocal }) =>
       isLocal ? members.map((user) => ({ name, user })) : [],
@@ -93,7 +93,7 @@ export function parseDatabase(sections: Sections): Database {
  * Parses passwd or group entries into a map keyed by name. The first entry for a name wins, as in getpwnam(3). Comments
  * and NIS `+` lines are skipped because they have no numeric ID.
  */
-function entries<T>(sections: Sections, file: string, parse: (fields: readonly string[]) => T) {
+function parseEntries<T>(sections: Sections, file: string, parse: (fields: readonly string[]) => T) {
   const byName = new Map<string, T & { readonly isLocal: boolean }>();
   for (const section of [file, `other-${file}`]) {
     for (const fields of sections.lines(section).map((line) => line.split(":"))) {
@@ -105,19 +105,19 @@ function entries<T>(sections: Sections, file: string, parse: (fields: readonly s
   return byName;
 }
 
-export const groupWithId = ({ groups }: Database, gid: number): Group | undefined =>
+export const findGroupById = ({ groups }: AccountDatabase, gid: number): Group | undefined =>
   [...groups.values()].find((group) => group.gid === gid);
 
-export const userWithId = ({ users }: Database, uid: number): User | undefined =>
+export const findUserById = ({ users }: AccountDatabase, uid: number): User | undefined =>
   [...users.values()].find((user) => user.uid === uid);
 
 /** Returns the users whose primary group has the given GID. */
-export const usersWithGroup = ({ users }: Database, gid: number): readonly User[] =>
+export const findUsersByPrimaryGroup = ({ users }: AccountDatabase, gid: number): readonly User[] =>
   [...users.values()].filter((user) => user.gid === gid);
 
 /** Returns the names of all groups that a user belongs to, including the primary group. */
-export function allGroupsOf(database: Database, name: string): readonly string[] {
+export function listUserGroups(database: AccountDatabase, name: string): readonly string[] {
   const user = database.users.get(name);
-  const primary = user && groupWithId(database, user.gid);
+  const primary = user && findGroupById(database, user.gid);
   return [...(primary ? [primary.name] : []), ...database.groupsOf(name)];
 }

@@ -3,9 +3,9 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
 import type { PathFacts } from "../paths/path-facts.ts";
-import { isPrincipal, parseMode, simplePath } from "../paths/settings.ts";
+import { matchesPrincipal, normalizeSlashes, parseMode } from "../paths/settings.ts";
 import type { PlanContext } from "../plan-context.ts";
-import { definite } from "../typed-settings.ts";
+import { definiteValue } from "../typed-settings.ts";
 import { lockoutWarning } from "./connection.ts";
 import { conventionalHome } from "./settings.ts";
 
@@ -29,19 +29,22 @@ export function findKeyPathLockout(
 ): readonly Diagnostic[] {
   if (context?.login === undefined || context.login.key === null) return [];
   const { user } = context.login;
-  const path = simplePath(planned.path);
+  const path = normalizeSlashes(planned.path);
   if (!["", "/.ssh", "/.ssh/authorized_keys"].some((end) => path === conventionalHome(user) + end)) return [];
   const warn = (attribute: string, problem: string) => [
     lockoutWarning(attribute, `This run logs in as ${user}. After this step, ${problem}.`),
   ];
-  const named = definite(planned.owner);
-  const owner = named === undefined || isPrincipal(named, facts.owner, facts.uid) ? facts.owner : named;
-  const octal = definite(planned.mode);
+  const configuredOwner = definiteValue(planned.owner);
+  const owner =
+    configuredOwner === undefined || matchesPrincipal(configuredOwner, facts.owner, facts.uid)
+      ? facts.owner
+      : configuredOwner;
+  const octal = definiteValue(planned.mode);
   const mode = bits ?? (octal === undefined ? facts.mode : parseMode(octal));
-  const [isRoots, hasNewOwner] = [/^(?:root|0+)$/.test(owner), owner !== facts.owner];
+  const [isOwnedByRoot, hasNewOwner] = [/^(?:root|0+)$/.test(owner), owner !== facts.owner];
   // A new numeric owner could be the login user's UID, unless that user is the current owner.
-  const mayBeUsers = owner === user || (/^\d+$/.test(owner) && facts.owner !== user);
-  if (hasNewOwner && !isRoots && !mayBeUsers)
+  const mayBeLoginUser = owner === user || (/^\d+$/.test(owner) && facts.owner !== user);
+  if (hasNewOwner && !isOwnedByRoot && !mayBeLoginUser)
     return warn("owner", `${path} belongs to another user, so sshd ignores the keys in authorized_keys`);
   if (mode & ~facts.mode & 0o022)
     return warn(
@@ -49,7 +52,7 @@ export function findKeyPathLockout(
       `${path} is writable by its group or by everyone, so sshd ignores the keys in authorized_keys. Only some distributions accept a group with no other members`,
     );
   const access = facts.kind === "directory" ? 0o011 : 0o044;
-  if (isRoots && user !== "root" && !(mode & access) && (hasNewOwner || facts.mode & access))
+  if (isOwnedByRoot && user !== "root" && !(mode & access) && (hasNewOwner || facts.mode & access))
     return warn(
       hasNewOwner ? "owner" : "mode",
       `only root can access ${path}, but sshd reads authorized_keys as ${user}`,

@@ -3,8 +3,8 @@
 import type { MaybeUnknown } from "../../../values/plain.ts";
 import type { Occupant, Occupies, Show } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
-import type { NamedNeed } from "../kind.ts";
-import { stringsOf } from "../plain-settings.ts";
+import type { AccountRequirement } from "../kind.ts";
+import { knownStrings } from "../plain-settings.ts";
 
 /** The settings of a kind that has `state`. */
 interface Presence {
@@ -12,10 +12,11 @@ interface Presence {
 }
 
 /** Returns whether `state` is `absent`. */
-export const wantsAbsent = ({ state }: Presence): boolean => state === "absent";
+export const isDesiredAbsent = ({ state }: Presence): boolean => state === "absent";
 
 /** Returns whether `state` is `absent`, or is only known after apply. */
-export const mayWantAbsent = ({ state }: Presence): boolean => state === "absent" || state instanceof Unknown;
+export const mayBeDesiredAbsent = ({ state }: Presence): boolean =>
+  state === "absent" || state instanceof Unknown;
 
 /** Returns a copy of the settings with `state` set to `absent`. */
 export const asAbsent = <T extends Presence>(
@@ -36,13 +37,13 @@ export const fileUnlessAbsent =
  * Validates a user or group name. It accepts the names that useradd(8) accepts, plus `@` for names from a directory
  * service.
  */
-export const badAccountName = (name: string, show: Show): string | undefined =>
+export const checkAccountName = (name: string, show: Show): string | undefined =>
   /^\w[\w.@-]*\$?$/.test(name) && !/^\d+$/.test(name)
     ? undefined
     : `must be a non-numeric name that consists of letters, digits, "_", "." and "-" and does not start with "-"${show(`, not ${JSON.stringify(name)}`)}`;
 
 /** Validates a numeric user or group ID. The value 2³² − 1 is rejected because chown(2) treats it as "unchanged". */
-export const badAccountId = (id: number): string | undefined =>
+export const checkAccountId = (id: number): string | undefined =>
   Number.isInteger(id) && id >= 0 && id < 2 ** 32 - 1
     ? undefined
     : "must be a whole number from 0 to 4294967294";
@@ -51,13 +52,15 @@ export const badAccountId = (id: number): string | undefined =>
  * Returns a requirement for each user or group that a setting names. The setting may be a single name or a list. A step
  * whose `state` is `absent` has no requirements.
  */
-export const needsNamed = <K extends string>(
+export const requireAccounts = <K extends string>(
   settings: NoInfer<Presence & Readonly<Record<K, MaybeUnknown<string | readonly string[]> | null>>>,
   attribute: K,
-  what: NamedNeed["what"],
-): readonly NamedNeed[] => {
+  what: AccountRequirement["what"],
+): readonly AccountRequirement[] => {
   const names: MaybeUnknown<string | readonly string[]> | null = settings[attribute];
-  return wantsAbsent(settings) ? [] : stringsOf([names].flat()).map((name) => ({ what, name, attribute }));
+  return isDesiredAbsent(settings)
+    ? []
+    : knownStrings([names].flat()).map((name) => ({ what, name, attribute }));
 };
 
 /** Returns the home directory that a user has on most hosts. Use it when the user's passwd entry has not been read. */

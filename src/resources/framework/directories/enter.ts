@@ -8,13 +8,13 @@ import enterLibrary from "./enter.sh";
  * Returns a script that changes into the directory at `path`. Use it at the start of a script or subshell. It exits
  * with an error if the path is not a directory or cannot be traversed safely.
  */
-export const enter = (path: string, follow: boolean): Script =>
-  lines([goToHolder(path, follow), into, raw("c3x_cd_entry")]);
+export const enterDirectory = (path: string, follow: boolean): Script =>
+  lines([enterParentDirectory(path, follow), enterEntryFunction, raw("c3x_cd_entry")]);
 
 /** Returns a script that changes into the parent directory of `path`. The entry is then available as `./$c3x_name`. */
-export const goToHolder = (path: string, follow: boolean, parents = false): Script => script`${walk}
+export const enterParentDirectory = (path: string, follow: boolean, parents = false): Script => script`${walk}
 ${exitOnRefusal(path)}
 ${goTo(path, follow, parents)}`;
 
 /** Defines `c3x_cd_entry`, which enters `./$c3x_name` without following a link. */
-export const into: Script = raw(enterLibrary);
+export const enterEntryFunction: Script = raw(enterLibrary);

@@ -23,21 +23,22 @@ export const temporaryNamePattern = ".conn3x-????????????-????????-????????-*";
  * @param action defines `c3x_act`, which receives names in the working directory (`./b`). It must not follow symbolic
  *   links, and must be safe for any object that it finds under those names.
  */
-export const toEach = (action: Script): Script => each([walk, action, raw(visitLibrary), named]);
+export const forEachEntry = (action: Script): Script =>
+  buildVisitScript([walk, action, raw(visitLibrary), visitByName]);
 
 /**
- * Like {@link toEach}, but also prevents other users from swapping an entry while the action runs. If other users can
+ * Like {@link forEachEntry}, but also prevents other users from swapping an entry while the action runs. If other users can
  * modify the parent, the action for a directory runs inside that directory with the argument `.`.
  *
  * @param operation the effect of the action, as an OPERATION argument of `c3x_is_safe_to`
  */
-export const toEachHeld = (tree: string, action: Script, operation: string): Script =>
-  each([walk, held, action, raw(visitLibrary), holding(tree, operation)]);
+export const forEachPinnedEntry = (tree: string, action: Script, operation: string): Script =>
+  buildVisitScript([walk, held, action, raw(visitLibrary), visitPinned(tree, operation)]);
 
-const each = (parts: readonly Script[]): Script =>
+const buildVisitScript = (parts: readonly Script[]): Script =>
   script`xargs -0 -n 200 sh -c ${lines([...parts, raw('c3x_visit_all "$@"')]).text} sh`;
 
-const named = raw('c3x_visit_entries() { c3x_act "$@"; }');
+const visitByName = raw('c3x_visit_entries() { c3x_act "$@"; }');
 
-const holding = (tree: string, operation: string): Script =>
+const visitPinned = (tree: string, operation: string): Script =>
   lines([raw(heldEntriesLibrary), script`c3x_operation=${operation} c3x_private=${temporaryName(tree)}`]);

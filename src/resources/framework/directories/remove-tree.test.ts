@@ -26,14 +26,14 @@ describe.each(shells)("with %s", (program, ...args) => {
     const text = removeWithContents(path).text.replaceAll("/proc/self/mountinfo", list);
     return spawnSync(program!, args, { input: text, encoding: "utf8" });
   };
-  const make = (name: string) => {
+  const createTree = (name: string) => {
     mkdirSync(join(root, name, "in"), { recursive: true });
     writeFileSync(join(root, name, "in/data"), "x");
     return join(root, name);
   };
 
   test("removes the whole tree if it contains no mount point", () => {
-    const path = make("a b");
+    const path = createTree("a b");
     expect(remove(path, [`${root}/a`, `${root}/a\\040bc`, `${root}/other/in`])).toMatchObject({
       status: 0,
       stdout: "",
@@ -50,7 +50,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     ["whose path has a tab", "a\tb", "a\\011b/in", "a\tb/in"],
     ["whose path has glob characters", "a*[b]", "a*[b]/in", "a*[b]/in"],
   ])("deletes nothing and reports a mount point %s", (_, name, point, shown) => {
-    const path = make(name);
+    const path = createTree(name);
     const { status, stderr } = remove(path, [`${root}/${point}`]);
     expect(status).toBe(1);
     expect(stderr).toContain(`${root}/${shown}\n`);
@@ -58,7 +58,7 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 
   test("detects a mount point when the path contains a symbolic link and trailing slashes", () => {
-    make("real/dir");
+    createTree("real/dir");
     symlinkSync("real", join(root, "link"));
     expect(remove(`${root}/link/dir//`, [`${root}/real/dir/in`]).status).toBe(1);
     expect(existsSync(join(root, "real/dir/in/data"))).toBe(true);
@@ -70,17 +70,20 @@ describe.each(shells)("with %s", (program, ...args) => {
     ["keeps a directory that belongs to a third user", "home/dir", "home home/dir:65532", false],
     ["keeps root's directory inside a user's directory", "home/dir/in", "home home/dir", false],
     ["removes root's directory if only root can rename it", "dir", "", true],
-  ])("with a non-empty directory, %s", (_, holder, owned, goes) => {
-    const path = make(holder.split("/").slice(0, 2).join("/"));
-    mkdirSync(join(root, holder), { recursive: true });
-    writeFileSync(join(root, holder, "secret"), "x");
+  ])("with a non-empty directory, %s", (_, secretDirectory, owned, isRemoved) => {
+    const path = createTree(secretDirectory.split("/").slice(0, 2).join("/"));
+    mkdirSync(join(root, secretDirectory), { recursive: true });
+    writeFileSync(join(root, secretDirectory, "secret"), "x");
     for (const one of owned.split(" ").filter((name) => name !== "")) {
       const [name, user = "65533"] = one.split(":");
       chownSync(join(root, name!), Number(user), Number(user));
     }
-    if (goes) rmSync(join(path, "in"), { recursive: true });
+    if (isRemoved) rmSync(join(path, "in"), { recursive: true });
     const { status, stderr } = remove(path);
-    expect([status === 0, existsSync(join(root, holder, "secret"))], stderr).toEqual([goes, !goes]);
-    if (!goes) expect(stderr).toContain("Nothing was removed");
+    expect([status === 0, existsSync(join(root, secretDirectory, "secret"))], stderr).toEqual([
+      isRemoved,
+      !isRemoved,
+    ]);
+    if (!isRemoved) expect(stderr).toContain("Nothing was removed");
   });
 });

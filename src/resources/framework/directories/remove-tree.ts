@@ -1,25 +1,25 @@
 /** @module Removes a directory recursively, unless it contains a mount point. */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { goToHolder } from "./enter.ts";
+import { enterParentDirectory } from "./enter.ts";
 import mountsLibrary from "./mounts.sh";
 import notMovedLibrary from "./not-moved.sh";
-import { toEach } from "./one-by-one.ts";
+import { forEachEntry } from "./one-by-one.ts";
 import refuseMovable from "./refuse-movable.sh";
 
 /** Defines `c3x_print_mounts DIR`, which prints the mount points at or below a directory. */
-export const mounts: Script = raw(mountsLibrary);
+export const printMountsFunction: Script = raw(mountsLibrary);
 
 /** Defines `c3x_not_moved`, which fails if another user may have moved the working directory to its path. It must follow `walk`. */
-export const notMovedHere: Script = raw(notMovedLibrary);
+export const notMovedFunction: Script = raw(notMovedLibrary);
 
 /**
  * A script that exits with an error if another user could have moved a non-empty directory of root or the effective
  * user into the tree. Run it inside the tree, with `$@` set to find(1) tests that select the entries to check. The
  * search is skipped if the tree has no directory that other users can modify.
  */
-export const noneMovedBelow: Script = script`if [ -n "$(find . -xdev -type d \( ! -user 0 ! -user "$c3x_euid" -o -perm -020 -o -perm -002 \) -print | head -n 1)" ]; then
-  find . -mindepth 1 -xdev "$@" -type d \( -user 0 -o -user "$c3x_euid" \) ! -empty -print0 | ${toEach(raw(refuseMovable))} || exit
+export const refuseMovedSubdirectories: Script = script`if [ -n "$(find . -xdev -type d \( ! -user 0 ! -user "$c3x_euid" -o -perm -020 -o -perm -002 \) -print | head -n 1)" ]; then
+  find . -mindepth 1 -xdev "$@" -type d \( -user 0 -o -user "$c3x_euid" \) ! -empty -print0 | ${forEachEntry(raw(refuseMovable))} || exit
 fi`;
 
 /**
@@ -28,7 +28,7 @@ fi`;
  * BusyBox and uutils 0.0.30 delete by path, even though uutils accepts the GNU options. With those implementations,
  * each entry is therefore removed from inside its parent directory.
  */
-const removeTree = (path: string): Script => script`c3x_remove_tree() {
+const removeTreeFunction = (path: string): Script => script`c3x_remove_tree() {
   [ -d "./$c3x_name" ] && ! [ -L "./$c3x_name" ] || return 0
   if ! [ -d /proc/1 ]; then rm -rfx -- "./$c3x_name"; return; fi
   [ -r /proc/self/mountinfo ] || { printf '%s\n' ${`Cannot check for mounts below ${path} because /proc/self/mountinfo is unreadable. Nothing was deleted.`} >&2; return 1; }
@@ -40,12 +40,12 @@ const removeTree = (path: string): Script => script`c3x_remove_tree() {
   ( cd -P -- "./$c3x_name" && [ "$PWD" = "$c3x_reached/$c3x_name" ] || exit
     c3x_not_moved || exit
     set --
-    ${noneMovedBelow}
+    ${refuseMovedSubdirectories}
   ) || return
   case $(rm --version 2>/dev/null) in *'(GNU coreutils)'*) rm -rf --one-file-system -- "./$c3x_name"; return ;; esac
   ( cd -P -- "./$c3x_name" && [ "$PWD" = "$c3x_reached/$c3x_name" ] || exit
-    find . -mindepth 1 -xdev -depth ! -type d -print0 | ${toEach(raw('c3x_act() { rm -f -- "$@"; }'))} || exit
-    find . -mindepth 1 -xdev -depth -type d -print0 | ${toEach(raw('c3x_act() { rmdir -- "$@"; }'))}
+    find . -mindepth 1 -xdev -depth ! -type d -print0 | ${forEachEntry(raw('c3x_act() { rm -f -- "$@"; }'))} || exit
+    find . -mindepth 1 -xdev -depth -type d -print0 | ${forEachEntry(raw('c3x_act() { rmdir -- "$@"; }'))}
   ) && rmdir -- "./$c3x_name"
 }`;
 
@@ -54,4 +54,10 @@ const removeTree = (path: string): Script => script`c3x_remove_tree() {
  * mount point.
  */
 export const removeWithContents = (path: string): Script =>
-  lines([goToHolder(path, false), mounts, notMovedHere, removeTree(path), raw("c3x_remove_tree")]);
+  lines([
+    enterParentDirectory(path, false),
+    printMountsFunction,
+    notMovedFunction,
+    removeTreeFunction(path),
+    raw("c3x_remove_tree"),
+  ]);

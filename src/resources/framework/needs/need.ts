@@ -6,15 +6,15 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../di
 import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { at } from "../../../values/path.ts";
-import type { NamedNeed, Need, PlanContext } from "../kind.ts";
-import type { Found } from "../reading.ts";
-import type { NeedFacts } from "./facts.ts";
+import type { AccountRequirement, PlanContext, Requirement } from "../kind.ts";
+import type { ReadResult } from "../reading.ts";
+import type { RequirementFacts } from "./facts.ts";
 
 /** The content size in bytes below which checking for free disk space is not worth a query. */
-export const largeContent = 1024 * 1024;
+export const spaceCheckThreshold = 1024 * 1024;
 
 /** Marks a required user or group as optional, so that a plan reports at most a warning if it is missing. */
-export const asOptional = (need: NamedNeed): NamedNeed => ({ ...need, optional: true });
+export const asOptional = (need: AccountRequirement): AccountRequirement => ({ ...need, optional: true });
 
 /**
  * Returns the diagnostics for a requirement that the host does not meet, or an empty list if it is met or could not be
@@ -24,10 +24,10 @@ export const asOptional = (need: NamedNeed): NamedNeed => ({ ...need, optional: 
  * @param object the result of reading the step's own object
  * @param othersChange whether the run makes other changes to the host, which may satisfy the requirement
  */
-export function unmet<F>(
-  need: Need<F>,
-  found: Found<NeedFacts>,
-  object: Found<F>,
+export function reportUnmetRequirement<F>(
+  need: Requirement<F>,
+  found: ReadResult<RequirementFacts>,
+  object: ReadResult<F>,
   othersChange: boolean,
   provided?: PlanContext["provided"],
 ): readonly Diagnostic[] {
@@ -37,27 +37,28 @@ export function unmet<F>(
   if (need.what === "space") {
     if (facts.what !== "space" || need.bytes <= facts.bytes || need.isMet(object)) return [];
     const diagnostic = othersChange ? warningDiagnostic : errorDiagnostic;
-    const detail = `${need.path} requires ${size(need.bytes)}, but its file system on the host has only ${size(facts.bytes)} free. Free up space, or choose another path.`;
+    const detail = `${need.path} requires ${formatSize(need.bytes)}, but its file system on the host has only ${formatSize(facts.bytes)} free. Free up space, or choose another path.`;
     return [diagnostic("insufficient-space", "Not enough disk space", detail, attribute)];
   }
   if (facts.what === "space" || facts.exists) return [];
-  if (/^\d+$/.test(need.name)) return facts.nearest === undefined ? [] : [hasName(need, facts.nearest)];
+  if (/^\d+$/.test(need.name))
+    return facts.nearest === undefined ? [] : [numericIdWarning(need, facts.nearest)];
   // Creating a user also creates a group with the same name.
   const types = need.what === "user" ? ["conn3x_user"] : ["conn3x_group", "conn3x_user"];
-  const coming = types.map((type) => provided?.(type) ?? new Set<string>());
-  if (coming.some((names) => names.has(need.name))) return [];
-  const meant =
+  const plannedNames = types.map((type) => provided?.(type) ?? new Set<string>());
+  if (plannedNames.some((names) => names.has(need.name))) return [];
+  const suggestedName =
     nearest(
       need.name,
-      coming.flatMap((names) => [...names]),
+      plannedNames.flatMap((names) => [...names]),
     ) ?? facts.nearest;
   // A package or command may create the account, so only a likely typo deserves a warning in that case.
   const mayBeRight = othersChange || need.optional === true;
-  if (mayBeRight && meant === undefined) return [];
+  if (mayBeRight && suggestedName === undefined) return [];
   const advice =
-    meant === undefined
+    suggestedName === undefined
       ? "Create it in an earlier step, or use an existing one."
-      : suggestText(quoted(meant));
+      : suggestText(quoted(suggestedName));
   const diagnostic = mayBeRight ? warningDiagnostic : errorDiagnostic;
   return [
     diagnostic(
@@ -73,18 +74,21 @@ export function unmet<F>(
  * Returns a warning that suggests a name instead of a numeric ID, because names are more likely to be consistent across
  * hosts.
  */
-const hasName = ({ what, name, attribute }: NamedNeed, meant: string): Diagnostic => ({
+const numericIdWarning = (
+  { what, name, attribute }: AccountRequirement,
+  suggestedName: string,
+): Diagnostic => ({
   ...warningDiagnostic(
     "numeric-id-has-name",
     `Numeric ${what} ID has a name`,
-    `On this host, ${what} ID ${name} belongs to ${quoted(meant)}, but on other hosts it may belong to a different ${what}. If you mean that ${what}, set ${attribute} = ${quoted(meant)}.`,
+    `On this host, ${what} ID ${name} belongs to ${quoted(suggestedName)}, but on other hosts it may belong to a different ${what}. If you mean that ${what}, set ${attribute} = ${quoted(suggestedName)}.`,
     { attribute: at(attribute) },
   ),
   withoutValues: `On this host, the ID in ${attribute} belongs to a named ${what}, but on other hosts it may belong to a different ${what}. If you mean that ${what}, use its name.`,
 });
 
 /** Formats a number of bytes with a binary unit, such as `1.5 GiB`. */
-function size(bytes: number): string {
+function formatSize(bytes: number): string {
   const units = ["bytes", "KiB", "MiB", "GiB", "TiB"];
   const power = bytes < 1024 ? 0 : Math.min(units.length - 1, Math.floor(Math.log2(bytes) / 10));
   const amount = bytes / 1024 ** power;

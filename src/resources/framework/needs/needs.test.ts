@@ -7,10 +7,10 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { at } from "../../../values/path.ts";
-import type { NamedNeed, Need } from "../kind.ts";
-import type { Found } from "../reading.ts";
-import { type NeedSubject, needFacts } from "./facts.ts";
-import { asOptional, unmet } from "./need.ts";
+import type { AccountRequirement, Requirement } from "../kind.ts";
+import type { ReadResult } from "../reading.ts";
+import { type RequirementSubject, requirementsQuery } from "./facts.ts";
+import { asOptional, reportUnmetRequirement } from "./need.ts";
 
 let folder: string;
 beforeAll(() => {
@@ -18,16 +18,16 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function answer(subjects: readonly NeedSubject[], path = process.env.PATH) {
-  const { stdout } = spawnSync("/bin/sh", ["-c", needFacts.ask(subjects).text], {
+function runQuery(subjects: readonly RequirementSubject[], path = process.env.PATH) {
+  const { stdout } = spawnSync("/bin/sh", ["-c", requirementsQuery.buildScript(subjects).text], {
     env: { PATH: path },
   });
-  return needFacts.parse(stdout, subjects);
+  return requirementsQuery.parse(stdout, subjects);
 }
 
-const user = (name: string): NeedSubject => ({ what: "user", name });
-const group = (name: string): NeedSubject => ({ what: "group", name });
-const space = (name: string): NeedSubject => ({ what: "space", name });
+const user = (name: string): RequirementSubject => ({ what: "user", name });
+const group = (name: string): RequirementSubject => ({ what: "group", name });
+const space = (name: string): RequirementSubject => ({ what: "space", name });
 const exists = (what: string, is: boolean) => ({ state: "present", facts: { what, exists: is } });
 
 describe("the requirements query", () => {
@@ -41,7 +41,7 @@ describe("the requirements query", () => {
       user("no.such[u]ser*"),
       user("root"),
     ];
-    expect(answer(subjects)).toEqual([
+    expect(runQuery(subjects)).toEqual([
       exists("group", false),
       exists("user", true),
       exists("user", false),
@@ -51,7 +51,7 @@ describe("the requirements query", () => {
   });
 
   test("returns the most similar name for a missing user", () => {
-    expect(answer([user("rooot")])).toMatchObject([{ facts: { exists: false, nearest: "root" } }]);
+    expect(runQuery([user("rooot")])).toMatchObject([{ facts: { exists: false, nearest: "root" } }]);
   });
 
   test("finds users when getent is not installed", () => {
@@ -62,14 +62,14 @@ describe("the requirements query", () => {
         spawnSync("sh", ["-c", `command -v ${tool}`], { encoding: "utf8" }).stdout.trim(),
         join(bin, tool),
       );
-    expect(answer([user(me), user("nosuchuser")], bin)).toEqual([
+    expect(runQuery([user(me), user("nosuchuser")], bin)).toEqual([
       exists("user", true),
       exists("user", false),
     ]);
   });
 
   test("reports the free space of the nearest existing directory", () => {
-    const [found, same] = answer([space(`${folder}/a/b/c`), space(`${folder}`)]);
+    const [found, same] = runQuery([space(`${folder}/a/b/c`), space(`${folder}`)]);
     expect(found).toEqual({ state: "present", facts: { what: "space", bytes: expect.any(Number) } });
     expect(same).toEqual(found);
   });
@@ -78,9 +78,9 @@ describe("the requirements query", () => {
     const unknown = { state: "unreadable", why: "could not be read" };
     const bin = join(folder, "none");
     mkdirSync(bin);
-    expect(answer([space("/")], bin)).toEqual([unknown]);
+    expect(runQuery([space("/")], bin)).toEqual([unknown]);
     writeFileSync(join(bin, "df"), "#!/bin/sh\necho heading; echo nonsense\n", { mode: 0o755 });
-    expect(answer([space("/")], `${bin}:/bin:/usr/bin`)).toEqual([unknown]);
+    expect(runQuery([space("/")], `${bin}:/bin:/usr/bin`)).toEqual([unknown]);
   });
 
   // These lines use the POSIX format of `df -P`. The "Available" column excludes the reserved blocks of ext4.
@@ -92,15 +92,15 @@ describe("the requirements query", () => {
     ["none           1000      100       900        - /sys", 900],
   ])("parses the df line %s", (line, kilobytes) => {
     const stdout = Buffer.from(`Filesystem 1024-blocks Used Available Capacity Mounted on\n${line}\n`);
-    expect(needFacts.parse(stdout, [space("/x")])).toEqual([
+    expect(requirementsQuery.parse(stdout, [space("/x")])).toEqual([
       { state: "present", facts: { what: "space", bytes: kilobytes * 1024 } },
     ]);
   });
 });
 
 describe("an unmet requirement", () => {
-  const owner: NamedNeed = { what: "user", name: "www", attribute: "owner" };
-  const large: Need = {
+  const owner: AccountRequirement = { what: "user", name: "www", attribute: "owner" };
+  const large: Requirement = {
     what: "space",
     path: "/srv/big",
     bytes: 3 * 1024 ** 3,
@@ -109,11 +109,11 @@ describe("an unmet requirement", () => {
   };
   const missing = { state: "present", facts: { what: "user", exists: false } } as const;
   const left = (bytes: number) => ({ state: "present", facts: { what: "space", bytes } }) as const;
-  const absent: Found<unknown> = { state: "absent" };
-  const present: Found<unknown> = { state: "present", facts: null };
+  const absent: ReadResult<unknown> = { state: "absent" };
+  const present: ReadResult<unknown> = { state: "present", facts: null };
 
   test("is an error on the setting if no other change could satisfy it", () => {
-    expect(unmet(owner, missing, absent, false)).toEqual([
+    expect(reportUnmetRequirement(owner, missing, absent, false)).toEqual([
       {
         severity: "error",
         code: "unknown-user",
@@ -123,7 +123,7 @@ describe("an unmet requirement", () => {
         attribute: at("owner"),
       },
     ]);
-    expect(unmet(large, left(1.5 * 1024 ** 3), absent, false)).toMatchObject([
+    expect(reportUnmetRequirement(large, left(1.5 * 1024 ** 3), absent, false)).toMatchObject([
       {
         severity: "error",
         detail:
@@ -134,30 +134,30 @@ describe("an unmet requirement", () => {
   });
 
   test("is ignored for a user, and is a warning for disk space, if an earlier step may satisfy it", () => {
-    expect(unmet(owner, missing, absent, true)).toEqual([]);
-    expect(unmet(large, left(10), absent, true)).toMatchObject([{ severity: "warning" }]);
+    expect(reportUnmetRequirement(owner, missing, absent, true)).toEqual([]);
+    expect(reportUnmetRequirement(large, left(10), absent, true)).toMatchObject([{ severity: "warning" }]);
   });
 
   test("is ignored if an earlier step creates the user, and is a warning if that step creates a similar name", () => {
-    expect(unmet(owner, missing, absent, true, () => new Set(["www", "www2"]))).toEqual([]);
-    expect(unmet(owner, missing, absent, true, () => new Set(["www2"]))).toMatchObject([
+    expect(reportUnmetRequirement(owner, missing, absent, true, () => new Set(["www", "www2"]))).toEqual([]);
+    expect(reportUnmetRequirement(owner, missing, absent, true, () => new Set(["www2"]))).toMatchObject([
       { severity: "warning", detail: 'The user www does not exist on the host. Did you mean "www2"?' },
     ]);
   });
 
   test("is at most a warning if it is optional", () => {
     const near = { state: "present", facts: { what: "user", exists: false, nearest: "www2" } } as const;
-    expect(unmet(asOptional(owner), missing, absent, false)).toEqual([]);
-    expect(unmet(asOptional(owner), near, absent, false)).toMatchObject([
+    expect(reportUnmetRequirement(asOptional(owner), missing, absent, false)).toEqual([]);
+    expect(reportUnmetRequirement(asOptional(owner), near, absent, false)).toMatchObject([
       { severity: "warning", detail: 'The user www does not exist on the host. Did you mean "www2"?' },
     ]);
   });
 
   test("is not reported if it is satisfied, no longer applies, or could not be checked", () => {
     const there = { state: "present", facts: { what: "user", exists: true } } as const;
-    expect(unmet(owner, there, absent, false)).toEqual([]);
-    expect(unmet(owner, { state: "unreadable", why: "" }, absent, false)).toEqual([]);
-    expect(unmet(large, left(3 * 1024 ** 3), absent, false)).toEqual([]);
-    expect(unmet(large, left(0), present, false)).toEqual([]);
+    expect(reportUnmetRequirement(owner, there, absent, false)).toEqual([]);
+    expect(reportUnmetRequirement(owner, { state: "unreadable", why: "" }, absent, false)).toEqual([]);
+    expect(reportUnmetRequirement(large, left(3 * 1024 ** 3), absent, false)).toEqual([]);
+    expect(reportUnmetRequirement(large, left(0), present, false)).toEqual([]);
   });
 });

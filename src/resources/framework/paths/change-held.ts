@@ -4,7 +4,7 @@
  */
 import { type Script, script } from "../../../host/shell/script.ts";
 import { held } from "../../../host/shell/walk/held.ts";
-import { goToHolder, into } from "../directories/enter.ts";
+import { enterEntryFunction, enterParentDirectory } from "../directories/enter.ts";
 
 /**
  * Returns a script that applies an action to a path without letting another user swap the object. It calls `c3x_act`
@@ -14,13 +14,13 @@ import { goToHolder, into } from "../directories/enter.ts";
  * @param action the script that defines `c3x_act`
  * @param operation the effect of the action, as an OPERATION argument of `c3x_is_safe_to`
  */
-export const changeHeld = (
+export const changePinnedPath = (
   path: string,
   action: Script,
   operation = "give",
-): Script => script`${goToHolder(path, true)}
+): Script => script`${enterParentDirectory(path, true)}
 ${held}
-${into}
+${enterEntryFunction}
 ${action}
 # shellcheck disable=SC2046 # Each field of the output is an argument.
 c3x_on_file() { c3x_is_fd_safe_to ${operation} $(c3x_stat_fd) || c3x_refuse "$c3x_reason"; c3x_act /proc/self/fd/5; }

@@ -5,16 +5,16 @@ import { allOf, type Check, matching } from "../checks.ts";
  * Returns advice if a path starts with `~` or `$HOME`, which Conn3x does not expand. Returns undefined for any other
  * path.
  */
-export const unexpandedHome: Check<string> = (path, show) => {
+export const checkUnexpandedHome: Check<string> = (path, show) => {
   const home = /^(?:~([^/]*)|\$HOME)(\/.*)?$/s.exec(path);
   if (home === null) return undefined;
-  const meant = `${home[1] === "root" ? "/root" : `/home/${home[1] || "USER"}`}${home[2] ?? ""}`;
-  return `"~" and "$HOME" are not expanded, because no shell processes the path. Use the full path of the home directory${show(`, such as "${meant}"`)}`;
+  const suggestedPath = `${home[1] === "root" ? "/root" : `/home/${home[1] || "USER"}`}${home[2] ?? ""}`;
+  return `"~" and "$HOME" are not expanded, because no shell processes the path. Use the full path of the home directory${show(`, such as "${suggestedPath}"`)}`;
 };
 
 /** Requires an absolute path without NUL characters. The stricter path checks build on this check. */
-export const anyPath: Check<string> = (path, show) => {
-  const advice = unexpandedHome(path, show);
+export const checkAbsolutePath: Check<string> = (path, show) => {
+  const advice = checkUnexpandedHome(path, show);
   if (advice !== undefined) return `must be an absolute path: ${advice}`;
   if (!path.startsWith("/"))
     return `must be an absolute path${show(`, but "${path}" does not start with "/"`)}`;
@@ -26,7 +26,7 @@ export const anyPath: Check<string> = (path, show) => {
  * spellings would be treated as two objects that overwrite each other.
  */
 export const canonicalPath = allOf(
-  anyPath,
+  checkAbsolutePath,
   matching(/^(?!.*\/\.\.?(\/|$))/s, 'a path without "." or ".." components'),
 );
 
@@ -40,6 +40,6 @@ export const printablePath = allOf(canonicalPath, matching(/^\P{Cc}*$/u, "free o
  * Requires an absolute path, other than `/`, without newlines. Use it for a path that is passed to line-oriented tools.
  */
 export const hostPath = allOf(
-  anyPath,
+  checkAbsolutePath,
   matching(/^\/[^\n]*[^\n/]\/*$/, 'a path below "/" without line breaks'),
 );

@@ -2,58 +2,65 @@
 
 import { createHash } from "node:crypto";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
-import { AnswerError, type Found } from "../reading.ts";
+import { type ReadResult, ResponseError } from "../reading.ts";
 import contentsLibrary from "./file-contents.sh";
-import { askPaths, type DanglingLink, type PathAnswers, type PathFacts, takePaths } from "./path-facts.ts";
-import { slices, subjectWord } from "./path-survey.ts";
+import {
+  buildPathsScript,
+  type DanglingLink,
+  type PathFacts,
+  type PathResults,
+  takePaths,
+} from "./path-facts.ts";
+import { chunkPaths, encodeSubject } from "./path-survey.ts";
 import type { PathSubject } from "./subject.ts";
 
 export type ContentFacts = (PathFacts & { readonly content?: Buffer }) | DanglingLink;
 
 /** The maximum size in bytes of a file whose content is read. Only the metadata of larger files is returned. */
-export const largestContent = 4 * 1024 * 1024;
+export const maxContentBytes = 4 * 1024 * 1024;
 
 /** Returns the maximum response size in bytes for a query that reads the given number of files. */
-export const mostOfContents = (files: number): number => files * (largestContent + mostOfFacts);
+export const maxContentsResponseBytes = (files: number): number =>
+  files * (maxContentBytes + maxMetadataBytes);
 
 /** The maximum size in bytes of one file's metadata. A path can have 4,096 bytes, and quoting makes it longer. */
-const mostOfFacts = 64 * 1024;
+const maxMetadataBytes = 64 * 1024;
 
 /** Returns a script that prints the metadata and contents of files for {@link parseContents}. */
-export const askContents = (subjects: readonly PathSubject[]): Script =>
+export const buildContentsScript = (subjects: readonly PathSubject[]): Script =>
   tidy(
     lines([
-      askPaths(subjects, true),
+      buildPathsScript(subjects, true),
       raw(contentsLibrary),
-      script`c3x_max_size=${largestContent}`,
-      ...slices(subjects).map((some) => script`c3x_print_contents ${some.map(subjectWord)}`),
+      script`c3x_max_size=${maxContentBytes}`,
+      ...chunkPaths(subjects).map((some) => script`c3x_print_contents ${some.map(encodeSubject)}`),
     ]),
   );
 
 /**
- * Parses the output of {@link askContents} for the same subjects.
+ * Parses the output of {@link buildContentsScript} for the same subjects.
  *
  * @returns one result per path, in order
- * @throws AnswerError if the output is malformed or a file changed while it was being read
+ * @throws ResponseError if the output is malformed or a file changed while it was being read
  */
 export function parseContents(
   stdout: Buffer,
   subjects: readonly PathSubject[],
-): readonly Found<ContentFacts>[] {
+): readonly ReadResult<ContentFacts>[] {
   const { found, apart, rest } = takePaths(stdout, subjects, true);
-  const contents = new Map<Found<unknown>, Buffer>();
+  const contents = new Map<ReadResult<unknown>, Buffer>();
   let position = 0;
-  for (const one of inOrderOfAnswer({ found, apart })) {
+  for (const one of listPrintedFiles({ found, apart })) {
     const { sha256, size } = one.facts;
     const content = rest.subarray(position, position + size);
     position += size;
     // The hash was computed before the content was printed, so a match proves that the file did not change in between.
     if (createHash("sha256").update(content).digest("hex") !== sha256) {
-      throw new AnswerError("changed while it was being read");
+      throw new ResponseError("changed while it was being read");
     }
     contents.set(one, content);
   }
-  if (position !== rest.length) throw new AnswerError("changed while it was being read");
+  if (position !== rest.length) throw new ResponseError("changed while it was being read");
   return found.map((one) => {
     const content = contents.get(one);
     if (one.state !== "present" || one.facts.kind === "dangling" || content === undefined) return one;
@@ -61,18 +68,18 @@ export function parseContents(
   });
 }
 
-type Readable = { readonly state: "present"; readonly facts: PathFacts };
+type ReadableFile = { readonly state: "present"; readonly facts: PathFacts };
 
-const isPrinted = (one: Found<PathFacts | DanglingLink>): one is Readable =>
+const isPrinted = (one: ReadResult<PathFacts | DanglingLink>): one is ReadableFile =>
   one.state === "present" &&
   one.facts.kind === "file" &&
   one.facts.sha256 !== undefined &&
   one.facts.hidden !== true &&
-  one.facts.size <= largestContent;
+  one.facts.size <= maxContentBytes;
 
-/** Returns the files whose contents were printed, in the order in which {@link askContents} prints them. */
-const inOrderOfAnswer = ({ found, apart }: Pick<PathAnswers, "found" | "apart">): readonly Readable[] =>
-  slices(found).flatMap((some) => {
+/** Returns the files whose contents were printed, in the order in which {@link buildContentsScript} prints them. */
+const listPrintedFiles = ({ found, apart }: Pick<PathResults, "found" | "apart">): readonly ReadableFile[] =>
+  chunkPaths(found).flatMap((some) => {
     const printed = some.filter(isPrinted);
     return [...printed.filter((one) => apart.has(one)), ...printed.filter((one) => !apart.has(one))];
   });

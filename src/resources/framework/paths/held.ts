@@ -13,7 +13,7 @@ import { held } from "../../../host/shell/walk/held.ts";
  * @param filter the command that receives the content on standard input
  * @param check a script that runs in the file's directory before `./$c3x_name` is opened. It may exit.
  */
-export const printHeld = (
+export const printPinnedFile = (
   path: string,
   follow: boolean,
   word: string,

@@ -11,7 +11,7 @@ import { at } from "../../../values/path.ts";
  *
  * @param problem a clause that describes the existing object, such as `/srv/web is a directory`
  */
-export const inTheWay = (problem: string): Diagnostic =>
+export const pathConflictWarning = (problem: string): Diagnostic =>
   warningDiagnostic(
     "path-type-conflict",
     "Path is occupied by another object",
@@ -25,11 +25,11 @@ export const inTheWay = (problem: string): Diagnostic =>
  * @param problem a clause that describes the existing object or the read failure, such as `/srv/web is a directory`
  * @param cause the cause of the failed read, if `problem` describes one
  */
-export function refusedFor(problem: string, cause?: FailureCause): string {
+export function describePathConflict(problem: string, cause?: FailureCause): string {
   // The advice to remove the object would be wrong if the path could not even be inspected.
-  const todo =
+  const advice =
     cause === "query-failed" || cause === "search-denied"
       ? "The path was not changed."
       : "Remove it or choose another path.";
-  return `On the host, ${problem}. ${todo}`;
+  return `On the host, ${problem}. ${advice}`;
 }

@@ -29,7 +29,7 @@ export function makeLink(
   return {
     do: "script",
     script: script`set -e
-${begin(path)}
+${scriptPrologue(path)}
 ${kind === "hard" ? findTarget(path, target) : raw("")}
 trap c3x_remove_created EXIT
 trap 'exit 1' HUP INT TERM PIPE
@@ -48,7 +48,7 @@ trap - EXIT`,
   };
 }
 
-const begin = (path: string): Script => script`${walk}
+const scriptPrologue = (path: string): Script => script`${walk}
 ${exitOnRefusal(path)}`;
 
 /**
@@ -77,6 +77,6 @@ exec 8<&-
 [ -f "./$t" ] && ! [ -L "./$t" ] || c3x_refuse 'was not created because its target changed during the operation'`);
 
 /** Returns a script that removes a path only if it is a symbolic link or, if `hard` is true, a regular file. */
-export const removeLinkAt = (path: string, hard: boolean): Script => script`${begin(path)}
+export const removeLinkAt = (path: string, hard: boolean): Script => script`${scriptPrologue(path)}
 ${goTo(path, false)}
 if ${hard ? raw('[ -f "./$c3x_name" ]') : raw('[ -L "./$c3x_name" ]')}; then rm -f -- "./$c3x_name"; fi`;

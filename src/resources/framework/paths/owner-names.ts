@@ -3,8 +3,8 @@
  */
 
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { AnswerError } from "../reading.ts";
-import { definite } from "../typed-settings.ts";
+import { ResponseError } from "../reading.ts";
+import { definiteValue } from "../typed-settings.ts";
 import type { PathFacts } from "./path-facts.ts";
 import type { MetadataSettings } from "./settings.ts";
 
@@ -12,53 +12,56 @@ import type { MetadataSettings } from "./settings.ts";
  * Returns a script that prints one line for the owner and one for the group. Each line contains the configured name if
  * that name resolves to the object's numeric ID, and is empty otherwise.
  */
-export const askNames = (settings: MetadataSettings, { uid, gid, owner, group }: PathFacts): Script => {
-  const names = otherNames(settings, { owner, group });
+export const buildOwnerAliasScript = (
+  settings: MetadataSettings,
+  { uid, gid, owner, group }: PathFacts,
+): Script => {
+  const names = findDifferentNames(settings, { owner, group });
   const user =
     names.owner === undefined
       ? raw("")
       : script`[ "$(id -u -- ${names.owner} 2>/dev/null)" = ${uid} ] && printf %s ${names.owner}`;
-  const team =
+  const groupScript =
     names.group === undefined
       ? raw("")
       : script`case $(getent group ${names.group} 2>/dev/null) in *:*:${gid}:*) printf %s ${names.group} ;; esac`;
   return script`${user}
 echo
-${team}
+${groupScript}
 echo`;
 };
 
 /** Checks whether the configured owner or group is a different name than the one that the host reports. */
-export function hasOtherNames(
+export function hasDifferentOwnerNames(
   settings: MetadataSettings,
   facts: Pick<PathFacts, "owner" | "group">,
 ): boolean {
-  const names = otherNames(settings, facts);
+  const names = findDifferentNames(settings, facts);
   return names.owner !== undefined || names.group !== undefined;
 }
 
-function otherNames(settings: MetadataSettings, facts: Pick<PathFacts, "owner" | "group">) {
+function findDifferentNames(settings: MetadataSettings, facts: Pick<PathFacts, "owner" | "group">) {
   const other = (name: "owner" | "group"): string | undefined => {
-    const wanted = definite(settings[name]);
+    const wanted = definiteValue(settings[name]);
     return wanted === undefined || wanted === facts[name] || /^\d+$/.test(wanted) ? undefined : wanted;
   };
   return { owner: other("owner"), group: other("group") };
 }
 
 /**
- * Parses the output of {@link askNames} from the start of `stdout`.
+ * Parses the output of {@link buildOwnerAliasScript} from the start of `stdout`.
  *
  * @returns the facts with the configured names substituted if they are aliases, and the remaining output
- * @throws AnswerError if the output is incomplete
+ * @throws ResponseError if the output is incomplete
  */
-export function takeNames<F extends PathFacts>(
+export function takeOwnerAliases<F extends PathFacts>(
   stdout: Buffer,
   facts: F,
 ): { readonly facts: F; readonly rest: Buffer } {
   const first = stdout.indexOf("\n");
   const second = stdout.indexOf("\n", first + 1);
   if (first < 0 || second < 0)
-    throw new AnswerError("could not be read: the response about owners is incomplete");
+    throw new ResponseError("could not be read: the response about owners is incomplete");
   const [owner, group] = [stdout.toString("utf8", 0, first), stdout.toString("utf8", first + 1, second)];
   return {
     facts: { ...facts, ...(owner === "" ? {} : { owner }), ...(group === "" ? {} : { group }) },

@@ -3,8 +3,8 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { AnswerError } from "../reading.ts";
-import { askPaths, parsePaths } from "./path-facts.ts";
+import { ResponseError } from "../reading.ts";
+import { buildPathsScript, parsePaths } from "./path-facts.ts";
 import type { PathSubject } from "./subject.ts";
 
 /** The shells that hosts commonly use as `/bin/sh`, limited to those that are installed locally. */
@@ -41,7 +41,7 @@ const empty = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 describe.each(shells)("with %s", (program, ...args) => {
   const find = (names: readonly string[], hash = true, follow = true) => {
     const paths = names.map((name): PathSubject => [path(name), follow]);
-    const run = spawnSync(program!, args, { input: askPaths(paths, hash).text });
+    const run = spawnSync(program!, args, { input: buildPathsScript(paths, hash).text });
     expect(run.stderr.toString()).toBe("");
     return parsePaths(run.stdout, paths, hash);
   };
@@ -141,13 +141,13 @@ describe("parsePaths", () => {
     ["a malformed stat line", "f\n-rw-r--r-- root\nroot\nroot\n"],
     ["a missing hash", "f\n644 0 0 3 1\nroot\nroot\n"],
     ["extra lines", `f\n644 0 0 3 1\nroot\nroot\n${abc}\nmore\n`],
-  ])("rejects %s", (_, answer) => {
-    expect(() => parsePaths(Buffer.from(answer), [["/a", true]], true)).toThrow(AnswerError);
+  ])("rejects %s", (_, response) => {
+    expect(() => parsePaths(Buffer.from(response), [["/a", true]], true)).toThrow(ResponseError);
   });
 
   test("accepts a group name that contains a space", () => {
-    const answer = Buffer.from(`f\n4755 1000 1001 0 2\nUNKNOWN\ndomain users\n${empty}\n`);
-    expect(parsePaths(answer, [["/a", true]], true)[0]).toMatchObject({
+    const response = Buffer.from(`f\n4755 1000 1001 0 2\nUNKNOWN\ndomain users\n${empty}\n`);
+    expect(parsePaths(response, [["/a", true]], true)[0]).toMatchObject({
       facts: { mode: 0o4755, uid: 1000, gid: 1001, names: 2, owner: "UNKNOWN", group: "domain users" },
     });
   });

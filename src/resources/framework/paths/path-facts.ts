@@ -12,10 +12,17 @@ import { lines, raw, type Script, script, tidy } from "../../../host/shell/scrip
 import { walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
 import { plainPath } from "../../../values/host-path.ts";
-import { AnswerError, type Found, foundAs, type Query, type RealNames, unreadable } from "../reading.ts";
+import {
+  type Query,
+  type ReadResult,
+  type RealNames,
+  ResponseError,
+  unreadable,
+  withRealNames,
+} from "../reading.ts";
 import pathFactsLibrary from "./path-facts.sh";
-import { lookAtOne, pathsAtOnce, subjectWord, survey } from "./path-survey.ts";
-import { type PathSubject, pathOf } from "./subject.ts";
+import { buildSurveyScript, encodeSubject, inspectPathFunction, maxPathsPerProcess } from "./path-survey.ts";
+import { getSubjectPath, type PathSubject } from "./subject.ts";
 
 /** The metadata of a file, directory or other object on the host. */
 export interface PathFacts {
@@ -52,7 +59,7 @@ export interface PathFacts {
 }
 
 /** The reason to report when the content of a {@link PathFacts.hidden} file was not read. */
-export const notReadOn =
+export const hiddenContentReason =
   "was not read for security reasons: it is not world-readable, and a user other than its owner can write to its directory";
 
 /** A symbolic link that was not followed or whose target does not exist. */
@@ -69,7 +76,7 @@ export interface DanglingLink {
  * The shared query for the metadata and hashes of paths. All kinds that need only these facts are read in one script.
  */
 export const pathsQuery: Query<PathFacts | DanglingLink, PathSubject> = {
-  ask: (subjects) => askPaths(subjects, true),
+  buildScript: (subjects) => buildPathsScript(subjects, true),
   parse: (stdout, subjects) => parsePaths(stdout, subjects, true),
 };
 
@@ -78,17 +85,17 @@ export const pathsQuery: Query<PathFacts | DanglingLink, PathSubject> = {
  *
  * @param hash whether to compute the SHA-256 of regular files
  */
-export function askPaths(subjects: readonly PathSubject[], hash: boolean): Script {
+export function buildPathsScript(subjects: readonly PathSubject[], hash: boolean): Script {
   return tidy(
     lines([
       walk,
       held,
       raw(pathFactsLibrary),
-      lookAtOne,
-      survey(subjects.map(pathOf)),
+      inspectPathFunction,
+      buildSurveyScript(subjects.map(getSubjectPath)),
       script`c3x_hashes=${hash ? "y" : "n"}`,
-      ...groupsOf(subjects).map((group) => {
-        const describe = script`set -- ${group.map(subjectWord)}; c3x_print_types "$@"; c3x_stat_all "$@"`;
+      ...groupSubjects(subjects).map((group) => {
+        const describe = script`set -- ${group.map(encodeSubject)}; c3x_print_types "$@"; c3x_stat_all "$@"`;
         return hash ? script`${describe}; c3x_hash_all "$@"` : describe;
       }),
     ]),
@@ -99,14 +106,14 @@ export function askPaths(subjects: readonly PathSubject[], hash: boolean): Scrip
  * Splits paths into groups that share a process. A path that contains a newline gets its own group, because hash tools
  * print such names differently.
  */
-function groupsOf(subjects: readonly PathSubject[]): readonly (readonly PathSubject[])[] {
+function groupSubjects(subjects: readonly PathSubject[]): readonly (readonly PathSubject[])[] {
   const groups: PathSubject[][] = [];
   let open: PathSubject[] | undefined;
   for (const subject of subjects) {
-    if (pathOf(subject).includes("\n")) {
+    if (getSubjectPath(subject).includes("\n")) {
       groups.push([subject]);
       open = undefined;
-    } else if (open === undefined || open.length === pathsAtOnce) {
+    } else if (open === undefined || open.length === maxPathsPerProcess) {
       open = [subject];
       groups.push(open);
     } else open.push(subject);
@@ -115,48 +122,48 @@ function groupsOf(subjects: readonly PathSubject[]): readonly (readonly PathSubj
 }
 
 /**
- * Parses the output of {@link askPaths} for the same subjects and the same value of `hash`.
+ * Parses the output of {@link buildPathsScript} for the same subjects and the same value of `hash`.
  *
  * @returns one result per path, in order
- * @throws AnswerError if the output is malformed, which happens if an object appears or disappears during the query or
+ * @throws ResponseError if the output is malformed, which happens if an object appears or disappears during the query or
  *   a tool is missing
  */
 export function parsePaths(
   stdout: Buffer,
   subjects: readonly PathSubject[],
   hash: boolean,
-): readonly Found<PathFacts | DanglingLink>[] {
+): readonly ReadResult<PathFacts | DanglingLink>[] {
   const { found, rest } = takePaths(stdout, subjects, hash);
   if (rest.length > 0)
-    throw new AnswerError("could not be read: the response about paths has unexpected extra lines");
+    throw new ResponseError("could not be read: the response about paths has unexpected extra lines");
   return found;
 }
 
 /** The parsed results of a path query, and the output that follows them. */
-export interface PathAnswers {
-  readonly found: readonly Found<PathFacts | DanglingLink>[];
+export interface PathResults {
+  readonly found: readonly ReadResult<PathFacts | DanglingLink>[];
   /** The results for the paths that were inspected individually. */
-  readonly apart: ReadonlySet<Found<unknown>>;
+  readonly apart: ReadonlySet<ReadResult<unknown>>;
   readonly rest: Buffer;
 }
 
 /** Like {@link parsePaths}, but allows further output after the results and returns it as `rest`. */
-export function takePaths(stdout: Buffer, subjects: readonly PathSubject[], hash: boolean): PathAnswers {
+export function takePaths(stdout: Buffer, subjects: readonly PathSubject[], hash: boolean): PathResults {
   let position = 0;
   const next = () => {
     const end = stdout.indexOf("\n", position);
-    if (end < 0) throw new AnswerError("could not be read: the response about paths is incomplete");
+    if (end < 0) throw new ResponseError("could not be read: the response about paths is incomplete");
     const line = stdout.toString("utf8", position, end);
     position = end + 1;
     return line;
   };
-  const apart = new Set<Found<unknown>>();
-  const found = groupsOf(subjects).flatMap((group) => {
+  const apart = new Set<ReadResult<unknown>>();
+  const found = groupSubjects(subjects).flatMap((group) => {
     const kinds = group.map(([path]) => parseKind(next(), next, hash, path));
     const stats = kinds.map((kind) => (hasStat(kind) ? parseStat(kind, next(), next(), next()) : undefined));
     const hashes = kinds.map((kind) => (hash && kind === "f" ? parseHash(next()) : undefined));
     return kinds.map((kind, i) => {
-      if (typeof kind === "string") return foundOf(kind, stats[i], hashes[i]);
+      if (typeof kind === "string") return toPathResult(kind, stats[i], hashes[i]);
       apart.add(kind);
       return kind;
     });
@@ -175,12 +182,12 @@ function parseKind(
   next: () => string,
   hash: boolean,
   path: string,
-): string | Found<PathFacts | DanglingLink> {
+): string | ReadResult<PathFacts | DanglingLink> {
   if (word.startsWith("@")) {
     const found = parseKind(next(), next, hash, path);
-    return foundAs(
-      typeof found === "string" ? foundOf(found, undefined, undefined) : found,
-      realPath(path, word.slice(1)),
+    return withRealNames(
+      typeof found === "string" ? toPathResult(found, undefined, undefined) : found,
+      toRealNames(path, word.slice(1)),
     );
   }
   if (!word.startsWith("!")) return word;
@@ -207,33 +214,35 @@ function parseKind(
     ...(parts.squatted === "" ? {} : { squatted: true }),
     ...(parts.owner === undefined ? {} : { parentSquatter: { uid: Number(parts.uid), owner: parts.owner } }),
   };
-  return foundOf(kind, facts, hash && kind === "f" ? parseHash(next()) : undefined);
+  return toPathResult(kind, facts, hash && kind === "f" ? parseHash(next()) : undefined);
 }
 
 /**
  * Returns a mapping from a path to its resolved path, or undefined if the two are only different spellings of the same
  * path.
  */
-export const realPath = (path: string, real: string): RealNames | undefined =>
+export const toRealNames = (path: string, real: string): RealNames | undefined =>
   plainPath(real) === plainPath(path) ? undefined : { [path]: plainPath(real) };
 
-function foundOf(
+function toPathResult(
   kind: string,
   facts: PathFacts | undefined,
   sha256: string | undefined,
-): Found<PathFacts | DanglingLink> {
+): ReadResult<PathFacts | DanglingLink> {
   if (kind === "a") return { state: "absent" };
   if (kind === "x") return { state: "present", facts: { kind: "dangling", link: true } };
   if (kind === "u") return unreadable("is in a directory that the user cannot access", "search-denied");
   if (facts === undefined)
-    throw new AnswerError(`could not be read: the response about paths has the unknown file type "${kind}"`);
+    throw new ResponseError(
+      `could not be read: the response about paths has the unknown file type "${kind}"`,
+    );
   return { state: "present", facts: sha256 === undefined ? facts : { ...facts, sha256 } };
 }
 
 function parseStat(kind: string, numbers: string, owner: string, group: string): PathFacts {
   const fields = /^([0-7]+) (\d+) (\d+) (\d+) (\d+)$/.exec(numbers);
   if (fields === null || owner === "" || group === "") {
-    throw new AnswerError(
+    throw new ResponseError(
       `could not be read: expected the mode, owner, group, size and link count, but the host returned "${numbers}"`,
     );
   }
@@ -254,6 +263,6 @@ function parseStat(kind: string, numbers: string, owner: string, group: string):
 function parseHash(line: string): string {
   const hash = /^\\?([0-9a-f]{64})(?: |$)/.exec(line)?.[1];
   if (hash === undefined)
-    throw new AnswerError(`could not be read: expected a hash, but the host returned "${line}"`);
+    throw new ResponseError(`could not be read: expected a hash, but the host returned "${line}"`);
   return hash;
 }

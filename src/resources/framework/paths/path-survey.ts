@@ -19,17 +19,18 @@ import type { PathSubject } from "./subject.ts";
  * Encodes a subject as one shell argument: `y` or `n` for whether to follow a link, and then the path. This lets both
  * variants share a process.
  */
-export const subjectWord = ([path, follow]: PathSubject): string => `${follow ? "y" : "n"}${plainPath(path)}`;
+export const encodeSubject = ([path, follow]: PathSubject): string =>
+  `${follow ? "y" : "n"}${plainPath(path)}`;
 
 /**
  * Returns a script that checks the ancestors of the paths and defines `c3x_needs_walk WORD`. That function splits a
- * {@link subjectWord} into `c3x_follow` and `p`.
+ * {@link encodeSubject} into `c3x_follow` and `p`.
  */
-export const survey = (paths: readonly string[]): Script =>
-  lines([raw(surveyLibrary), ...slices(directoriesAbove(paths)).map((some) => script`c3x_survey ${some}`)]);
+export const buildSurveyScript = (paths: readonly string[]): Script =>
+  lines([raw(surveyLibrary), ...chunkPaths(listAncestors(paths)).map((some) => script`c3x_survey ${some}`)]);
 
 /** Returns the ancestor directories of all paths, with each parent before its children. */
-function directoriesAbove(paths: readonly string[]): readonly string[] {
+function listAncestors(paths: readonly string[]): readonly string[] {
   const all = new Set(["/"]);
   for (const path of paths) {
     const parts = plainPath(path).split("/").slice(1, -1);
@@ -39,13 +40,13 @@ function directoriesAbove(paths: readonly string[]): readonly string[] {
 }
 
 /** Defines `c3x_inspect_path PATH`, whose output `inspect-path.sh` describes. It must follow `walk` and `held`. */
-export const lookAtOne: Script = sentOnce(lines([squattedTest, raw(inspectPathLibrary)]));
+export const inspectPathFunction: Script = sentOnce(lines([squattedTest, raw(inspectPathLibrary)]));
 
 /** The maximum number of paths per process, which keeps the argument list well below the kernel's limit. */
-export const pathsAtOnce = 100;
+export const maxPathsPerProcess = 100;
 
-/** Splits paths into lists of at most {@link pathsAtOnce}, and keeps their order. */
-export const slices = <T>(paths: readonly T[]): readonly (readonly T[])[] =>
-  Array.from({ length: Math.ceil(paths.length / pathsAtOnce) }, (_, i) =>
-    paths.slice(i * pathsAtOnce, (i + 1) * pathsAtOnce),
+/** Splits paths into lists of at most {@link maxPathsPerProcess}, and keeps their order. */
+export const chunkPaths = <T>(paths: readonly T[]): readonly (readonly T[])[] =>
+  Array.from({ length: Math.ceil(paths.length / maxPathsPerProcess) }, (_, i) =>
+    paths.slice(i * maxPathsPerProcess, (i + 1) * maxPathsPerProcess),
   );

@@ -2,7 +2,7 @@
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
 
-export interface Removal {
+export interface RemoveFileOptions {
   /**
    * Whether the file was written through a symbolic link at the path. If so, the target is removed and the link is
    * kept.
@@ -13,13 +13,13 @@ export interface Removal {
 }
 
 /** Returns a script that removes the file at `path`. */
-export const removeFileAt = (path: string, { follow, size }: Removal): Script => script`${walk}
+export const removeFileAt = (path: string, { follow, size }: RemoveFileOptions): Script => script`${walk}
 ${exitOnRefusal(path)}
 ${goTo(path, follow)}
-${follow ? onlyFile : raw("")}
+${follow ? requireRegularFile : raw("")}
 ${size === undefined ? raw("") : script`[ -n "$(find "./$c3x_name" -prune -size ${`${size}c`})" ] || c3x_refuse "was not removed because it has just been modified"`}
 rm -f -- "./$c3x_name"`;
 
-const onlyFile = raw(
+const requireRegularFile = raw(
   'if [ -L "./$c3x_name" ] || ! [ -f "./$c3x_name" ]; then c3x_refuse "no longer points to a regular file, so nothing was removed"; fi',
 );

@@ -3,8 +3,8 @@
  * path.
  */
 
-import type { Found } from "../reading.ts";
-import { type DecidedStep, type ReadStep, resolvedKey } from "../series.ts";
+import type { ReadResult } from "../reading.ts";
+import { type BatchStep, type PreparedBatchStep, resolveLockKey } from "../series.ts";
 import type { OptionalSetting } from "./subject.ts";
 
 /** The settings that exclude a step from a batch. A kind need not have any of them. */
@@ -36,14 +36,15 @@ export const pathBatch = {
     step,
     earlier,
   }: {
-    readonly step: ReadStep<F, unknown>;
-    readonly earlier: readonly DecidedStep[];
-  }): Found<F> | undefined => (earlier.some((one) => affects(one, step)) ? undefined : step.found),
+    readonly step: BatchStep<F, unknown>;
+    readonly earlier: readonly PreparedBatchStep[];
+  }): ReadResult<F> | undefined =>
+    earlier.some((one) => affectsLaterStep(one, step)) ? undefined : step.found,
 };
 
 /** Returns whether an earlier step of a batch may change the facts that were read for a later one. */
-export function affects(earlier: DecidedStep, later: ReadStep<unknown, unknown>): boolean {
-  const [first, second] = [resolvedKey(earlier), resolvedKey(later)];
+export function affectsLaterStep(earlier: PreparedBatchStep, later: BatchStep<unknown, unknown>): boolean {
+  const [first, second] = [resolveLockKey(earlier), resolveLockKey(later)];
   if (first === second || first.startsWith(`${second}/`)) return true;
   // The earlier step is verified after both steps have run, and by then its path may resolve to a different object.
   if (later.type === "conn3x_link" && earlier.found.realNames !== undefined) return true;
@@ -57,6 +58,6 @@ export function affects(earlier: DecidedStep, later: ReadStep<unknown, unknown>)
  * Checks whether a step could change how paths resolve, because it does more than write regular files or replaces a
  * link with a file.
  */
-const mayRedirect = ({ operations, found }: DecidedStep): boolean =>
+const mayRedirect = ({ operations, found }: PreparedBatchStep): boolean =>
   operations.some((operation) => operation.do !== "put") ||
   (found.state === "present" && (found.facts as { readonly link?: boolean }).link === true);

@@ -7,9 +7,9 @@ import { keepingCapabilities } from "../../../host/shell/capabilities.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { isAmbiguousMode, isOctalMode, setIdBits } from "../../../values/file-mode.ts";
 import { type Occupies, type Show, string } from "../../../values/schema/schema.ts";
-import type { NamedNeed } from "../kind.ts";
+import type { AccountRequirement } from "../kind.ts";
 import type { ScriptOperation } from "../operation.ts";
-import { definite } from "../typed-settings.ts";
+import { definiteValue } from "../typed-settings.ts";
 import { canonicalPath } from "./checks.ts";
 import type { PathFacts } from "./path-facts.ts";
 import type { OptionalSetting } from "./subject.ts";
@@ -24,7 +24,7 @@ export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
     required: true,
     identity: true,
     occupies,
-    equivalent: (a: string, b: string) => simplePath(a) === simplePath(b),
+    equivalent: (a: string, b: string) => normalizeSlashes(a) === normalizeSlashes(b),
     description: "The absolute path on the host. Changing it forces replacement.",
     check: (path, show) => {
       const problem = canonicalPath(path, show);
@@ -38,7 +38,7 @@ export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
   });
 
 /** Normalises a path by collapsing repeated slashes and removing a trailing slash. */
-export const simplePath = (path: string): string => path.replace(/\/+/g, "/").replace(/(.)\/$/, "$1");
+export const normalizeSlashes = (path: string): string => path.replace(/\/+/g, "/").replace(/(.)\/$/, "$1");
 
 type PathRequest = { readonly settings: { readonly path: string } };
 
@@ -78,12 +78,12 @@ export function ambiguousModeProblem(mode: string, show: Show): string | undefin
  *
  * @param defaultMode the mode of a new object if the setting is unset, such as `0644`
  */
-export const fileMode = (standard: string) =>
+export const fileMode = (defaultMode: string) =>
   string({
     optional: true,
     computed: true,
     observed: true,
-    description: `The permissions in octal, such as \`0640\`. If unset, a new object gets \`${standard}\` regardless of the umask, and an existing object keeps its permissions.`,
+    description: `The permissions in octal, such as \`0640\`. If unset, a new object gets \`${defaultMode}\` regardless of the umask, and an existing object keeps its permissions.`,
     check: (mode, show) =>
       isOctalMode(mode)
         ? ambiguousModeProblem(mode, show)
@@ -108,7 +108,7 @@ export const owner = string({
   ...principalSetting,
   description:
     "The name or numeric ID of the owner. If unset, a new object belongs to the effective user, and an existing object keeps its owner.",
-  check: (name) => badPrincipal(name),
+  check: (name) => checkPrincipal(name),
 });
 
 /** The declaration of the `group` setting. */
@@ -116,10 +116,10 @@ export const group = string({
   ...principalSetting,
   description:
     "The name or numeric ID of the group. If unset, a new object gets the host's default group for new files, and an existing object keeps its group.",
-  check: (name) => badPrincipal(name),
+  check: (name) => checkPrincipal(name),
 });
 
-const badPrincipal = (name: string): string | undefined =>
+const checkPrincipal = (name: string): string | undefined =>
   name === "" || /[:\n\0]/.test(name) ? "must be a name or a numeric ID without a colon" : undefined;
 
 /**
@@ -153,8 +153,8 @@ export function observeMetadata(
   const mode = prior.mode;
   return {
     mode: typeof mode === "string" && parseMode(mode) === facts.mode ? mode : formatMode(facts.mode),
-    owner: principal(prior.owner, facts.owner, facts.uid),
-    group: principal(prior.group, facts.group, facts.gid),
+    owner: observePrincipal(prior.owner, facts.owner, facts.uid),
+    group: observePrincipal(prior.group, facts.group, facts.gid),
   };
 }
 
@@ -176,15 +176,15 @@ export function exactPrincipals(
   };
 }
 
-function principal(prior: unknown, name: string, id: number): string {
-  if (typeof prior === "string" && isPrincipal(prior, name, id)) return prior;
+function observePrincipal(prior: unknown, name: string, id: number): string {
+  if (typeof prior === "string" && matchesPrincipal(prior, name, id)) return prior;
   return name === "UNKNOWN" ? String(id) : name;
 }
 
 /** Returns the configured owner and group as requirements. ID 0 is omitted because it exists on every host. */
-export function namedOwners(settings: MetadataSettings): readonly NamedNeed[] {
-  const need = (what: "user" | "group", attribute: "owner" | "group"): readonly NamedNeed[] => {
-    const name = definite(settings[attribute]);
+export function requireOwnerAndGroup(settings: MetadataSettings): readonly AccountRequirement[] {
+  const need = (what: "user" | "group", attribute: "owner" | "group"): readonly AccountRequirement[] => {
+    const name = definiteValue(settings[attribute]);
     return name === undefined || /^0+$/.test(name) ? [] : [{ what, name, attribute }];
   };
   return [...need("user", "owner"), ...need("group", "group")];
@@ -194,7 +194,7 @@ export function namedOwners(settings: MetadataSettings): readonly NamedNeed[] {
  * Checks whether a configured owner or group matches an account. As in POSIX `chown`, the value is tried as a name
  * first and then as a numeric ID.
  */
-export const isPrincipal = (wanted: string, name: string, id: number): boolean =>
+export const matchesPrincipal = (wanted: string, name: string, id: number): boolean =>
   wanted === name || (/^\d+$/.test(wanted) && Number(wanted) === id);
 
 /** A pending change to the mode, owner or group of an object. */
@@ -216,8 +216,10 @@ export function classifyOperation(
   group: string | undefined,
   mode: string | undefined,
 ): string {
-  const isGiven = [owner, group].some((name) => name !== undefined && name !== "root" && !/^0+$/.test(name));
-  if (isGiven) return "give";
+  const isTransfer = [owner, group].some(
+    (name) => name !== undefined && name !== "root" && !/^0+$/.test(name),
+  );
+  if (isTransfer) return "give";
   return mode === undefined ? "touch" : `open:${mode}`;
 }
 
@@ -226,31 +228,34 @@ export function classifyOperation(
  * The owner is set first because `chown` clears a file's setuid and setgid bits and its capabilities. They are restored
  * unless the settings specify otherwise.
  */
-export function metadataChange(
+export function planMetadataChange(
   settings: MetadataSettings,
   facts: Omit<PathFacts, "size" | "names">,
 ): MetadataChange | undefined {
-  const mode = definite(settings.mode);
-  const user = definite(settings.owner);
-  const team = definite(settings.group);
-  const newOwner = user !== undefined && !isPrincipal(user, facts.owner, facts.uid) ? user : undefined;
-  const newGroup = team !== undefined && !isPrincipal(team, facts.group, facts.gid) ? team : undefined;
+  const mode = definiteValue(settings.mode);
+  const user = definiteValue(settings.owner);
+  const groupName = definiteValue(settings.group);
+  const newOwner = user !== undefined && !matchesPrincipal(user, facts.owner, facts.uid) ? user : undefined;
+  const newGroup =
+    groupName !== undefined && !matchesPrincipal(groupName, facts.group, facts.gid) ? groupName : undefined;
   const newMode = mode !== undefined && parseMode(mode) !== facts.mode ? mode : undefined;
-  const isOwned = newOwner !== undefined || newGroup !== undefined;
-  const takenMode =
-    isOwned && facts.kind === "file" && (facts.mode & setIdBits) !== 0 ? formatMode(facts.mode) : undefined;
-  const nextMode = newMode ?? (isOwned ? mode : undefined) ?? takenMode;
-  if (!isOwned && nextMode === undefined) return undefined;
+  const changesOwnership = newOwner !== undefined || newGroup !== undefined;
+  const modeToRestore =
+    changesOwnership && facts.kind === "file" && (facts.mode & setIdBits) !== 0
+      ? formatMode(facts.mode)
+      : undefined;
+  const nextMode = newMode ?? (changesOwnership ? mode : undefined) ?? modeToRestore;
+  if (!changesOwnership && nextMode === undefined) return undefined;
   // BusyBox takes an omitted owner or group from a link, such as /proc/self/fd/N, and sets it on the link's target.
   // A directory is changed as ".", which is never a link.
   const [uid, gid] = facts.kind === "directory" ? [] : [String(facts.uid), String(facts.gid)];
   const at = (path: string | Script) => {
     const steps = [
-      ...(isOwned ? [changeOwner(path, newOwner ?? uid, newGroup ?? gid).text] : []),
+      ...(changesOwnership ? [changeOwner(path, newOwner ?? uid, newGroup ?? gid).text] : []),
       ...(nextMode === undefined ? [] : [changeMode(path, nextMode).text]),
     ];
     const change = raw(steps.join(" && "));
-    return isOwned && facts.kind === "file" ? keepingCapabilities(path, change) : change;
+    return changesOwnership && facts.kind === "file" ? keepingCapabilities(path, change) : change;
   };
   return { operation: classifyOperation(newOwner, newGroup, nextMode), at };
 }
@@ -261,7 +266,7 @@ export function adjustMetadata(
   settings: MetadataSettings,
   facts: PathFacts,
 ): readonly ScriptOperation[] {
-  const change = metadataChange(settings, facts);
+  const change = planMetadataChange(settings, facts);
   if (change === undefined) return [];
   return [
     { do: "script", script: change.at(path), purpose: `set the owner and mode of ${path}`, own: false },
@@ -279,8 +284,8 @@ export const changeMode = (path: string | Script, mode: string): Script =>
 export function changeOwner(
   path: string | Script,
   user: string | undefined,
-  team: string | undefined,
+  groupName: string | undefined,
 ): Script {
-  if (user === undefined) return script`chgrp -- ${team ?? ""} ${path}`;
-  return script`chown -- ${team === undefined ? user : `${user}:${team}`} ${path}`;
+  if (user === undefined) return script`chgrp -- ${groupName ?? ""} ${path}`;
+  return script`chown -- ${groupName === undefined ? user : `${user}:${groupName}`} ${path}`;
 }

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { slowly } from "../../../host/shell/slowly.ts";
-import { askPaths, parsePaths } from "./path-facts.ts";
+import { buildPathsScript, parsePaths } from "./path-facts.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-slow-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -27,15 +27,15 @@ describe.each(shells)("with %s", (program, ...args) => {
       const file = join(place, "large");
       writeFileSync(file, "");
       truncateSync(file, size);
-      const said = (defined: string) =>
-        spawnSync(program!, args, { input: `${defined}\n${askPaths([[file, false]], hash).text}\n` });
-      const { stdout, stderr } = said(`exec 9>&2; ${slowly}() { echo slow >&9; }`);
+      const runQuery = (defined: string) =>
+        spawnSync(program!, args, { input: `${defined}\n${buildPathsScript([[file, false]], hash).text}\n` });
+      const { stdout, stderr } = runQuery(`exec 9>&2; ${slowly}() { echo slow >&9; }`);
       expect(stderr.toString()).toBe("slow\n".repeat(times));
       const [found] = parsePaths(stdout, [[file, false]], hash);
       expect(found).toMatchObject({ state: "present", facts: { size } });
       // The output is the same if the notification function is not defined.
-      expect(said("").stdout.toString()).toBe(stdout.toString());
-      expect(said("").stderr.toString()).toBe("");
+      expect(runQuery("").stdout.toString()).toBe(stdout.toString());
+      expect(runQuery("").stderr.toString()).toBe("");
     }
   });
 });

@@ -12,7 +12,7 @@ import { quote } from "../../../host/shell/script.ts";
  * @param user the user whose entries are accepted in addition to root's. Defaults to the effective user.
  * @param onFailure the shell command that ends the script instead of `exit 126`
  */
-export const requireUnsquattedCwd = (
+export const requireTrustedCwd = (
   cwd: string,
   user?: string,
   onFailure = "exit 126",
@@ -21,7 +21,7 @@ while [ -n "$rest" ]; do
   parent=$entry/ entry=$entry/\${rest%%/*} rest=\${rest#*/}
   if [ -k "$parent" ] && [ -n "$(find "$parent" -prune -perm -002)" ]; then
     foreign=$(find "$entry" -prune ! -user 0 ! -user ${user === undefined ? '"$(id -u)"' : quote(user)}) || exit
-    [ -z "$foreign" ] || { printf '%s %s\\n' "$entry" ${quote(squattedCwd)} >&2; exit 1; }
+    [ -z "$foreign" ] || { printf '%s %s\\n' "$entry" ${quote(untrustedCwdReason)} >&2; exit 1; }
   fi
   [ -L "$entry" ] || continue
   [ -e "$entry" ] || { printf '%s %s\\n' "$entry" 'is a broken symbolic link' >&2; exit 1; }
@@ -30,5 +30,5 @@ while [ -n "$rest" ]; do
   rest=\${target#/}/$rest
 done) || ${onFailure}`;
 
-const squattedCwd =
+const untrustedCwdReason =
   "is in a directory that every user can write to, and its owner may have created it in advance. Remove it, choose another cwd, or run the command as its owner. If tar gave it to that owner, remove it and add --no-same-owner.";

@@ -10,24 +10,24 @@ import { squattedReason, squattedTest } from "../../../host/shell/walk/squatted-
 import type { Refusal } from "../operation.ts";
 import type { Sections } from "../sections.ts";
 import type { PathFacts } from "./path-facts.ts";
-import { isPrincipal, type MetadataSettings } from "./settings.ts";
+import { type MetadataSettings, matchesPrincipal } from "./settings.ts";
 
 /**
  * The owner of an object, and whether an untrusted user owns the object or one of its ancestors in a directory such as
  * `/tmp`.
  */
-export type Squatter = Pick<PathFacts, "squatted" | "parentSquatter" | "owner" | "uid">;
+export type EntryOwnership = Pick<PathFacts, "squatted" | "parentSquatter" | "owner" | "uid">;
 
 /**
  * A script fragment that prints a section with the untrusted owner of the working directory or one of its ancestors, if
  * there is one. It must follow `walk` in a query with sections.
  */
-export const reportSquatter: Script = script`${squattedTest}
+export const printUntrustedOwner: Script = script`${squattedTest}
 if c3x_is_squatted .. .; then c3x_section squatter "$(c3x_stat "%u:$c3x_f_names" .)"
 elif [ -n "$c3x_squatted_dir" ]; then c3x_section squatter "$(c3x_stat "%u:$c3x_f_names" "$c3x_squatted_dir")"; fi`;
 
-/** Returns the owner that {@link reportSquatter} printed, or undefined if the directory has no untrusted owner. */
-export function parseSquatter(record: Sections): Squatter | undefined {
+/** Returns the owner that {@link printUntrustedOwner} printed, or undefined if the directory has no untrusted owner. */
+export function parseUntrustedOwner(record: Sections): EntryOwnership | undefined {
   const [uid, owner] = record.get("squatter")?.split(/[:\n]/) ?? [];
   return owner === undefined ? undefined : { squatted: true, uid: Number(uid), owner };
 }
@@ -38,13 +38,13 @@ export function parseSquatter(record: Sections): Squatter | undefined {
  *
  * @param owner the name or UID of a user whose entries are accepted
  */
-export function findSquatted(
+export function describeUntrustedEntry(
   path: string,
-  facts: Squatter | undefined,
+  facts: EntryOwnership | undefined,
   owner: string | undefined,
 ): string | undefined {
   const squatter = facts?.parentSquatter ?? (facts?.squatted && facts);
-  if (!squatter || (owner !== undefined && isPrincipal(owner, squatter.owner, squatter.uid)))
+  if (!squatter || (owner !== undefined && matchesPrincipal(owner, squatter.owner, squatter.uid)))
     return undefined;
   const subject = squatter === facts ? path : `a parent directory of ${path}`;
   return `${subject} (owner ${squatter.owner}, uid ${squatter.uid})`;
@@ -57,13 +57,13 @@ export function findSquatted(
  * @param owner the user name or UID that the step sets as the owner
  * @param ownerSetting the name of that setting, for the message
  */
-export function refuseSquatted(
+export function refuseUntrustedEntry(
   path: string,
-  facts: Squatter | undefined,
+  facts: EntryOwnership | undefined,
   owner: string | undefined,
   ownerSetting = "owner",
 ): Refusal | undefined {
-  const squatted = findSquatted(path, facts, owner);
+  const squatted = describeUntrustedEntry(path, facts, owner);
   if (squatted === undefined) return undefined;
   return {
     do: "refuse",
@@ -74,14 +74,16 @@ export function refuseSquatted(
 }
 
 /**
- * Like {@link refuseSquatted}, for a step that writes a file. With `owner`, the step replaces another user's file with a new one,
+ * Like {@link refuseUntrustedEntry}, for a step that writes a file. With `owner`, the step replaces another user's file with a new one,
  * so only the parent directories matter. An owner that is not known yet is accepted.
  */
-export function refuseSquattedFile(
+export function refuseUntrustedFile(
   path: string,
-  facts: Squatter | undefined,
+  facts: EntryOwnership | undefined,
   { owner }: MetadataSettings,
 ): Refusal | undefined {
-  if (owner === null) return refuseSquatted(path, facts, undefined);
-  return typeof owner === "string" && facts?.parentSquatter ? refuseSquatted(path, facts, owner) : undefined;
+  if (owner === null) return refuseUntrustedEntry(path, facts, undefined);
+  return typeof owner === "string" && facts?.parentSquatter
+    ? refuseUntrustedEntry(path, facts, owner)
+    : undefined;
 }

@@ -12,9 +12,12 @@ export type PathSubject = readonly [path: string, follow: boolean];
 /** The settings that locate an object. */
 export type PathSettings = { readonly path: string; readonly follow?: OptionalSetting<boolean> };
 
-export const pathSubject = (settings: PathSettings): PathSubject => [settings.path, follows(settings)];
+export const pathSubject = (settings: PathSettings): PathSubject => [
+  settings.path,
+  shouldFollowLink(settings),
+];
 
-export const pathOf = ([path]: PathSubject): string => path;
+export const getSubjectPath = ([path]: PathSubject): string => path;
 
 /** Returns whether the settings specify that a symbolic link at the path is followed. */
-export const follows = (settings: PathSettings): boolean => settings.follow === true;
+export const shouldFollowLink = (settings: PathSettings): boolean => settings.follow === true;

@@ -5,9 +5,9 @@
  */
 import { type Script, script } from "../../../host/shell/script.ts";
 import { exitOnRefusal, goTo } from "../../../host/shell/walk/go.ts";
-import { simplePath } from "./settings.ts";
+import { normalizeSlashes } from "./settings.ts";
 
-const checking = (path: string, check: Script): Script => script`(
+const runCheckInSubshell = (path: string, check: Script): Script => script`(
   ${exitOnRefusal(path)}
   ${check}
 ) || exit`;
@@ -17,9 +17,9 @@ const checking = (path: string, check: Script): Script => script`(
  * It must follow `walk`. The mask 0x12 selects the write bits of the group and others.
  */
 export const requireTrustedContent = (path: string, reason: string): Script =>
-  checking(
+  runCheckInSubshell(
     path,
-    script`${goTo(simplePath(path), true)}
+    script`${goTo(normalizeSlashes(path), true)}
   [ -e "./$c3x_name" ] || c3x_refuse 'does not exist'
   # shellcheck disable=SC2046 # Each field of the output is an argument.
   set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
@@ -32,8 +32,8 @@ export const requireTrustedContent = (path: string, reason: string): Script =>
  * existing ancestor is checked. It must follow `walk`.
  */
 export const requireTrustedLocation = (path: string, reason: string): Script =>
-  checking(
+  runCheckInSubshell(
     path,
-    script`c3x_cd_parent ${simplePath(path)} y || { [ $? -eq 2 ] && c3x_cd_physical "$c3x_reached"; } || c3x_refuse "$c3x_reason"
+    script`c3x_cd_parent ${normalizeSlashes(path)} y || { [ $? -eq 2 ] && c3x_cd_physical "$c3x_reached"; } || c3x_refuse "$c3x_reason"
   [ -z "$c3x_shared" ] || c3x_refuse ${reason}`,
   );

@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { linkFacts } from "../../files/link/facts.ts";
 import needsLibrary from "../needs/facts.sh";
-import { needFacts } from "../needs/facts.ts";
+import { requirementsQuery } from "../needs/facts.ts";
 import pathFactsLibrary from "./path-facts.sh";
-import { askPaths } from "./path-facts.ts";
+import { buildPathsScript } from "./path-facts.ts";
 
 const shell = (input: string) => spawnSync("/bin/sh", [], { input, timeout: 5000, encoding: "utf8" });
 
@@ -23,11 +23,11 @@ test.each([
 
 test("path queries terminate for a path that is not absolute", () => {
   for (const path of ["null", "a/b", ""]) {
-    const asked = [
-      askPaths([[path, true]], true),
-      linkFacts.ask([[path, ""]], false),
-      needFacts.ask([{ what: "space", name: path }], false),
+    const scripts = [
+      buildPathsScript([[path, true]], true),
+      linkFacts.buildScript([[path, ""]], false),
+      requirementsQuery.buildScript([{ what: "space", name: path }], false),
     ];
-    for (const { text } of asked) expect(shell(text).error).toBeUndefined();
+    for (const { text } of scripts) expect(shell(text).error).toBeUndefined();
   }
 });

@@ -13,15 +13,21 @@ import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
 import type { PlanContext } from "../kind.ts";
 import { type Operation, type Refusal, reportKept } from "../operation.ts";
 import type { FactQuery } from "../reading.ts";
-import { sharing } from "../reading.ts";
+import { useSharedQuery } from "../reading.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
-import { definite } from "../typed-settings.ts";
-import { inTheWay } from "./in-the-way.ts";
-import { askPaths, type DanglingLink, type PathFacts, parsePaths, pathsQuery } from "./path-facts.ts";
+import { definiteValue } from "../typed-settings.ts";
+import { pathConflictWarning } from "./in-the-way.ts";
+import { buildPathsScript, type DanglingLink, type PathFacts, parsePaths, pathsQuery } from "./path-facts.ts";
 import { removeFileAt } from "./remove-file.ts";
 import { exactPrincipals, type MetadataSettings } from "./settings.ts";
-import { follows, type PathSettings, type PathSubject, pathOf, pathSubject } from "./subject.ts";
-import { noWritingInPlace, otherNames } from "./writing.ts";
+import {
+  getSubjectPath,
+  type PathSettings,
+  type PathSubject,
+  pathSubject,
+  shouldFollowLink,
+} from "./subject.ts";
+import { checkInPlaceWrite, warnAboutHardLinks } from "./writing.ts";
 
 /** The settings of a kind that manages a whole file, in a plan or in the state. */
 type WholeFileSettings = {
@@ -40,12 +46,12 @@ export function hasDesiredHash(
   sha256: string | undefined,
   settings: Pick<WholeFileSettings, "sha256" | "secret_content">,
 ): boolean {
-  const secret = definite(settings.secret_content);
-  return sha256 === (secret === undefined ? settings.sha256 : hashOf(Buffer.from(secret, "utf8")));
+  const secret = definiteValue(settings.secret_content);
+  return sha256 === (secret === undefined ? settings.sha256 : computeSha256(Buffer.from(secret, "utf8")));
 }
 
 /** Returns the SHA-256 of the bytes in lower-case hexadecimal. */
-export const hashOf = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
+export const computeSha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
 /** Information about a file's content that a follow-up query has fetched. */
 export interface FetchedContent {
@@ -59,15 +65,15 @@ export type FileFacts = (PathFacts & FetchedContent) | DanglingLink;
 
 const fileFacts: FactQuery<FileFacts, PathSubject, PathSettings> = {
   subject: pathSubject,
-  split: sharing(pathsQuery),
-  ask: (subjects, acts) =>
-    lines([...(acts ? [sweepBeside(subjects.map(pathOf))] : []), askPaths(subjects, true)]),
+  split: useSharedQuery(pathsQuery),
+  buildScript: (subjects, acts) =>
+    lines([...(acts ? [sweepBeside(subjects.map(getSubjectPath))] : []), buildPathsScript(subjects, true)]),
   parse: (stdout, subjects) => parsePaths(stdout, subjects, true),
 };
 
 /** Checks whether the path is a regular file. A symbolic link to a file only counts if `follow` is set. */
 export const isFile = (facts: FileFacts, settings: PathSettings): boolean =>
-  facts.kind === "file" && !(facts.link && !follows(settings));
+  facts.kind === "file" && !(facts.link && !shouldFollowLink(settings));
 
 /**
  * Describes the object at the path if it is not a regular file. Without `follow`, a symbolic link is not reported
@@ -75,7 +81,7 @@ export const isFile = (facts: FileFacts, settings: PathSettings): boolean =>
  */
 export function describeNonFile(path: string, settings: PathSettings, facts: FileFacts): string | undefined {
   if (facts.kind === "file" || facts.kind === "dangling") return undefined;
-  if (facts.link && !follows(settings)) return undefined;
+  if (facts.link && !shouldFollowLink(settings)) return undefined;
   return `${path} is ${facts.kind === "directory" ? "a directory" : "not a regular file"}`;
 }
 
@@ -139,12 +145,12 @@ export function checkWholeFile({
 }): readonly Diagnostic[] {
   if (facts === null || planned.follow instanceof Unknown) return [];
   const problem = describeNonFile(planned.path, planned, facts);
-  if (problem !== undefined) return [inTheWay(problem)];
+  if (problem !== undefined) return [pathConflictWarning(problem)];
   if (facts.kind !== "file" || !isFile(facts, planned)) return [];
   const lockout = findKeyPathLockout(planned, facts, context);
   return hasDesiredHash(facts.sha256, planned)
     ? lockout
-    : [...lockout, ...otherNames(planned, facts.names), ...noWritingInPlace(planned, facts)];
+    : [...lockout, ...warnAboutHardLinks(planned, facts.names), ...checkInPlaceWrite(planned, facts)];
 }
 
 /**

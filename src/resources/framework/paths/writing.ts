@@ -28,11 +28,11 @@ export const validate = string({
  *
  * @param effect the rest of the sentence "If true, …" in the setting's description
  */
-export const follow = (then: string) =>
+export const follow = (effect: string) =>
   bool({
     optional: true,
     default: false,
-    description: `Whether to follow a symbolic link at the path. If true, ${then} A link is followed only if root or the effective user owns it and no other user can modify its directory. Defaults to \`false\`.`,
+    description: `Whether to follow a symbolic link at the path. If true, ${effect} A link is followed only if root or the effective user owns it and no other user can modify its directory. Defaults to \`false\`.`,
   });
 
 export const backup = bool({
@@ -52,7 +52,7 @@ export const unsafeWrite = bool({
 type InPlaceSettings = { readonly path: string; readonly unsafe_write?: OptionalSetting<boolean> };
 
 /** Returns a warning if a file has other hard links, because replacing the file only updates one of its names. */
-export function otherNames(settings: InPlaceSettings, names: number): readonly Diagnostic[] {
+export function warnAboutHardLinks(settings: InPlaceSettings, names: number): readonly Diagnostic[] {
   if (names < 2 || settings.unsafe_write === true) return [];
   return [
     warningDiagnostic(
@@ -68,7 +68,7 @@ export function otherNames(settings: InPlaceSettings, names: number): readonly D
  * Returns an error if `unsafe_write` is set and other users can modify an ancestor of the path. They could redirect an
  * in-place write to another file.
  */
-export function noWritingInPlace(
+export function checkInPlaceWrite(
   settings: InPlaceSettings,
   { shared }: Pick<PathFacts, "shared">,
 ): readonly Diagnostic[] {

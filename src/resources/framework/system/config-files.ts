@@ -1,7 +1,7 @@
 /** @module Helpers for system configuration files in which a step manages either one line or the whole content. */
 import type { Occupies } from "../../../values/schema/schema.ts";
 import { insertLine, joinLines, replaceLine, splitLines } from "../text/lines.ts";
-import { type TextFile, textOf } from "../text/text-file.ts";
+import { getFileText, type TextFile } from "../text/text-file.ts";
 import type { WriteOptions } from "../text/write.ts";
 
 /** Returns the write options for a system file, which follow trusted links and create missing parent directories. */
@@ -42,14 +42,14 @@ const assignment = (name: string): RegExp => new RegExp(`^\\s*(?:export\\s+)?${n
  * Returns the value of the last `NAME=value` assignment in a file of shell variables. Only the first word of the value
  * is read.
  */
-export const variableIn = (file: TextFile, name: string): string | undefined =>
-  [...textOf(file).matchAll(new RegExp(assignment(name), "gm"))].at(-1)?.[1];
+export const readShellVariable = (file: TextFile, name: string): string | undefined =>
+  [...getFileText(file).matchAll(new RegExp(assignment(name), "gm"))].at(-1)?.[1];
 
 /**
  * Returns the file's content with a shell variable set to a single word, or with the variable removed if `value` is
  * undefined.
  */
-export const withVariable = (file: TextFile, name: string, value: string | undefined): Buffer =>
+export const withShellVariable = (file: TextFile, name: string, value: string | undefined): Buffer =>
   withEntry(
     file,
     (line) => assignment(name).test(line),

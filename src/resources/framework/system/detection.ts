@@ -16,7 +16,7 @@ export const detectPackageManager = raw(packageManagerLibrary);
  * A script that prints `required` if the host needs a reboot, and `unneeded` otherwise. It checks Debian's
  * `reboot-required` file and the `needs-restarting` tool of RPM-based hosts.
  */
-export const rebootRequired =
+export const detectRebootRequired =
   raw(`if [ -e /run/reboot-required ] || [ -e /var/run/reboot-required ]; then echo required
 elif command -v needs-restarting >/dev/null 2>&1 && ! needs-restarting -r >/dev/null 2>&1; then echo required
 else echo unneeded; fi`);

@@ -3,17 +3,17 @@
 import { type Script, tidy } from "../../../host/shell/script.ts";
 import type { Plain } from "../../../values/plain.ts";
 import type { FactQuery } from "../reading.ts";
-import { askSections, parseSections, type Sections } from "../sections.ts";
-import { textFacts } from "../text/read.ts";
+import { buildSectionsScript, parseSections, type Sections } from "../sections.ts";
+import { defineTextQuery } from "../text/read.ts";
 import type { TextFile } from "../text/text-file.ts";
 
-/** The definition that is passed to {@link systemFacts}. */
+/** The definition that is passed to {@link defineSystemQuery}. */
 export interface SystemQuery<F, S extends Plain, O = unknown> {
   readonly subject: (settings: O) => S;
   /** Returns the paths of the files that the kind writes. Symbolic links owned by root are followed. */
   readonly files: (subject: S) => readonly string[];
-  /** Returns a script that prints sections about the running system for all subjects. See {@link askSections}. */
-  readonly ask: (subjects: readonly S[]) => Script;
+  /** Returns a script that prints sections about the running system for all subjects. See {@link buildSectionsScript}. */
+  readonly buildScript: (subjects: readonly S[]) => Script;
   /** Whether the script can be marked with {@link tidy}. Defaults to false. */
   readonly isTidy?: true;
   /**
@@ -23,15 +23,15 @@ export interface SystemQuery<F, S extends Plain, O = unknown> {
 }
 
 /** Returns a query that reads a kind's configuration files together with the state of the running system. */
-export const systemFacts = <F, S extends Plain, O = unknown>(
+export const defineSystemQuery = <F, S extends Plain, O = unknown>(
   query: SystemQuery<F, S, O>,
 ): FactQuery<F, S, O> =>
-  textFacts<F, S, Sections, O>({
+  defineTextQuery<F, S, Sections, O>({
     subject: query.subject,
     files: (subject) => query.files(subject).map((path) => [path, true]),
-    also: {
-      ask(subjects) {
-        const sections = askSections(query.ask(subjects));
+    extraQuery: {
+      buildScript(subjects) {
+        const sections = buildSectionsScript(query.buildScript(subjects));
         return query.isTidy ? tidy(sections) : sections;
       },
       parse(stdout, subjects) {
@@ -46,10 +46,10 @@ export const systemFacts = <F, S extends Plain, O = unknown>(
   });
 
 /** Wraps a parser so that it runs only once for a response that several objects share. */
-export function parsedOnce<K extends object, T>(parse: (answer: K) => T): (answer: K) => T {
+export function memoizeParser<K extends object, T>(parse: (response: K) => T): (response: K) => T {
   const results = new WeakMap<K, T>();
-  return (answer) => {
-    if (!results.has(answer)) results.set(answer, parse(answer));
-    return results.get(answer)!;
+  return (response) => {
+    if (!results.has(response)) results.set(response, parse(response));
+    return results.get(response)!;
   };
 }

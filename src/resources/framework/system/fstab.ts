@@ -1,8 +1,8 @@
 /**
  * @module Parses `/etc/fstab` and the paths in mount options. See fstab(5) and mount(8).
  */
-import { simplePath } from "../paths/settings.ts";
-import { wordsOf } from "../tool-output.ts";
+import { normalizeSlashes } from "../paths/settings.ts";
+import { splitWords } from "../tool-output.ts";
 
 export const fstabPath = "/etc/fstab";
 
@@ -26,12 +26,12 @@ export const splitOptions = (text: string): readonly string[] => text.match(/(?:
 
 /** Parses one line of fstab. Returns undefined for a comment or a line with fewer than three fields. */
 export function parseFstabEntry(line: string): FstabEntry | undefined {
-  const [source, path, type, options = "", dump, pass] = wordsOf(line).map(unescapeField);
+  const [source, path, type, options = "", dump, pass] = splitWords(line).map(unescapeField);
   if (/^\s*#/.test(line) || source === undefined || path === undefined || type === undefined)
     return undefined;
   return {
     source: source.replace(/^(\w+)="(.*)"$/, "$1=$2"),
-    path: simplePath(path),
+    path: normalizeSlashes(path),
     type,
     options: splitOptions(options),
     dump: Number(dump) || 0,
@@ -64,7 +64,7 @@ export const overlayLayers = (options: readonly string[]): readonly string[] =>
     .map((layer) => layer.replace(/\\(.)/g, "$1"));
 
 /** Returns the absolute paths in mount options: overlayfs layers and the credentials file of mount.cifs(8). */
-export const pathsInOptions = (options: readonly string[]): readonly string[] =>
+export const findPathsInOptions = (options: readonly string[]): readonly string[] =>
   [
     ...overlayLayers(options),
     ...options.flatMap((option) => /^cred(?:entials)?="?([^"]*)/.exec(option)?.[1] ?? []),

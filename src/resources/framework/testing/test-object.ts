@@ -2,7 +2,7 @@
 import type { PlainObject } from "../../../values/plain.ts";
 import type { Kind } from "../kind.ts";
 import type { Operation } from "../operation.ts";
-import type { Found } from "../reading.ts";
+import type { ReadResult } from "../reading.ts";
 
 /**
  * Returns an object of a kind with the given values, and null for all other attributes.
@@ -21,10 +21,10 @@ export function testObject(
 }
 
 /** Returns the result of a query that succeeded. */
-export const present = <F>(facts: F): Found<F> => ({ state: "present", facts });
+export const present = <F>(facts: F): ReadResult<F> => ({ state: "present", facts });
 
 /** Returns one string for each operation: its script, the path and content that it writes, or the code of its refusal. */
-export const commandsIn = (operations: readonly Operation[]): readonly string[] =>
+export const describeOperations = (operations: readonly Operation[]): readonly string[] =>
   operations.map((operation) => {
     if (operation.do === "script") return operation.script.text;
     if (operation.do === "put") return `put ${operation.path}: ${operation.content}`;

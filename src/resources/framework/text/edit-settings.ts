@@ -4,10 +4,10 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
 import { type AttributeSchema, bool, type Show, string } from "../../../values/schema/schema.ts";
 import { hasLineBreak } from "../checks.ts";
-import { obstacle } from "../obstacles.ts";
-import { fileMode, group, owner, simplePath } from "../paths/settings.ts";
+import { errorAt } from "../obstacles.ts";
+import { fileMode, group, normalizeSlashes, owner } from "../paths/settings.ts";
 import { backup, follow, unsafeWrite, validate } from "../paths/writing.ts";
-import { badRegexp } from "../regexp.ts";
+import { checkRegexp } from "../regexp.ts";
 import { presence } from "../settings.ts";
 
 /**
@@ -23,7 +23,7 @@ export const writeSettings = {
   unsafe_write: unsafeWrite,
 };
 
-const ofNewFile = ({ check }: AttributeSchema, description: string) =>
+const newFileSetting = ({ check }: AttributeSchema, description: string) =>
   string({ optional: true, hostEffect: false, description, ...(check && { check }) });
 
 export const createSettings = {
@@ -33,12 +33,12 @@ export const createSettings = {
     description:
       "Whether to create the file and its parent directories if the file is missing. A file created this way is deleted with the step if it has no other content. Defaults to `false`, which makes a missing file an error.",
   }),
-  create_mode: ofNewFile(
+  create_mode: newFileSetting(
     fileMode("0644"),
     "The permissions of a newly created file, in octal. Defaults to `0644`.",
   ),
-  create_owner: ofNewFile(owner, "The owner of a newly created file. Defaults to the effective user."),
-  create_group: ofNewFile(
+  create_owner: newFileSetting(owner, "The owner of a newly created file. Defaults to the effective user."),
+  create_group: newFileSetting(
     group,
     "The group of a newly created file. Defaults to the effective user's group.",
   ),
@@ -50,22 +50,22 @@ const anchor = (word: "EOF" | "BOF", description: string) =>
     hostEffect: false,
     oneOf: "anchor",
     description,
-    check: (regexp: string, show: Show) => (regexp === word ? undefined : badRegexp(regexp, show)),
+    check: (regexp: string, show: Show) => (regexp === word ? undefined : checkRegexp(regexp, show)),
   });
 
-export const anchorSettings = (what: "line" | "block") => ({
+export const anchorSettings = (noun: "line" | "block") => ({
   insert_after: anchor(
     "EOF",
-    `A regular expression that positions a new ${what} after the last matching line. If no line matches, the ${what} is added at the end of the file with a warning. The special value \`EOF\` (the default) means the end of the file.`,
+    `A regular expression that positions a new ${noun} after the last matching line. If no line matches, the ${noun} is added at the end of the file with a warning. The special value \`EOF\` (the default) means the end of the file.`,
   ),
   insert_before: anchor(
     "BOF",
-    `A regular expression that positions a new ${what} before the first matching line. If no line matches, the ${what} is added at the end of the file with a warning. The special value \`BOF\` means the beginning of the file.`,
+    `A regular expression that positions a new ${noun} before the first matching line. If no line matches, the ${noun} is added at the end of the file with a warning. The special value \`BOF\` means the beginning of the file.`,
   ),
 });
 
 /** Validates a name that must be recognisable when a line of the file is parsed again. */
-export const badName = (name: string): string | undefined =>
+export const checkEntryName = (name: string): string | undefined =>
   name === "" || name !== name.trim() || hasLineBreak(name)
     ? "must be a single non-empty line without leading or trailing white space"
     : undefined;
@@ -87,8 +87,8 @@ export function checkLineLength(
   line: string,
 ): readonly Diagnostic[] {
   if (typeof path !== "string" || state === "absent") return [];
-  const reader = readers.find(({ files }) => files.test(simplePath(path)));
+  const reader = readers.find(({ files }) => files.test(normalizeSlashes(path)));
   if (reader === undefined || Buffer.byteLength(line) <= reader.maxBytes) return [];
   const detail = `${reader.name} read the rest of a long line in this file as another setting. Shorten the line to at most ${reader.maxBytes} bytes.`;
-  return [obstacle(attribute, "line-too-long", "Line is too long", detail)];
+  return [errorAt(attribute, "line-too-long", "Line is too long", detail)];
 }

@@ -11,22 +11,22 @@ import type { MaybeUnknown, Plain } from "../../../values/plain.ts";
 import type { Occupant, Occupies, SettingReader } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import { asOptional } from "../needs/need.ts";
-import { lasting, obstacle } from "../obstacles.ts";
+import { errorAt, markPersistent } from "../obstacles.ts";
 import type { Operation, Refusal } from "../operation.ts";
-import { namedOwners } from "../paths/settings.ts";
-import { noWritingInPlace, otherNames } from "../paths/writing.ts";
+import { requireOwnerAndGroup } from "../paths/settings.ts";
+import { checkInPlaceWrite, warnAboutHardLinks } from "../paths/writing.ts";
 import { hasUnknown } from "../plain-settings.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
-import { definite } from "../typed-settings.ts";
-import { type Anchors, missedAnchor, nothingMatches } from "./anchors.ts";
+import { definiteValue } from "../typed-settings.ts";
+import { type Anchors, findUnmatchedAnchor, unmatchedAnchorWarning } from "./anchors.ts";
 import { splitLines } from "./lines.ts";
-import { textFileFacts } from "./read.ts";
+import { defineTextFileQuery } from "./read.ts";
 import { editBatch } from "./series.ts";
 import type { TextFile } from "./text-file.ts";
-import { attempt, EditError } from "./text-file.ts";
+import { EditError, tryEdit } from "./text-file.ts";
 import {
-  cannotEdit,
   createsFile,
+  editFailureRefusal,
   refuseUnreadableFile,
   toWriteOptions,
   type WriteOptions,
@@ -87,7 +87,7 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
       createsContainer: createsFile,
     },
     read: {
-      query: textFileFacts((settings: FileSettings) => {
+      query: defineTextFileQuery((settings: FileSettings) => {
         const { path, follow } = writeOptions(part, settings);
         return [path, follow];
       }),
@@ -123,7 +123,9 @@ const empty = Buffer.alloc(0);
  * missing.
  */
 const ownersOfNewFile = ({ create_owner: owner = null, create_group: group = null }: FileSettings) =>
-  namedOwners({ owner, group }).map((need) => asOptional({ ...need, attribute: `create_${need.attribute}` }));
+  requireOwnerAndGroup({ owner, group }).map((need) =>
+    asOptional({ ...need, attribute: `create_${need.attribute}` }),
+  );
 
 const writeOptions = ({ file }: { readonly file?: string }, settings: FileSettings): WriteOptions =>
   toWriteOptions(
@@ -149,7 +151,7 @@ function mayExist<L, V>(
 ): boolean {
   const location = { ...settings, ...Object.fromEntries(part.holds.map((name) => [name, null])) };
   if (settings.state === "absent" || !isKnown(part, location)) return true;
-  return attempt(() => part.find(content, location)) !== undefined;
+  return tryEdit(() => part.find(content, location)) !== undefined;
 }
 
 function readValues<L, V>(
@@ -158,7 +160,7 @@ function readValues<L, V>(
   { content = empty }: TextFile,
   isImport: boolean,
 ): Partial<V> & { readonly state?: "present" | "absent" } {
-  const found = attempt(() => part.find(content, settings));
+  const found = tryEdit(() => part.find(content, settings));
   const values: Partial<V> = {};
   if (found === undefined) return values;
   if (settings.state === "absent") return { ...values, state: "present" };
@@ -195,7 +197,7 @@ function writePart<L, V>(
 ): readonly Operation[] {
   const target = writeOptions(part, desired);
   const { content = empty } = facts;
-  const result = attempt(() =>
+  const result = tryEdit(() =>
     isUpToDate(part, content, desired) ? undefined : editContent(part, content, desired),
   );
   if (result === undefined) return [];
@@ -203,13 +205,13 @@ function writePart<L, V>(
   if (facts.content !== undefined) return writeText(facts, result, target);
   if (desired.create !== true && part.file === undefined) return [noSuchFile(target.path)];
   const { create_mode, create_owner, create_group }: FileSettings = desired;
-  const [mode, owner, group] = [create_mode, create_owner, create_group].map(definite);
+  const [mode, owner, group] = [create_mode, create_owner, create_group].map(definiteValue);
   return writeText(facts, result, { ...target, mode, owner, group, parents: true });
 }
 
 /** Converts an `EditError` into a refusal for the file at `path`. */
 export const refuseEdit = (path: string, { message }: EditError): Refusal =>
-  cannotEdit(path, { state: "unreadable", why: message });
+  editFailureRefusal(path, { state: "unreadable", why: message });
 
 const noSuchFile = (path: string): Refusal => ({
   do: "refuse",
@@ -231,8 +233,8 @@ function checkPlan<L, V>(
   const { content } = facts;
   const isWritten = operations[0]?.do === "put" && content !== undefined;
   if (part.anchoredAs && isWritten && part.find(content, planned) === undefined) {
-    const missed = missedAnchor(splitLines(content), planned);
-    if (missed !== undefined) problems.push(nothingMatches(path, missed, part.anchoredAs));
+    const missed = findUnmatchedAnchor(splitLines(content), planned);
+    if (missed !== undefined) problems.push(unmatchedAnchorWarning(path, missed, part.anchoredAs));
   }
   return problems.map(({ attribute, ...diagnostic }) =>
     part.file === undefined && attribute ? { ...diagnostic, attribute } : diagnostic,
@@ -247,14 +249,14 @@ export function checkWrite(
 ): readonly Diagnostic[] {
   if (first?.do === "refuse") {
     const error = withFailureCause(
-      obstacle("path", first.code, first.summary, first.detail),
+      errorAt("path", first.code, first.summary, first.detail),
       first.failureCause,
     );
     // An earlier step often creates a missing file, but rarely repairs an existing one.
-    return [file === undefined ? error : lasting(error)];
+    return [file === undefined ? error : markPersistent(error)];
   }
   if (first?.do !== "put" || file === undefined) return [];
-  return [...otherNames(settings, file.names), ...noWritingInPlace(settings, file)];
+  return [...warnAboutHardLinks(settings, file.names), ...checkInPlaceWrite(settings, file)];
 }
 
 function deletePart<L, V>(
@@ -267,7 +269,7 @@ function deletePart<L, V>(
   // Skip validation, because the validating program may already have been uninstalled.
   const target = { ...writeOptions(part, prior), validate: undefined };
   const { content = empty } = facts;
-  const rest = attempt(() =>
+  const rest = tryEdit(() =>
     part.find(content, prior) === undefined ? content : part.unset(content, prior),
   );
   if (rest instanceof EditError) return [refuseEdit(target.path, rest)];
@@ -280,7 +282,7 @@ type PartSettingName<L, V> = (keyof L & string) | (keyof V & string) | "state";
  * Returns the `occupies` function for the fixed path in {@link FilePart.file}. It lets a plan detect a conflict with a
  * step that writes the whole file with different content.
  */
-export const systemFileOfPart =
+export const occupiesSystemFilePart =
   <L, V>(part: FilePart<L, V>) =>
   (known: SettingReader<PartSettingName<L, V>>): Occupant<never> => {
     const file = { what: known("state") === "absent" ? "nothing" : "file", followsLinks: true } as const;
@@ -290,14 +292,14 @@ export const systemFileOfPart =
     // The core reads these settings from the same step, but without their types and defaults.
     const desired = Object.fromEntries(settings) as KnownPart<L, V>;
     const edits = (content: Uint8Array) =>
-      attempt(() => isUpToDate(part, Buffer.from(content), desired)) !== true;
+      tryEdit(() => isUpToDate(part, Buffer.from(content), desired)) !== true;
     return { ...file, edits };
   };
 
-/** Like {@link systemFileOfPart}, for a kind with the settings `path` and `follow`. */
-export const fileOfPart =
+/** Like {@link occupiesSystemFilePart}, for a kind with the settings `path` and `follow`. */
+export const occupiesFilePart =
   <L, V>(part: FilePart<L, V>): Occupies<PartSettingName<L, V> | "follow"> =>
-  (known) => ({ ...systemFileOfPart(part)(known), followsLinks: known("follow") === true });
+  (known) => ({ ...occupiesSystemFilePart(part)(known), followsLinks: known("follow") === true });
 
 /** Returns an error if `state` is `present` and none of the named settings is set. */
 export function checkPresence<C extends Pick<FileSettings, "state">>(

@@ -60,7 +60,9 @@ export const replaceLine = (lines: readonly TextLine[], index: number, text: str
  * Converts text that uses only CRLF line endings to LF for editing. Returns the converted text and a function that
  * restores the original line endings.
  */
-export function withPlainEnds(text: string): readonly [plain: string, restore: (edited: string) => string] {
+export function normalizeLineEndings(
+  text: string,
+): readonly [plain: string, restore: (edited: string) => string] {
   if (!text.includes("\r\n") || /(?<!\r)\n/.test(text)) return [text, (edited) => edited];
   return [text.replaceAll("\r\n", "\n"), (edited) => edited.replace(/\r?\n/g, "\r\n")];
 }

@@ -3,16 +3,16 @@
  * directories of untrusted users, but starts up to four processes per file. If the path is known in advance, use
  * `read.ts` instead.
  *
- * Queries that use this module should set `hidesResponse: true` and `maxResponseBytes: mostOfContents`.
+ * Queries that use this module should set `hidesResponse: true` and `maxResponseBytes: maxContentsResponseBytes`.
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
-import { largestContent } from "../paths/file-contents.ts";
+import { maxContentBytes } from "../paths/file-contents.ts";
 import { takePaths } from "../paths/path-facts.ts";
-import { lookAtOne } from "../paths/path-survey.ts";
-import { AnswerError, type Found } from "../reading.ts";
+import { inspectPathFunction } from "../paths/path-survey.ts";
+import { type ReadResult, ResponseError } from "../reading.ts";
 import type { Sections } from "../sections.ts";
 import printTextFileLibrary from "./print-text-file.sh";
 import { asTextFile, type TextFile } from "./text-file.ts";
@@ -21,11 +21,11 @@ import { asTextFile, type TextFile } from "./text-file.ts";
  * Defines `c3x_print_text_file PATH FOLLOW [SECTION]`, which prints a section for {@link parseTextFile}. PATH must be
  * absolute. FOLLOW is `y` to follow a symbolic link at PATH, and `n` otherwise.
  */
-export const textFunction: Script = lines([
+export const printTextFileFunction: Script = lines([
   walk,
   held,
-  lookAtOne,
-  script`c3x_text_limit=${largestContent}`,
+  inspectPathFunction,
+  script`c3x_text_limit=${maxContentBytes}`,
   raw(printTextFileLibrary),
 ]);
 
@@ -34,15 +34,15 @@ export const textFunction: Script = lines([
  *
  * @param path the path that was passed to the shell function
  * @param name the name of the section
- * @throws AnswerError if the section is malformed or the file changed while it was being read
+ * @throws ResponseError if the section is malformed or the file changed while it was being read
  */
-export function parseTextFile(record: Sections, path: string, name = "text"): Found<TextFile> {
+export function parseTextFile(record: Sections, path: string, name = "text"): ReadResult<TextFile> {
   const section = record.bytes(name) ?? Buffer.alloc(0);
   const { found, rest: printed } = takePaths(section, [[path, false]], false);
   const one = found[0]!;
   if (one.state !== "present" || one.facts.kind !== "file" || printed.length === 0) return asTextFile(one);
   // Skip the empty line that precedes the content.
   const content = printed.subarray(1);
-  if (content.length !== one.facts.size) throw new AnswerError("changed while it was being read");
+  if (content.length !== one.facts.size) throw new ResponseError("changed while it was being read");
   return asTextFile({ ...one, facts: { ...one.facts, content } });
 }

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { type Script, script } from "../../../host/shell/script.ts";
-import { askRecords, parseRecords } from "../sections.ts";
-import { textFacts } from "./read.ts";
-import { parseTextFile, textFunction } from "./read-located.ts";
+import { buildRecordsScript, parseRecords } from "../sections.ts";
+import { defineTextQuery } from "./read.ts";
+import { parseTextFile, printTextFileFunction } from "./read-located.ts";
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), "conn3x-text-")));
 writeFileSync(join(root, "text"), "a\n\0b");
@@ -23,20 +23,23 @@ describe.each(shells)("with %s", (program, ...args) => {
   const run = ({ text }: Script) => spawnSync(program!, args, { input: text }).stdout;
 
   test("reads files and runs an extra query in one script", () => {
-    const facts = textFacts({
+    const facts = defineTextQuery({
       subject: ({ name }: { readonly name: string }) => name,
       files: (name) => [
         [join(root, name), false],
         [join(root, "text"), true],
       ],
-      also: { ask: (names) => script`printf '<%s> ' ${names}`, parse: (stdout) => String(stdout).split(" ") },
+      extraQuery: {
+        buildScript: (names) => script`printf '<%s> ' ${names}`,
+        parse: (stdout) => String(stdout).split(" "),
+      },
       combine: (files, also) => ({
         state: "present",
         facts: [...files.map(({ content }) => content?.toString()), also],
       }),
     });
     const names = ["empty", "missing", "fifo"];
-    expect(facts.parse(run(facts.ask(names)), names)).toEqual([
+    expect(facts.parse(run(facts.buildScript(names)), names)).toEqual([
       { state: "present", facts: ["", "a\n\0b", "<empty>"] },
       { state: "present", facts: [undefined, "a\n\0b", "<missing>"] },
       { state: "unreadable", why: `depends on ${root}/fifo, which is not a regular file` },
@@ -46,9 +49,9 @@ describe.each(shells)("with %s", (program, ...args) => {
   test("reads several files whose paths are computed on the host", () => {
     const paths = ["text", "empty", "no/such", "fifo", "link"].map((name) => join(root, name));
     const output = run(
-      askRecords(
+      buildRecordsScript(
         paths.map((path) => script`c3x_print_text_file ${path} n`),
-        textFunction,
+        printTextFileFunction,
       ),
     );
     const contents = parseRecords(output, paths.length).map((record, i) => {

@@ -4,7 +4,7 @@
  * `src/host/shell/walk`).
  *
  * ```ts
- * query: textFacts({
+ * query: defineTextQuery({
  *   subject: ({ name }) => name,
  *   files: () => [["/etc/fstab", true]],
  *   extraQuery: { buildScript: (names) => script`…`, parse: (stdout, names) => names.map(…) },
@@ -16,19 +16,19 @@
 import { lines, raw, type Script } from "../../../host/shell/script.ts";
 import { sweepBeside } from "../../../host/shell/temporary-files.ts";
 import type { Plain } from "../../../values/plain.ts";
-import { askContents, mostOfContents, parseContents } from "../paths/file-contents.ts";
-import { type PathSubject, pathOf } from "../paths/subject.ts";
+import { buildContentsScript, maxContentsResponseBytes, parseContents } from "../paths/file-contents.ts";
+import { getSubjectPath, type PathSubject } from "../paths/subject.ts";
 import {
   type FactQuery,
-  type Found,
-  foundAs,
   lookup,
   type Query,
+  type ReadResult,
   type SplitQuery,
-  sharing,
   unreadable,
+  useSharedQuery,
+  withRealNames,
 } from "../reading.ts";
-import { askSections, takeRecords } from "../sections.ts";
+import { buildSectionsScript, takeRecords } from "../sections.ts";
 import { asTextFile, type TextFile } from "./text-file.ts";
 
 /**
@@ -37,25 +37,27 @@ import { asTextFile, type TextFile } from "./text-file.ts";
  * @param subject returns the file's path and whether to follow a symbolic link at that path. A link is never followed
  *   if users other than root and the effective user can change it, so `true` is safe for system files.
  */
-export const textFileFacts = <O>(
+export const defineTextFileQuery = <O>(
   subject: (settings: O) => PathSubject,
-): FactQuery<TextFile, PathSubject, O> => ({ ...filesQuery, subject, split: sharing(filesQuery) });
+): FactQuery<TextFile, PathSubject, O> => ({ ...filesQuery, subject, split: useSharedQuery(filesQuery) });
 
-const askFiles = (files: readonly PathSubject[], acts?: boolean): Script =>
-  acts ? lines([sweepBeside(files.map(pathOf)), askContents(files)]) : askContents(files);
+const buildFilesScript = (files: readonly PathSubject[], isApplying?: boolean): Script =>
+  isApplying
+    ? lines([sweepBeside(files.map(getSubjectPath)), buildContentsScript(files)])
+    : buildContentsScript(files);
 
-const parseFiles = (stdout: Buffer, files: readonly PathSubject[]): readonly Found<TextFile>[] =>
+const parseFiles = (stdout: Buffer, files: readonly PathSubject[]): readonly ReadResult<TextFile>[] =>
   parseContents(stdout, files).map(asTextFile);
 
 const filesQuery: Query<TextFile, PathSubject> = {
-  hidesAnswer: true,
-  most: mostOfContents,
-  ask: askFiles,
+  hidesResponse: true,
+  maxResponseBytes: maxContentsResponseBytes,
+  buildScript: buildFilesScript,
   parse: parseFiles,
 };
 
 /**
- * The definition that is passed to {@link textFacts}. `F` is the type of one object's facts, `S` its subject, and `A`
+ * The definition that is passed to {@link defineTextQuery}. `F` is the type of one object's facts, `S` its subject, and `A`
  * its result from the extra query.
  */
 export interface TextQuery<F, S extends Plain, A, O> {
@@ -66,9 +68,9 @@ export interface TextQuery<F, S extends Plain, A, O> {
    * An extra query to run in the same round trip, for example to read live values. Its script must be self-contained,
    * and its parser only receives that script's output.
    */
-  readonly also?: {
-    readonly ask: (subjects: readonly S[], acts?: boolean) => Script;
-    /** Returns one result per subject, or throws a `AnswerError` if the output is malformed. */
+  readonly extraQuery?: {
+    readonly buildScript: (subjects: readonly S[], isApplying?: boolean) => Script;
+    /** Returns one result per subject, or throws a `ResponseError` if the output is malformed. */
     readonly parse: (stdout: Buffer, subjects: readonly S[]) => readonly A[];
   };
   /** Returns advice for the error about an unreadable file, as a sentence without the final full stop. */
@@ -79,52 +81,52 @@ export interface TextQuery<F, S extends Plain, A, O> {
    *
    * @param files the contents, in the order in which {@link files} returned their paths
    */
-  readonly combine: (files: readonly TextFile[], also: A, subject: S) => Found<F>;
+  readonly combine: (files: readonly TextFile[], also: A, subject: S) => ReadResult<F>;
 }
 
 /**
  * Returns the query for a kind that reads several files per object, or that needs other information in addition to the
  * files.
  */
-export function textFacts<F, S extends Plain, A = undefined, O = unknown>(
+export function defineTextQuery<F, S extends Plain, A = undefined, O = unknown>(
   query: TextQuery<F, S, A, O>,
 ): FactQuery<F, S, O> {
-  const filesOf = (subjects: readonly S[]) => [
+  const listFiles = (subjects: readonly S[]) => [
     ...new Map(subjects.flatMap(query.files).map((file) => [String(file), file])).values(),
   ];
   return {
     subject: query.subject,
-    split: splitOf(query),
-    hidesAnswer: true,
-    most: (subjects) => mostOfContents(subjects + 1),
-    ask: (subjects, acts) =>
+    split: createSplit(query),
+    hidesResponse: true,
+    maxResponseBytes: (subjects) => maxContentsResponseBytes(subjects + 1),
+    buildScript: (subjects, isApplying) =>
       lines([
-        askSections(raw("c3x_section files"), askFiles(filesOf(subjects), acts)),
-        ...(query.also ? [query.also.ask(subjects, acts)] : []),
+        buildSectionsScript(raw("c3x_section files"), buildFilesScript(listFiles(subjects), isApplying)),
+        ...(query.extraQuery ? [query.extraQuery.buildScript(subjects, isApplying)] : []),
       ]),
     parse(stdout, subjects) {
       const { records, rest } = takeRecords(stdout, 1);
       const contents = records[0]!.bytes("files") ?? Buffer.alloc(0);
-      const files = filesOf(subjects);
+      const files = listFiles(subjects);
       const found = new Map(parseFiles(contents, files).map((one, i) => [String(files[i]), one]));
-      const also = query.also?.parse(rest, subjects);
+      const also = query.extraQuery?.parse(rest, subjects);
       return subjects.map((subject, i) => {
         const own = query.files(subject).map((file) => found.get(String(file))!);
-        return combined(query, subject, own, also?.[i] as A);
+        return combineResults(query, subject, own, also?.[i] as A);
       });
     },
   };
 }
 
-function splitOf<F, S extends Plain, A>(query: TextQuery<F, S, A, never>): (subject: S) => SplitQuery<F> {
-  const { also } = query;
+function createSplit<F, S extends Plain, A>(query: TextQuery<F, S, A, never>): (subject: S) => SplitQuery<F> {
+  const { extraQuery: also } = query;
   const furtherQuery: Query<A | undefined, S> = {
-    hidesAnswer: true,
-    most: mostOfContents,
-    ask: (subjects) => also?.ask(subjects) ?? raw(""),
+    hidesResponse: true,
+    maxResponseBytes: maxContentsResponseBytes,
+    buildScript: (subjects) => also?.buildScript(subjects) ?? raw(""),
     parse(stdout, subjects) {
-      const answers = also?.parse(stdout, subjects);
-      return subjects.map((_, i) => ({ state: "present", facts: answers?.[i] }));
+      const results = also?.parse(stdout, subjects);
+      return subjects.map((_, i) => ({ state: "present", facts: results?.[i] }));
     },
   };
   return (subject) => {
@@ -132,31 +134,31 @@ function splitOf<F, S extends Plain, A>(query: TextQuery<F, S, A, never>): (subj
     const further = lookup(furtherQuery, subject);
     return {
       lookups: [...files, further],
-      join(answer) {
-        const found = answer(further);
+      join(getResult) {
+        const found = getResult(further);
         return found.state === "present"
-          ? combined(query, subject, files.map(answer), found.facts as A)
+          ? combineResults(query, subject, files.map(getResult), found.facts as A)
           : found;
       },
     };
   };
 }
 
-function combined<F, S extends Plain, A>(
+function combineResults<F, S extends Plain, A>(
   query: TextQuery<F, S, A, never>,
   subject: S,
-  found: readonly Found<TextFile>[],
+  found: readonly ReadResult<TextFile>[],
   also: A,
-): Found<F> {
+): ReadResult<F> {
   const files: TextFile[] = [];
   for (const [i, one] of found.entries()) {
     if (one.state === "unreadable") {
-      const why = `depends on ${pathOf(query.files(subject)[i]!)}, which ${one.why}`;
+      const why = `depends on ${getSubjectPath(query.files(subject)[i]!)}, which ${one.why}`;
       return unreadable(query.advice ? `${why}. ${query.advice(subject)}` : why, one.cause);
     }
     files.push(one.state === "present" ? one.facts : { content: undefined });
   }
   const result = query.combine(files, also, subject);
   const names = [...found, result].flatMap(({ realNames }) => Object.entries(realNames ?? {}));
-  return foundAs(result, names.length === 0 ? undefined : Object.fromEntries(names));
+  return withRealNames(result, names.length === 0 ? undefined : Object.fromEntries(names));
 }

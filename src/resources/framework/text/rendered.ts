@@ -23,8 +23,8 @@ import type { Operation } from "../operation.ts";
 import { pathBatch } from "../paths/series.ts";
 import type { ReadFailureRequest, SettingsDiff } from "../step-definition.ts";
 import type { SettingDeclarations, SettingName, Settings } from "../typed-settings.ts";
-import { textFileFacts } from "./read.ts";
-import { type TextFile, textOf, withheldText } from "./text-file.ts";
+import { defineTextFileQuery } from "./read.ts";
+import { getFileText, redactPrivateText, type TextFile } from "./text-file.ts";
 import { refuseUnreadableFile, removeText, type WriteOptions, writeText } from "./write.ts";
 
 /**
@@ -80,10 +80,10 @@ export function renderedFileHooks<R, T>(file: {
   return {
     lock: ({ settings }: { readonly settings: T }) => target(settings).path,
     read: {
-      query: textFileFacts((settings: T) => [target(settings).path, target(settings).follow]),
+      query: defineTextFileQuery((settings: T) => [target(settings).path, target(settings).follow]),
       exists: ({ facts }: { readonly facts: TextFile }) => facts.content !== undefined,
       values: ({ settings, facts }: { readonly settings: Rendered; readonly facts: TextFile }) => ({
-        rendered: withheldText(facts, settings.rendered) ?? textOf(facts),
+        rendered: redactPrivateText(facts, settings.rendered) ?? getFileText(facts),
       }),
       onFailure: (
         request: { readonly settings: T } & Pick<ReadFailureRequest<unknown>, "failure" | "phase">,

@@ -16,10 +16,10 @@
 import { isUtf8 } from "node:buffer";
 import { standInFor } from "../../../revision/other-content.ts";
 import type { Plain } from "../../../values/plain.ts";
-import { type ContentFacts, largestContent } from "../paths/file-contents.ts";
-import { notReadOn, type PathFacts } from "../paths/path-facts.ts";
-import { type Found, foundAs, unreadable } from "../reading.ts";
-import { isPrivate } from "../shown.ts";
+import { type ContentFacts, maxContentBytes } from "../paths/file-contents.ts";
+import { hiddenContentReason, type PathFacts } from "../paths/path-facts.ts";
+import { type ReadResult, unreadable, withRealNames } from "../reading.ts";
+import { isPrivateMode } from "../shown.ts";
 
 /**
  * A small file on a host. A missing file is represented by undefined content rather than as an absent object, because a
@@ -36,7 +36,7 @@ export interface TextFile {
  * Decodes a file as UTF-8, and returns an empty string for a missing file. To preserve invalid UTF-8 in an edit, use
  * `lines.ts`.
  */
-export const textOf = ({ content }: TextFile): string => content?.toString("utf8") ?? "";
+export const getFileText = ({ content }: TextFile): string => content?.toString("utf8") ?? "";
 
 /**
  * Returns a placeholder for the drifted content of a file that only its owner can read, so that plans do not reveal it.
@@ -45,22 +45,22 @@ export const textOf = ({ content }: TextFile): string => content?.toString("utf8
  * @param known the applied or desired text, or null during an import
  * @returns undefined if the actual content may be shown
  */
-export function withheldText(found: TextFile, known: Plain | undefined): string | undefined {
+export function redactPrivateText(found: TextFile, known: Plain | undefined): string | undefined {
   const { content, file } = found;
-  if (content === undefined || file === undefined || !isPrivate(file.mode)) return undefined;
-  return typeof known === "string" && known !== textOf(found) ? standInFor(content) : undefined;
+  if (content === undefined || file === undefined || !isPrivateMode(file.mode)) return undefined;
+  return typeof known === "string" && known !== getFileText(found) ? standInFor(content) : undefined;
 }
 
 /**
  * Converts the result of a content query into a {@link TextFile}. The result is never `absent`, and it is `unreadable`
  * if the path exists but is not a readable regular file.
  */
-export const asTextFile = (found: Found<ContentFacts>): Found<TextFile> =>
-  foundAs(classify(found), found.realNames);
+export const asTextFile = (found: ReadResult<ContentFacts>): ReadResult<TextFile> =>
+  withRealNames(classify(found), found.realNames);
 
-const missing: Found<TextFile> = { state: "present", facts: { content: undefined } };
+const missing: ReadResult<TextFile> = { state: "present", facts: { content: undefined } };
 
-function classify(found: Found<ContentFacts>): Found<TextFile> {
+function classify(found: ReadResult<ContentFacts>): ReadResult<TextFile> {
   if (found.state === "unreadable") return found;
   if (found.state === "absent") return missing;
   const { facts } = found;
@@ -71,8 +71,8 @@ function classify(found: Found<ContentFacts>): Found<TextFile> {
   if (facts.kind !== "file") return unreadable("is not a regular file");
   const { content, ...file } = facts;
   if (content !== undefined) return { state: "present", facts: { content, file } };
-  if (facts.hidden) return unreadable(notReadOn);
-  if (facts.size > largestContent) return unreadable(`is larger than the limit of ${largestContent} bytes`);
+  if (facts.hidden) return unreadable(hiddenContentReason);
+  if (facts.size > maxContentBytes) return unreadable(`is larger than the limit of ${maxContentBytes} bytes`);
   return unreadable("is not readable by the effective user");
 }
 
@@ -85,7 +85,7 @@ export class EditError extends Error {
 }
 
 /** Runs an edit and returns its result. An {@link EditError} is returned instead of thrown. */
-export function attempt<T>(edit: () => T): T | EditError {
+export function tryEdit<T>(edit: () => T): T | EditError {
   try {
     return edit();
   } catch (error) {

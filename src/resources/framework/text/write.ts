@@ -8,9 +8,9 @@ import type { MaybeUnknown } from "../../../values/plain.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
 import { adjustMetadata, parseMode } from "../paths/settings.ts";
-import type { Found } from "../reading.ts";
+import type { ReadResult } from "../reading.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
-import { definite, type Ignored } from "../typed-settings.ts";
+import { definiteValue, type Ignored } from "../typed-settings.ts";
 import type { TextFile } from "./text-file.ts";
 
 /** The path of a file and the options for writing it. See `PutRequest` for details. */
@@ -56,11 +56,11 @@ export type WriteSettings = {
 export const toWriteOptions = (settings: WriteSettings): WriteOptions => ({
   path: settings.path,
   follow: settings.follow === true,
-  mode: definite(settings.mode),
-  owner: definite(settings.owner),
-  group: definite(settings.group),
-  directoryOwner: definite(settings.create_owner),
-  validate: definite(settings.validate),
+  mode: definiteValue(settings.mode),
+  owner: definiteValue(settings.owner),
+  group: definiteValue(settings.group),
+  directoryOwner: definiteValue(settings.create_owner),
+  validate: definiteValue(settings.validate),
   backup: settings.backup === true,
   inPlace: settings.unsafe_write === true,
 });
@@ -134,11 +134,11 @@ export function writeRemainder(
   old: TextFile,
   remainder: Buffer | string,
   options: WriteOptions,
-  fileMade = false,
+  createdFile = false,
 ): readonly Operation[] {
   if (old.content === undefined) return [];
   const write = writeText(old, remainder, options);
-  if (!fileMade || remainder.length > 0) return write;
+  if (!createdFile || remainder.length > 0) return write;
   const { path, follow, backup } = options;
   // Delete the file in one operation, so that a killed run cannot leave an unmanaged empty file. A backup still
   // requires a write first.
@@ -157,10 +157,10 @@ export const createsFile = ({ facts }: { readonly facts: TextFile | undefined })
 export const refuseUnreadableFile = (
   name: string,
   { failure, phase }: Pick<ReadFailureRequest<unknown>, "failure" | "phase">,
-): readonly Refusal[] => (phase === "plan" ? [] : [cannotEdit(name, failure)]);
+): readonly Refusal[] => (phase === "plan" ? [] : [editFailureRefusal(name, failure)]);
 
 /** Returns the error for a file that could not be read. */
-export const cannotEdit = (name: string, found: Found<unknown>): Refusal => ({
+export const editFailureRefusal = (name: string, found: ReadResult<unknown>): Refusal => ({
   do: "refuse",
   code: "file-edit-blocked",
   summary: "Cannot edit the file",

@@ -2,7 +2,7 @@
  * @module `data "conn3x_command"`: what a command prints on a host.
  */
 
-import { defineDataSource, nothingToRead } from "../../framework/index.ts";
+import { defineDataSource, emptyQuery } from "../../framework/index.ts";
 import { checkCommand } from "./check.ts";
 import { configuredCommand, resultOf, runCommand } from "./operation.ts";
 import { commandStepSettings } from "./schema.ts";
@@ -38,7 +38,7 @@ export const commandData = defineDataSource({
     },
   },
   validate: checkCommand,
-  query: nothingToRead,
+  query: emptyQuery,
   run: ({ settings, isSet }) => [runCommand(configuredCommand(settings, isSet))],
   result({ settings, responses: [response] }) {
     const { ran: _ran, ...result } = resultOf(settings, response!);

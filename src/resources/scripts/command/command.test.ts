@@ -6,8 +6,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { takeCauseLines } from "../../../diagnostics/failure-cause.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { showValues } from "../../../values/schema/schema.ts";
-import type { CommandAnswer } from "../../framework/operation.ts";
-import { AnswerError, type Found } from "../../framework/reading.ts";
+import type { CommandResponse } from "../../framework/operation.ts";
+import { type ReadResult, ResponseError } from "../../framework/reading.ts";
 import { commandKind } from "./command.ts";
 import type { GuardFacts } from "./guards.ts";
 import { commandText, invocation, writtenInvocation } from "./invocation.ts";
@@ -16,7 +16,7 @@ const nothing: PlainObject = Object.fromEntries(
   Object.keys(commandKind.schema.attributes).map((name) => [name, null]),
 );
 const want = (settings: PlainObject): PlainObject => ({ ...nothing, run: "true", ...settings });
-const found = (facts: GuardFacts): Found<GuardFacts> => ({ state: "present", facts });
+const found = (facts: GuardFacts): ReadResult<GuardFacts> => ({ state: "present", facts });
 const answer = (status: number, stdout = "", stderr = "") => ({
   status,
   stdout: Buffer.from(stdout),
@@ -87,12 +87,12 @@ describe("isOurs", () => {
     ["it has become possible", { onlyIf: 0 }, { ran: false }, false],
     ["it has run, and would be possible again", { onlyIf: 0 }, { ran: true }, true],
   ])("%s", (_, facts, object, isOurs) => {
-    expect(commandKind.isOurs?.(facts, want(object))).toBe(isOurs);
+    expect(commandKind.exists?.(facts, want(object))).toBe(isOurs);
   });
 });
 
 describe("outcome", () => {
-  const outcome = (settings: PlainObject, answers: readonly CommandAnswer[], prior?: PlainObject) =>
+  const outcome = (settings: PlainObject, answers: readonly CommandResponse[], prior?: PlainObject) =>
     commandKind.outcome?.(want(settings), answers, prior);
 
   test("what it printed", () => {
@@ -197,13 +197,13 @@ describe("in a shell", () => {
 
     test("what it creates, in one question", () => {
       const subjects = [join(root, "there"), null, join(root, "missing")];
-      const { stdout } = run(commandKind.facts.ask(subjects).text);
+      const { stdout } = run(commandKind.facts.buildScript(subjects).text);
       expect(commandKind.facts.parse(Buffer.from(stdout), subjects)).toEqual([
         found({ created: true }),
         found({}),
         found({ created: false }),
       ]);
-      expect(commandKind.facts.ask([null]).text).toBe("");
+      expect(commandKind.facts.buildScript([null]).text).toBe("");
     });
 
     test.each<[string, PlainObject, GuardFacts]>([
@@ -212,25 +212,25 @@ describe("in a shell", () => {
       ["a syntax error is a failure", { unless: "fi", only_if: "true" }, { unless: 2, onlyIf: 0 }],
       ["output does not matter", { unless: 'echo "conn3x-unless 7"' }, { unless: 0 }],
     ])("guards: %s", (_, settings, facts) => {
-      expect(commandKind.closer?.parse(answer(0, run(guardScript(settings)).stdout), {})).toEqual(facts);
+      expect(commandKind.followUp?.parse(answer(0, run(guardScript(settings)).stdout), {})).toEqual(facts);
     });
 
     test("guards that do not come to an end tell nothing", () => {
       const { stdout } = run(guardScript({ unless: "true", only_if: "kill -9 $$" }));
-      expect(() => commandKind.closer?.parse(answer(137, stdout), {})).toThrow(AnswerError);
+      expect(() => commandKind.followUp?.parse(answer(137, stdout), {})).toThrow(ResponseError);
     });
   });
 
   function guardScript(settings: PlainObject): string {
-    const question = commandKind.closer?.ask({}, want(settings), "refresh");
+    const question = commandKind.followUp?.buildProbe({}, want(settings), "refresh");
     if (question?.ask !== "command") throw new Error("a command was expected");
     return question.script;
   }
 
   test("guards are not run where what it creates is there, nor while a plan is checked", () => {
     const object = want({ unless: "true" });
-    expect(commandKind.closer?.ask({ created: true }, object, "refresh")).toBeUndefined();
-    expect(commandKind.closer?.ask({}, object, "plan_check")).toBeUndefined();
+    expect(commandKind.followUp?.buildProbe({ created: true }, object, "refresh")).toBeUndefined();
+    expect(commandKind.followUp?.buildProbe({}, object, "plan_check")).toBeUndefined();
   });
 });
 

@@ -9,12 +9,12 @@ import {
   type ApplyRequest,
   type ApplyResult,
   asOptional,
-  compile,
+  compileRegexp,
   defineStep,
-  definite,
-  needsNamed,
+  definiteValue,
   type Operation,
   type ResultRequest,
+  requireAccounts,
   runsWhenChanged,
 } from "../../framework/index.ts";
 import { checkCommand } from "./check.ts";
@@ -61,7 +61,7 @@ export const commandKind = defineStep({
     onFailure({ settings, failure, phase }) {
       if (phase !== "apply") return [];
       const cause = failure.state === "absent" ? "was not found" : failure.why;
-      const detail = `On the host, ${definite(settings.creates) ?? "the command's condition"} ${cause}.`;
+      const detail = `On the host, ${definiteValue(settings.creates) ?? "the command's condition"} ${cause}.`;
       return [{ do: "refuse", code: "command-blocked", summary: "Cannot run the command", detail }];
     },
   },
@@ -69,7 +69,7 @@ export const commandKind = defineStep({
     modify: condition.modifyPlan,
     checksHost: false,
     // The user is optional because a guard may prevent the run.
-    needs: ({ planned }) => needsNamed(planned, "user", "user").map(asOptional),
+    needs: ({ planned }) => requireAccounts(planned, "user", "user").map(asOptional),
   },
   apply: runUnlessGuarded,
   display: { title: commandTitle, condition: describeGuards },
@@ -101,6 +101,6 @@ function recordOutput({
     return { attributes: { stdout, stderr, exit_code, ran: ran ?? false }, changed: true };
   }
   const { changed_when: pattern } = settings;
-  const changed = pattern === null || compile(pattern).test(response.stdout.toString("utf8"));
+  const changed = pattern === null || compileRegexp(pattern).test(response.stdout.toString("utf8"));
   return { attributes: resultOf(settings, response), changed };
 }

@@ -3,23 +3,23 @@
  */
 
 import {
-  AnswerError,
-  askPaths,
+  buildPathsScript,
   type DanglingLink,
-  definite,
+  definiteValue,
+  describeUntrustedEntry,
+  type EntryOwnership,
   type ExistsRequest,
   type FactQuery,
   type FollowUpHooks,
-  findSquatted,
-  isOfPlan,
+  isPlanRead,
   knownSettings,
   type PathFacts,
   type PathSubject,
   type Planned,
   parsePaths,
   quote,
+  ResponseError,
   raw,
-  type Squatter,
 } from "../../framework/index.ts";
 import { invocation, writtenInvocation } from "./invocation.ts";
 import type { CommandStepSettings } from "./schema.ts";
@@ -31,7 +31,7 @@ export interface GuardFacts {
   /** Whether what `creates` names exists. */
   readonly created?: boolean;
   /** Set if another user may have created that path in advance. */
-  readonly squatter?: Squatter;
+  readonly squatter?: EntryOwnership;
   /** Exit status. */
   readonly unless?: number;
   /** Exit status. */
@@ -49,10 +49,10 @@ export const isPossible = ({ onlyIf }: GuardFacts): boolean => onlyIf === undefi
 
 /** What `creates` names, of all commands at once. */
 export const guardFacts: FactQuery<GuardFacts, string | null, PlannedCommand> = {
-  subject: ({ creates }) => definite(creates) ?? null,
-  ask(subjects) {
+  subject: ({ creates }) => definiteValue(creates) ?? null,
+  buildScript(subjects) {
     const paths = pathsOf(subjects);
-    return paths.length === 0 ? raw("") : askPaths(paths.map(itself), false);
+    return paths.length === 0 ? raw("") : buildPathsScript(paths.map(itself), false);
   },
   parse(stdout, subjects) {
     const paths = pathsOf(subjects);
@@ -82,7 +82,7 @@ export function findUntrustedResult(
   { squatter }: GuardFacts,
   { creates, user }: Pick<PlannedCommand, "creates" | "user">,
 ): string | undefined {
-  const squatted = findSquatted(definite(creates) ?? "", squatter, definite(user));
+  const squatted = describeUntrustedEntry(definiteValue(creates) ?? "", squatter, definiteValue(user));
   return (
     squatted &&
     `On the host, ${squatted} is in a directory that every user can write to, and its owner may have created it to skip the command. Remove it, or use a path that other users cannot create. If tar gave it to that user, remove it and add --no-same-owner. If you trust that user, use unless instead of creates.`
@@ -108,8 +108,8 @@ const pathsOf = (subjects: readonly (string | null)[]): readonly string[] =>
 
 /** `unless` and `only_if`, which run what the user wrote. */
 export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
-  ask({ facts, settings, purpose }) {
-    if (isOfPlan(purpose) || purpose === "in_place" || facts.created === true) return undefined;
+  buildProbe({ facts, settings, purpose }) {
+    if (isPlanRead(purpose) || purpose === "in_place" || facts.created === true) return undefined;
     const known = knownSettings(settings, [
       "unless",
       "only_if",
@@ -144,7 +144,7 @@ export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
     if (!stdout.toString("utf8").endsWith(`${end}\n`)) {
       // The output of the guards is discarded, so this is the reason why they could not start, such as a refused cwd.
       const reason = stderr.toString("utf8").trim().replace(/\.$/, "");
-      throw new AnswerError(
+      throw new ResponseError(
         `could not be checked: ${reason || "the unless or only_if script did not finish"}`,
       );
     }

@@ -4,7 +4,7 @@
  * Neither the text nor a variable's value is ever an argument of a process, where others could see it.
  */
 
-import { asUser, quote, raw, requireUnsquattedCwd } from "../../framework/index.ts";
+import { quote, raw, requireTrustedCwd, runAsUser } from "../../framework/index.ts";
 import { mask } from "./secrets.ts";
 
 /** Environment variables. One with a null value is left out. */
@@ -40,7 +40,7 @@ const notStarted = "{ printf '\\036cause=not-started\\n' >&2; exit 126; }";
 export function invocation(settings: Surroundings, text: string): string {
   // The check comes first, because the environment may replace PATH.
   const lines =
-    typeof settings.cwd === "string" ? [requireUnsquattedCwd(settings.cwd, undefined, notStarted)] : [];
+    typeof settings.cwd === "string" ? [requireTrustedCwd(settings.cwd, undefined, notStarted)] : [];
   lines.push(...exports(settings.environment), ...exports(settings.secret_environment));
   lines.push(
     typeof settings.cwd === "string" ? `cd -- ${quote(settings.cwd)} || ${notStarted}` : "cd || cd /",
@@ -81,6 +81,6 @@ else
   HOME=~${user} USER=${user} LOGNAME=${user}
   export HOME USER LOGNAME
   exec 3<&0
-  ${asUser({ user, command: readAndRun, input: raw('printf %s "$conn3x_text"') }).text}
+  ${runAsUser({ user, command: readAndRun, input: raw('printf %s "$conn3x_text"') }).text}
 fi`;
 }

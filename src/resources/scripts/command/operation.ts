@@ -1,4 +1,4 @@
-import type { CommandAnswer, CommandOperation } from "../../framework/index.ts";
+import type { CommandOperation, CommandResponse } from "../../framework/index.ts";
 import {
   type CommandSource,
   commandText,
@@ -51,7 +51,7 @@ function endOf(text: string): string {
 }
 
 /** The computed attributes: what it printed, unless that is secret, and its status. */
-export function resultOf(settings: Secrets, answer: CommandAnswer) {
+export function resultOf(settings: Secrets, answer: CommandResponse) {
   const mask = masker(settings);
   // Masked before it is cut: the cut may go through a secret.
   const text = (stream: Buffer) =>

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_command`.
  */
 
-import { anyPath, badRegexp, bool, number, stepTriggers, string } from "../../framework/index.ts";
+import { bool, checkAbsolutePath, checkRegexp, number, stepTriggers, string } from "../../framework/index.ts";
 import { commandSettings } from "./settings.ts";
 
 const guard = (description: string) => string({ optional: true, hostEffect: false, description });
@@ -21,7 +21,7 @@ export const commandStepSettings = {
     hostEffect: false,
     description:
       "The absolute path of a file or directory that the command creates. If the path exists, the command is skipped. If it is missing, the plan shows that the command will run, and the path must exist afterwards. In a world-writable directory such as `/tmp`, the path must belong to root or to the user that runs the command.",
-    check: anyPath,
+    check: checkAbsolutePath,
   }),
   unless: guard(
     "A `/bin/sh` script that checks whether the command's work is already done. If it exits with status 0, the command is skipped. The script must not change anything, because it runs before the command in every apply, and in every plan once the step is in the state. It must exit with status 0 after the command has run.",
@@ -34,7 +34,7 @@ export const commandStepSettings = {
     hostEffect: false,
     description:
       "A regular expression in RE2 syntax, as for the `regex` function. If the command runs again and its standard output does not match, the step keeps its `revision` and notifies no handlers. OpenTofu and Terraform still run handlers that the plan has announced. By default, every run counts as a change.",
-    check: badRegexp,
+    check: checkRegexp,
   }),
   stdout: string({
     computed: true,

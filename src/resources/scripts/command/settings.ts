@@ -3,12 +3,12 @@
  */
 
 import {
-  anyPath,
   bool,
+  checkAbsolutePath,
+  normalizeSlashes,
   number,
   numberList,
   type Show,
-  simplePath,
   string,
   stringList,
   stringMap,
@@ -72,12 +72,12 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     check: badNames,
   }),
   cwd: string({
-    equivalent: (a, b) => simplePath(a) === simplePath(b),
+    equivalent: (a, b) => normalizeSlashes(a) === normalizeSlashes(b),
     ...flags,
     optional: true,
     description:
       "The working directory. Defaults to the home directory of the user that runs the command. In a world-writable directory such as `/tmp`, it must belong to root or to that user.",
-    check: anyPath,
+    check: checkAbsolutePath,
   }),
   user: string({
     ...flags,

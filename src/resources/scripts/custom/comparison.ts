@@ -5,16 +5,16 @@
 import {
   type Config,
   type Diagnostic,
+  errorAt,
   isJsonArray,
   isJsonObject,
   type Json,
   jsonText,
+  knownStrings,
   type MaybeUnknown,
-  obstacle,
   oneOf,
   type Settings,
   stringList,
-  stringsOf,
   tryParseJson,
 } from "../../framework/index.ts";
 import { badPath, child, graft, parsePath } from "./json-path.ts";
@@ -112,10 +112,10 @@ export function checkComparison<N extends string>(
 ): readonly Diagnostic[] {
   const { compare } = config;
   if (compare === "text") {
-    return stringsOf(config.ignore).length === 0
+    return knownStrings(config.ignore).length === 0
       ? []
       : [
-          obstacle(
+          errorAt(
             "ignore",
             "comparison-paths-require-json",
             "Ignored paths require a JSON comparison",
@@ -127,5 +127,5 @@ export function checkComparison<N extends string>(
   if (typeof compare !== "string" || typeof wanted !== "string" || tryParseJson(wanted) !== undefined)
     return [];
   const detail = `${setting} is compared as JSON, but it is not valid JSON. Build it with jsonencode(), or set compare = "text".`;
-  return [obstacle(setting, "invalid-json", "Invalid JSON", detail)];
+  return [errorAt(setting, "invalid-json", "Invalid JSON", detail)];
 }

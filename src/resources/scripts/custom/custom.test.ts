@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { customKind as kind } from "./custom.ts";
 
@@ -15,7 +15,7 @@ const object = (settings: PlainObject = {}) =>
   });
 
 const read = (stdout: string, status: number) =>
-  kind.facts.parse(answerOf({ stdout, status: String(status), stderr: "" }), [
+  kind.facts.parse(encodeResponse({ stdout, status: String(status), stderr: "" }), [
     kind.facts.subject(object()),
   ])[0]!;
 

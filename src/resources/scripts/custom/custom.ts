@@ -11,19 +11,19 @@
 import {
   type ApplyRequest,
   defineStep,
-  entriesOf,
-  type Found,
+  errorAt,
+  knownEntries,
   knownSettings,
   nameImport,
-  needsNamed,
   type Operation,
-  obstacle,
+  type PartialValues,
   type Planned,
   type Problems,
   quoted,
+  type ReadResult,
   reportReadFailure,
+  requireAccounts,
   type Show,
-  type SomeValues,
   type Stored,
   type ValidateRequest,
 } from "../../framework/index.ts";
@@ -76,7 +76,7 @@ export const customKind = defineStep({
     fingerprint: ({ facts }) => facts?.canonical,
     onFailure: reportReadFailure("object"),
   },
-  plan: { needs: ({ planned }) => needsNamed(planned, "user", "user") },
+  plan: { needs: ({ planned }) => requireAccounts(planned, "user", "user") },
   apply: createOrUpdate,
   delete: ({ prior, facts }) =>
     facts === null || prior.delete === null ? [] : [run(prior, "delete", "", facts.printed)],
@@ -92,7 +92,7 @@ export const customKind = defineStep({
 function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems {
   if (config.create === null && config.update === null)
     return [
-      obstacle(
+      errorAt(
         "create",
         "missing-argument",
         "Missing script",
@@ -101,7 +101,7 @@ function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems 
     ];
   if (config.on_remove === "delete" && config.delete === null)
     return [
-      obstacle(
+      errorAt(
         "on_remove",
         "missing-argument",
         "Missing script",
@@ -111,7 +111,7 @@ function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems 
   if (typeof config.secret_want === "string" && config.compare === "json_subset") {
     const detail =
       'compare = "json_subset" cannot be used with secret_want, because the secret is not stored and a refresh cannot determine which keys to compare. Set compare = "json", and list the other keys in ignore.';
-    return [obstacle("compare", "partial-secret-comparison", "Unsupported comparison for a secret", detail)];
+    return [errorAt("compare", "partial-secret-comparison", "Unsupported comparison for a secret", detail)];
   }
   return checkComparison(config, config.secret_want === null ? "want" : "secret_want");
 }
@@ -129,11 +129,11 @@ function asCommand(subject: CustomSubject, states: Readonly<Record<string, strin
     user,
     timeout,
     sensitive: sensitive === true || secret_intact !== null,
-    environment: Object.fromEntries([...entriesOf(environment), ["CONN3X_NAME", name], ...variables]),
+    environment: Object.fromEntries([...knownEntries(environment), ["CONN3X_NAME", name], ...variables]),
   };
 }
 
-function interpret(result: ScriptResult, settings: CustomSubject): Found<CustomFacts> {
+function interpret(result: ScriptResult, settings: CustomSubject): ReadResult<CustomFacts> {
   const { status, stdout: printed } = result;
   if (status === 1) return { state: "present", facts: null };
   if (status !== 0) return failedRead("the read script", result, asCommand(settings));
@@ -145,7 +145,7 @@ function interpret(result: ScriptResult, settings: CustomSubject): Found<CustomF
   return { state: "present", facts: { printed, canonical: comparisonOf(settings).canonical(printed) } };
 }
 
-function observe(facts: CustomFacts, settings: Stored<CustomSettings>): SomeValues<CustomSettings> {
+function observe(facts: CustomFacts, settings: Stored<CustomSettings>): PartialValues<CustomSettings> {
   const wanted = settings.want ?? settings.secret_want;
   if (facts === null || wanted === null) return {};
   const seen = comparisonOf(settings).observed(wanted, facts.printed);
@@ -186,7 +186,11 @@ function run(
   };
 }
 
-function explainMismatch(settings: Stored<CustomSettings>, after: Found<CustomFacts>, show: Show): string {
+function explainMismatch(
+  settings: Stored<CustomSettings>,
+  after: ReadResult<CustomFacts>,
+  show: Show,
+): string {
   const rule =
     "After create or update has run, the read script must exit with status 0 and print the desired state.";
   if (after.state !== "present" || after.facts === null || settings.want === null) return rule;

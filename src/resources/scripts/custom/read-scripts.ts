@@ -3,13 +3,13 @@
  */
 
 import {
-  AnswerError,
-  askRecords,
+  buildRecordsScript,
   type FactQuery,
-  type Found,
   notKnownYet,
   type Plain,
   parseRecords,
+  type ReadResult,
+  ResponseError,
   raw,
   type Script,
   script,
@@ -33,7 +33,7 @@ interface Reader<F, Q, O> {
   readonly subject: (settings: O) => Q | null;
   /** Returns the text for `/bin/sh`. */
   readonly script: (subject: Q) => string;
-  readonly interpret: (result: ScriptResult, subject: Q) => Found<F>;
+  readonly interpret: (result: ScriptResult, subject: Q) => ReadResult<F>;
 }
 
 /** Seconds for a read where `timeout` is not set. */
@@ -49,11 +49,11 @@ export const readByScripts = <F, Q extends ScriptSubject & Plain, O>(
   ownChannel: (subjects) => ({
     timeout: Math.max(...subjects.map((subject) => subject?.timeout ?? readTimeout)),
   }),
-  ask(subjects) {
+  buildScript(subjects) {
     const reads = subjects.flatMap((subject) =>
       subject === null ? [] : script`c3x_run_read_script ${reader.script(subject)}${isolation(subject)}`,
     );
-    return reads.length === 0 ? raw("") : askRecords(reads, raw(readFunction));
+    return reads.length === 0 ? raw("") : buildRecordsScript(reads, raw(readFunction));
   },
   parse(answer, subjects) {
     const results = parseResults(answer, subjects.filter((subject) => subject !== null).length).values();
@@ -71,12 +71,16 @@ function parseResults(answer: Buffer, count: number): readonly ScriptResult[] {
       stderr: record.get("stderr") ?? "",
     }));
   } catch (cause) {
-    throw new AnswerError("could not be read: its script did not finish", { cause });
+    throw new ResponseError("could not be read: its script did not finish", { cause });
   }
 }
 
 /** The result of a read that failed, with the last lines of its errors and without the secrets of `settings`. */
-export function failedRead(what: string, { status, stderr }: ScriptResult, settings: Secrets): Found<never> {
+export function failedRead(
+  what: string,
+  { status, stderr }: ScriptResult,
+  settings: Secrets,
+): ReadResult<never> {
   const { text, cause } = takeCauseLines(stderr);
   const errors = masker(settings)(text).trim().split("\n").slice(-3).join("; ").replace(/\.$/, "");
   const outcome = cause === "not-started" ? "could not be started" : `failed with exit status ${status}`;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { customFactsKind as kind } from "./custom-facts.ts";
 
@@ -9,7 +9,7 @@ const object = testObject(kind, {
 });
 
 const read = (stdout: string, status = "0", stderr = "") =>
-  kind.facts.parse(answerOf({ stdout, status, stderr }), [kind.facts.subject(object)])[0]!;
+  kind.facts.parse(encodeResponse({ stdout, status, stderr }), [kind.facts.subject(object)])[0]!;
 
 test("decodes the JSON that the script prints", () => {
   const facts = { rack: 12, roles: ["db"], spare: null };

@@ -11,17 +11,17 @@ import {
   BigFloat,
   defineStep,
   dynamic,
-  type Found,
   isJsonArray,
   isJsonObject,
   type Json,
   jsonText,
   knownSettings,
-  needsNamed,
   numberValue,
   type Plain,
   type Planned,
+  type ReadResult,
   reportReadFailure,
+  requireAccounts,
   runsWhenChanged,
   type Stored,
   stepTriggers,
@@ -89,12 +89,12 @@ step "motd" {
   },
   plan: {
     modify: runsWhenChanged(customFactsSettings, ["facts"]).modifyPlan,
-    needs: ({ planned }) => needsNamed(planned, "user", "user"),
+    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
   },
   apply: () => [],
 });
 
-function interpret(result: ScriptResult, settings: FactsSubject): Found<Plain> {
+function interpret(result: ScriptResult, settings: FactsSubject): ReadResult<Plain> {
   if (result.status !== 0) return failedRead("the read script", result, settings);
   const json = tryParseJson(result.stdout);
   return json === undefined

@@ -5,9 +5,9 @@
 import {
   checkAuthorityFiles,
   checkOwnedPath,
-  entriesOf,
+  knownEntries,
   lines,
-  printHeld,
+  printPinnedFile,
   raw,
   type Script,
   type Stored,
@@ -63,7 +63,7 @@ const requireUnsquatted = script`${squattedTest}
  */
 const withHeadersOf = (file: string | null, request: Script): Script =>
   typeof file === "string"
-    ? script`c3x_headers=$( ${printHeld(file, true, "", raw("cat"), requireUnsquatted)} 2>/dev/null) ||
+    ? script`c3x_headers=$( ${printPinnedFile(file, true, "", raw("cat"), requireUnsquatted)} 2>/dev/null) ||
   { echo 'headers_file cannot be read: write it in an earlier step, where no other user can create or replace it' >&2; exit 26; }
 printf '%s\n' "$c3x_headers" | { ${request}; } 4<&0`
     : request;
@@ -85,8 +85,8 @@ function configuration(settings: CurlSettings, { method, url, body }: Request): 
     ...(body === undefined
       ? []
       : [["Content-Type", isText ? "text/plain; charset=utf-8" : "application/json"]]),
-    ...entriesOf(settings.headers),
-    ...entriesOf(settings.secret_headers),
+    ...knownEntries(settings.headers),
+    ...knownEntries(settings.secret_headers),
   ];
   const lastOfEach = new Map(headers.map(([name, value]) => [name!.toLowerCase(), `${name}: ${value}`]));
   return [

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { httpRequestKind as kind } from "./http-request.ts";
 
@@ -8,7 +8,7 @@ const url = "http://localhost/flags/a";
 const object = (settings: PlainObject = {}) => testObject(kind, { url, body: '{"on":true}', ...settings });
 
 const read = (body: string, status: number, settings?: PlainObject) =>
-  kind.facts.parse(answerOf({ stdout: `${body}\n${status}`, status: "0", stderr: "" }), [
+  kind.facts.parse(encodeResponse({ stdout: `${body}\n${status}`, status: "0", stderr: "" }), [
     kind.facts.subject(object(settings)),
   ])[0];
 

@@ -11,14 +11,14 @@
 import {
   type ApplyRequest,
   defineStep,
-  entriesOf,
-  type Found,
   ignored,
   jsonText,
+  knownEntries,
   knownSettings,
   type Operation,
   type Planned,
   quoted,
+  type ReadResult,
   reportReadFailure,
   type Show,
   type Stored,
@@ -78,11 +78,11 @@ export const httpRequestKind = defineStep({
 const secretsOf = ({ sensitive, secret_headers: headers }: HttpSubject): Secrets => ({
   sensitive,
   secret_environment: Object.fromEntries(
-    entriesOf(headers).map(([name, value]) => [name, value.replace(/^(?:Bearer|Basic|Token) /i, "")]),
+    knownEntries(headers).map(([name, value]) => [name, value.replace(/^(?:Bearer|Basic|Token) /i, "")]),
   ),
 });
 
-function interpret(result: ScriptResult, settings: HttpSubject): Found<Present> {
+function interpret(result: ScriptResult, settings: HttpSubject): ReadResult<Present> {
   if (result.status !== 0) return failedRead("the request", result, secretsOf(settings));
   const end = result.stdout.lastIndexOf("\n");
   const [body, status] = [result.stdout.slice(0, end), Number(result.stdout.slice(end + 1))];
@@ -140,7 +140,11 @@ const send = (settings: HttpSubject, request: Request): Operation => ({
   shown: masker(secretsOf(settings)),
 });
 
-function explainMismatch(settings: Stored<HttpRequestSettings>, after: Found<Present>, show: Show): string {
+function explainMismatch(
+  settings: Stored<HttpRequestSettings>,
+  after: ReadResult<Present>,
+  show: Show,
+): string {
   if (after.state !== "present" || after.facts === null)
     return "Check that a GET request to url returns the object.";
   const returned = quoted(observedBody(after.facts, settings).slice(0, 500));

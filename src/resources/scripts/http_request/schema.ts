@@ -4,8 +4,8 @@
 
 import {
   allOf,
-  anyPath,
   bool,
+  checkAbsolutePath,
   checkHttpUrl,
   hasLineBreak,
   oneOf,
@@ -82,19 +82,19 @@ export const httpRequestSettings = {
     ...transport,
     description:
       "The path of a file on the host that contains additional headers, one `Name: value` per line. Use it for tokens that must not be stored in the state. A `file` step with `secret_content` can write the file. Set `sensitive` if the server echoes these headers.",
-    check: anyPath,
+    check: checkAbsolutePath,
   }),
   unix_socket: string({
     optional: true,
     description:
       "The path of a Unix socket on the host to connect to instead of the URL's address. The socket may belong to a service account. Conn3x rejects a path that any user can create or redirect, such as a user's socket in `/tmp`.",
-    check: anyPath,
+    check: checkAbsolutePath,
   }),
   ca_file: string({
     ...transport,
     description:
       "The path of a file on the host that contains the CA certificates to trust. Conn3x rejects the file if users other than root, the effective user and system accounts can modify it. Defaults to the host's trust store.",
-    check: anyPath,
+    check: checkAbsolutePath,
   }),
   insecure: bool({
     ...transport,

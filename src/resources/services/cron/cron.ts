@@ -13,18 +13,18 @@ import {
   type DeleteRequest,
   type Desired,
   defineStep,
-  differingFrom,
   driftedValues,
-  entriesOf,
-  missingProgram,
-  needsNamed,
+  errorAt,
+  findDifferingSettings,
+  knownEntries,
+  missingProgramError,
   type Operation,
-  obstacle,
   type Problems,
   putContent,
   raw,
   removeText,
   reportReadFailure,
+  requireAccounts,
   script,
   systemFile,
   type ValidateRequest,
@@ -68,7 +68,9 @@ export const cronKind = defineStep({
   preconditions: ({ known, facts }) => known && checkCronIsInstalled(known, facts),
   plan: {
     needs: ({ planned, isSet }) =>
-      (["user", "crontab"] as const).filter(isSet).flatMap((setting) => needsNamed(planned, setting, "user")),
+      (["user", "crontab"] as const)
+        .filter(isSet)
+        .flatMap((setting) => requireAccounts(planned, setting, "user")),
   },
   apply: writeJob,
   delete: removeJob,
@@ -82,11 +84,11 @@ export const cronKind = defineStep({
 });
 
 function validateJob({ config: { command, crontab, environment } }: ValidateRequest<CronSettings>): Problems {
-  if (typeof crontab === "string" && entriesOf(environment).length > 0) {
+  if (typeof crontab === "string" && knownEntries(environment).length > 0) {
     const detail =
       'The setting "environment" cannot be used with "crontab", because variables in a crontab also apply to its other jobs. Write NAME=value before the command, or use "user" instead of "crontab".';
     return [
-      obstacle(
+      errorAt(
         "environment",
         "cron-variables-require-file",
         "Unsupported environment variables in a crontab",
@@ -106,11 +108,11 @@ function checkCronIsInstalled(
   { crontab }: Desired<CronSettings>,
   { hasCron, hasDirectory }: CronFacts,
 ): Problems {
-  if (!hasCron) return [missingProgram("name", "crontab", "cron or cronie")];
+  if (!hasCron) return [missingProgramError("name", "crontab", "cron or cronie")];
   if (hasDirectory || crontab !== null) return [];
   const detail =
     'The directory /etc/cron.d does not exist on the host. Set crontab = "root" to add the job to the root user\'s crontab instead.';
-  return [obstacle("name", "cron-directory-not-found", "Missing /etc/cron.d directory", detail)];
+  return [errorAt("name", "cron-directory-not-found", "Missing /etc/cron.d directory", detail)];
 }
 
 function writeJob({
@@ -119,7 +121,7 @@ function writeJob({
   isSet,
 }: ApplyRequest<CronSettings, CronFacts>): readonly Operation[] {
   const { name, crontab, enabled, command } = desired;
-  if (job !== undefined && differingFrom(cronSettings, desired, job).length === 0) return [];
+  if (job !== undefined && findDifferingSettings(cronSettings, desired, job).length === 0) return [];
   if (crontab !== null) {
     const content = withEntry(table, isLineOf(name), formatCrontabLine(desired));
     return [installCrontab(crontab, content, enabled && literalHash.test(command))];

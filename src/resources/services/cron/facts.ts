@@ -4,15 +4,15 @@
  */
 
 import {
-  AnswerError,
-  definite,
+  defineSystemQuery,
+  definiteValue,
+  getFileText,
   type Planned,
+  ResponseError,
   raw,
   type Sections,
   script,
-  systemFacts,
   type TextFile,
-  textOf,
 } from "../../framework/index.ts";
 import crontabLibrary from "./crontab.sh";
 import { type FoundJob, parseCronFile, parseCrontab, withoutHeader } from "./job.ts";
@@ -34,10 +34,10 @@ export const cronFile = (name: string): string => `/etc/cron.d/${name}`;
 /** Defines `c3x_crontab`. */
 export const crontabFunction = raw(crontabLibrary);
 
-export const cronFacts = systemFacts<CronFacts, CronSubject, Planned<CronSettings>>({
-  subject: ({ name, crontab }) => [name, definite(crontab) ?? ""],
+export const cronFacts = defineSystemQuery<CronFacts, CronSubject, Planned<CronSettings>>({
+  subject: ({ name, crontab }) => [name, definiteValue(crontab) ?? ""],
   files: ([name, crontab]) => (crontab === "" ? [cronFile(name)] : []),
-  ask: (subjects) => script`${crontabFunction}
+  buildScript: (subjects) => script`${crontabFunction}
 c3x_programs crontab
 if [ -d /etc/cron.d ]; then c3x_section directory; fi
 for user in ${[...new Set(subjects.map(([, user]) => user))].filter((user) => user !== "")}; do
@@ -52,25 +52,25 @@ done`,
     const table = file ?? crontabOf(sections, user);
     return {
       table,
-      job: file === undefined ? parseCrontab(textOf(table), name) : jobInFile(file),
+      job: file === undefined ? parseCrontab(getFileText(table), name) : jobInFile(file),
       hasCron: sections.hasProgram("crontab"),
       hasDirectory: sections.has("directory"),
     };
   },
 });
 
-/** @throws AnswerError for any failure but "no crontab": what is taken for empty would be overwritten */
+/** @throws ResponseError for any failure but "no crontab": what is taken for empty would be overwritten */
 function crontabOf(sections: Sections, user: string): TextFile {
   const error = sections.get(`error ${user}`);
   if (error !== undefined && !/no crontab for|can't open .*No such file/.test(error))
-    throw new AnswerError(`is in a crontab that cannot be read: ${error.split("\n")[0]}`);
+    throw new ResponseError(`is in a crontab that cannot be read: ${error.split("\n")[0]}`);
   const text = withoutHeader(sections.bytes(`crontab ${user}`)?.toString("latin1") ?? "");
   return { content: Buffer.from(text, "latin1") };
 }
 
 function jobInFile(table: TextFile): FoundJob | undefined {
   if (table.file === undefined) return undefined;
-  const text = textOf(table);
+  const text = getFileText(table);
   const isIgnored = table.file.uid !== 0 || (table.file.mode & 0o022) !== 0 || !text.endsWith("\n");
   return { ...parseCronFile(text), ...(isIgnored && { enabled: false }) };
 }

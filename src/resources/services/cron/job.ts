@@ -1,4 +1,4 @@
-import { entriesOf, wordsOf } from "../../framework/index.ts";
+import { knownEntries, splitWords } from "../../framework/index.ts";
 
 /** A job as it is written to the host. */
 interface Job {
@@ -14,7 +14,7 @@ interface Job {
 export type FoundJob = Pick<Job, "enabled" | "schedule" | "command"> &
   Partial<Pick<Job, "user" | "environment">>;
 
-export const normalSchedule = (schedule: string): string => wordsOf(schedule).join(" ");
+export const normalSchedule = (schedule: string): string => splitWords(schedule).join(" ");
 
 /** A job that is commented out counts as disabled. */
 function parseLine(line: string) {
@@ -66,7 +66,7 @@ function quoteValue(value: string): string {
 export const formatCronFile = (job: Job): string =>
   [
     "# Managed by Conn3x.",
-    ...entriesOf(job.environment).map(([name, value]) => `${name}=${quoteValue(value)}`),
+    ...knownEntries(job.environment).map(([name, value]) => `${name}=${quoteValue(value)}`),
     formatLine(job, job.user),
     "",
   ].join("\n");

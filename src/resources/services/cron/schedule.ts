@@ -2,9 +2,9 @@
  * @module Checks the time fields of a job: crontab(5). Cron ignores a whole file with one wrong line, and only says so in its log.
  * Libraries for this accept the syntax of Quartz and Jenkins, which cron does not.
  */
-import { type Show, wordsOf } from "../../framework/index.ts";
+import { type Show, splitWords } from "../../framework/index.ts";
 
-const nicknames = wordsOf("@reboot @yearly @annually @monthly @weekly @daily @midnight @hourly");
+const nicknames = splitWords("@reboot @yearly @annually @monthly @weekly @daily @midnight @hourly");
 
 interface Field {
   readonly name: string;
@@ -18,13 +18,13 @@ const fields: readonly Field[] = [
   { name: "minute", least: 0, most: 59 },
   { name: "hour", least: 0, most: 23 },
   { name: "day of the month", least: 1, most: 31 },
-  { name: "month", least: 1, most: 12, names: wordsOf("jan feb mar apr may jun jul aug sep oct nov dec") },
-  { name: "day of the week", least: 0, most: 7, names: wordsOf("sun mon tue wed thu fri sat") },
+  { name: "month", least: 1, most: 12, names: splitWords("jan feb mar apr may jun jul aug sep oct nov dec") },
+  { name: "day of the week", least: 0, most: 7, names: splitWords("sun mon tue wed thu fri sat") },
 ];
 
 export function checkSchedule(schedule: string, show: Show): string | undefined {
   if (nicknames.includes(schedule)) return undefined;
-  const words = wordsOf(schedule);
+  const words = splitWords(schedule);
   if (words.length !== fields.length)
     return `must be five fields (minute, hour, day, month, weekday) such as "30 2 * * *", or one of ${nicknames.join(", ")}`;
   const wrong = fields.findIndex((field, i) => !words[i]!.split(",").every((range) => isRange(range, field)));

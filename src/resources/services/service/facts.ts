@@ -2,21 +2,21 @@
  * @module Facts about services on a host, for every init system.
  */
 import {
-  AnswerError,
   type FactQuery,
-  foundAs,
   lines,
   type RealNames,
-  runningService,
+  ResponseError,
+  runningServiceKey,
   script,
   tidy,
+  withRealNames,
 } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems, withInitSystem } from "./init-systems.ts";
 
 export const serviceFacts: FactQuery<ServiceFacts, string, { readonly name: string }> = {
   subject: ({ name }) => name,
-  ask: (units) =>
+  buildScript: (units) =>
     tidy(
       withInitSystem(
         Object.fromEntries(
@@ -29,15 +29,15 @@ export const serviceFacts: FactQuery<ServiceFacts, string, { readonly name: stri
     const end = text.indexOf("\n");
     const init = initSystems.find(({ name }) => name === text.slice(0, Math.max(end, 0)));
     if (init === undefined)
-      throw new AnswerError("could not be read: the host did not report its init system");
+      throw new ResponseError("could not be read: the host did not report its init system");
     return init
       .parse(text.slice(end + 1), units)
-      .map((facts, i) => foundAs({ state: "present", facts }, namedOtherwise(units[i]!, facts)));
+      .map((facts, i) => withRealNames({ state: "present", facts }, namedOtherwise(units[i]!, facts)));
   },
 };
 
 const namedOtherwise = (unit: string, { id }: ServiceFacts): RealNames | undefined =>
-  id === undefined || runningService(id) === runningService(unit) ? undefined : { [unit]: id };
+  id === undefined || runningServiceKey(id) === runningServiceKey(unit) ? undefined : { [unit]: id };
 
 /**
  * A service that is not there is neither running nor enabled. One that has nothing to run any more is as it was made: it

@@ -44,7 +44,7 @@ export interface InitSystem {
   /**
    * @param answer what `ask` printed
    * @returns one for each unit, in their order
-   * @throws AnswerError
+   * @throws ResponseError
    */
   readonly parse: (answer: string, units: readonly string[]) => readonly ServiceFacts[];
   /** Prints names of units that are to be enabled instead of one that cannot be. Absent where there is no such thing. */

@@ -1,7 +1,7 @@
 /**
  * @module All init systems, and the script that finds out which of them a host has.
  */
-import { detectInitSystem, dispatch, raw, type Script, script } from "../../framework/index.ts";
+import { buildCaseStatement, detectInitSystem, raw, type Script, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
 import { openrc } from "./openrc.ts";
 import { systemd } from "./systemd.ts";
@@ -13,7 +13,7 @@ export const initSystems: readonly InitSystem[] = [systemd, openrc, sysv];
 export function withInitSystem(scripts: Readonly<Record<string, Script>>): Script {
   return script`${detectInitSystem}
 c3x_init >/dev/null
-${dispatch(raw("$c3x_init"), Object.entries(scripts), noneKnown)}`;
+${buildCaseStatement(raw("$c3x_init"), Object.entries(scripts), noneKnown)}`;
 }
 
 const noneKnown = raw("echo 'no supported init system was found (systemd, OpenRC or SysV init)' >&2; false");

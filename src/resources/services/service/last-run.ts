@@ -2,7 +2,7 @@
  * @module Explains why a service is not running although its start command succeeded.
  */
 
-import { propertiesOf, quoted, rowsOf, type Show } from "../../framework/index.ts";
+import { parseUnitProperties, quoted, type Show, splitNonEmptyLines } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
 
 /** `CLD_EXITED` in waitid(2). Any other non-zero `ExecMainCode` means that a signal ended the process. */
@@ -15,13 +15,13 @@ export const isDown = ({ running, idle }: ServiceFacts, settings: { readonly run
 /** Returns the cause in complete sentences, followed by the last log lines if `show` permits them. */
 export function explainStoppedService(name: string, { lastRun = "" }: ServiceFacts, show: Show): string {
   const [properties = "", ...rest] = lastRun.split("\n\n");
-  const log = rowsOf(rest.join("\n")).map((line) => `\n  ${line}`);
+  const log = splitNonEmptyLines(rest.join("\n")).map((line) => `\n  ${line}`);
   const logText = log.length === 0 ? "" : show(`Its last log lines follow.${log.join("")}`);
   return `Service ${quoted(name)} ${describeEnd(properties)}. ${logText || "Check its log on the host."}`;
 }
 
 function describeEnd(text: string): string {
-  const properties = propertiesOf(text);
+  const properties = parseUnitProperties(text);
   const number = (name: string) => Number(properties.get(name) ?? 0);
   if (properties.get("ConditionResult") === "no" && number("ConditionTimestampMonotonic") > 0)
     return "was skipped by systemd because a start condition in its unit file is not met";

@@ -1,13 +1,13 @@
 /**
  * @module The name of a service, as a setting.
  */
-import { runningService, string } from "../../framework/index.ts";
+import { runningServiceKey, string } from "../../framework/index.ts";
 
 /** Characters as in systemd.unit(5). */
 export const serviceName = (more?: string) =>
   string({
     required: true,
-    equivalent: (a, b) => runningService(a) === runningService(b),
+    equivalent: (a, b) => runningServiceKey(a) === runningServiceKey(b),
     description: `The name of the service, such as \`nginx\`. With systemd, this can be any unit, such as \`backup.timer\`.${more === undefined ? "" : ` ${more}`}`,
     check(name, show) {
       if (!/^[A-Za-z0-9:_.@\\][A-Za-z0-9:_.@\\-]*$/.test(name))

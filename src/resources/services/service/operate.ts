@@ -8,9 +8,9 @@ import {
   errorDiagnostic,
   type Operation,
   type Planned,
-  runningService,
+  runningServiceKey,
   type Script,
-  type Start,
+  type ServiceStart,
   suggestName,
 } from "../../framework/index.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
@@ -152,10 +152,10 @@ export function startsService(
   before: ServiceFacts,
   after: ServiceFacts,
   prior?: PriorState,
-): Start | undefined {
+): ServiceStart | undefined {
   if (desired.running !== true) return undefined;
   if (before.running || before.starting || isDone(before, prior)) return undefined;
-  return { what: runningService(desired.name), isComplete: after.hasNoSocket === true };
+  return { what: runningServiceKey(desired.name), isComplete: after.hasNoSocket === true };
 }
 
 const operation = (verb: string, name: string, script: Script): Operation => ({

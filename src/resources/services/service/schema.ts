@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_service`.
  */
-import { bool, onRemoveUnused } from "../../framework/index.ts";
+import { bool, onRemoveKeepByDefault } from "../../framework/index.ts";
 import { serviceName } from "./name.ts";
 
 export type ServiceSettings = typeof serviceSettings;
@@ -27,5 +27,5 @@ export const serviceSettings = {
     description:
       "Whether the service is masked, which prevents it from being started. Masking requires systemd. If unset, the service is neither masked nor unmasked.",
   }),
-  on_remove: onRemoveUnused("the service is stopped and disabled"),
+  on_remove: onRemoveKeepByDefault("the service is stopped and disabled"),
 };

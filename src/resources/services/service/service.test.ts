@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import type { ScriptOperation } from "../../framework/operation.ts";
-import { AnswerError, type Found } from "../../framework/reading.ts";
+import { type ReadResult, ResponseError } from "../../framework/reading.ts";
 import { serviceActionKind } from "../service_action/service-action.ts";
 import { serviceFacts } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
@@ -18,7 +18,7 @@ const facts: ServiceFacts = {
   masked: false,
   canEnable: true,
 };
-const present = (changes: Partial<ServiceFacts> = {}): Found<ServiceFacts> => ({
+const present = (changes: Partial<ServiceFacts> = {}): ReadResult<ServiceFacts> => ({
   state: "present",
   facts: { ...facts, ...changes },
 });
@@ -61,7 +61,7 @@ describe("what systemd tells (captured on Debian 12)", () => {
     ["too few units", "systemd\nlinks\n\nLoadState=loaded\n"],
     ["a unit without a state", "systemd\nlinks\n\nType=simple\n\nType=simple\n"],
   ])("refuses %s", (_, text) => {
-    expect(() => parse(Buffer.from(text), ["a", "b"])).toThrow(AnswerError);
+    expect(() => parse(Buffer.from(text), ["a", "b"])).toThrow(ResponseError);
   });
 });
 
@@ -108,7 +108,7 @@ test.each(["openrc", "sysv"])("what %s tells", (init) => {
     { facts: { init, exists: true, running: true, enabled: true, masked: false } },
     { facts: { exists: false, running: false, enabled: false } },
   ]);
-  expect(() => parse(Buffer.from(`${init}\nwhat\n`), ["a"])).toThrow(AnswerError);
+  expect(() => parse(Buffer.from(`${init}\nwhat\n`), ["a"])).toThrow(ResponseError);
 });
 
 test("a unit's other names are told", () => {

@@ -10,10 +10,10 @@ import {
   defineStep,
   errorDiagnostic,
   type FollowUpHooks,
-  isOfPlan,
+  isPlanRead,
   nameImport,
   type Problems,
-  runningService,
+  runningServiceKey,
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
@@ -30,14 +30,14 @@ import { type ServiceSettings, serviceSettings } from "./schema.ts";
  * that cannot be enabled.
  */
 const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
-  ask({ facts, settings, purpose }) {
+  buildProbe({ facts, settings, purpose }) {
     const { init, enabled, canEnable, fileState } = facts;
     const system = initSystems.find(({ name }) => name === init);
     if (purpose === "verify" && isDown(facts, settings)) {
       const script = system?.askLastRun?.(settings.name);
-      return script && { ask: "script", script, hidesAnswer: true };
+      return script && { ask: "script", script, hidesResponse: true };
     }
-    if (!isOfPlan(purpose) && purpose !== "act") return undefined;
+    if (!isPlanRead(purpose) && purpose !== "act") return undefined;
     if (settings.enabled !== true || enabled || canEnable || fileState !== "indirect") return undefined;
     const script = system?.askAlso?.(settings.name);
     return script === undefined ? undefined : { ask: "script", script };
@@ -65,7 +65,7 @@ export const serviceKind = defineStep({
   validate: validateState,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    removes: ({ settings: { name, running } }) => (running === false ? [runningService(name)] : []),
+    removes: ({ settings: { name, running } }) => (running === false ? [runningServiceKey(name)] : []),
   },
   read: {
     query: serviceFacts,

@@ -2,14 +2,14 @@
  * @module Services of systemd: `systemctl show`, systemd.unit(5), org.freedesktop.systemd1(5).
  */
 import {
-  AnswerError,
   lines,
   nearest,
-  type Properties,
-  propertiesOf,
+  parseUnitProperties,
+  ResponseError,
   raw,
   type Script,
   script,
+  type UnitProperties,
 } from "../../framework/index.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { linkedNames, printLinks } from "./run-levels.ts";
@@ -211,22 +211,22 @@ function parseSystemd(answer: string, units: readonly string[]): readonly Servic
   const [links, ...rest] = answer.split("\n\n");
   const blocks = rest.map((block) => block.trim());
   if (links === undefined || blocks.length !== units.length || blocks.some((block) => block === "")) {
-    throw new AnswerError(
+    throw new ResponseError(
       `could not be read: systemctl reported ${blocks.length} units instead of ${units.length}`,
     );
   }
   const linked = linkedNames(links);
   return units.map((unit, i) => {
-    const facts = factsOf(propertiesOf(blocks[i]!), linked, unit.replace(/\.service$/, ""));
+    const facts = factsOf(parseUnitProperties(blocks[i]!), linked, unit.replace(/\.service$/, ""));
     const similar = facts.exists ? undefined : similarUnit(unit, links);
     return similar === undefined ? facts : { ...facts, similar };
   });
 }
 
-function factsOf(show: Properties, linked: ReturnType<typeof linkedNames>, name: string): ServiceFacts {
+function factsOf(show: UnitProperties, linked: ReturnType<typeof linkedNames>, name: string): ServiceFacts {
   const loadState = show.get("LoadState");
   if (loadState === undefined)
-    throw new AnswerError("could not be read: systemctl did not report its LoadState");
+    throw new ResponseError("could not be read: systemctl did not report its LoadState");
   const fileState = show.get("UnitFileState") ?? "";
   const notFound = loadState === "not-found";
   const id = show.get("Id");
@@ -258,7 +258,7 @@ function factsOf(show: Properties, linked: ReturnType<typeof linkedNames>, name:
 }
 
 /** A oneshot that has run and succeeded counts as running: starting it again would be what nobody asked for. */
-function isRunning(show: Properties): boolean {
+function isRunning(show: UnitProperties): boolean {
   const active = show.get("ActiveState");
   if (active === "active" || active === "reloading") return true;
   if (active === "activating") return isStarting(show);
@@ -269,11 +269,11 @@ function isRunning(show: Properties): boolean {
  * A oneshot that leaves nothing running and did not fail. Whether it has ever run is not always known: of a unit that
  * nothing else refers to systemd forgets that as soon as it is done.
  */
-const isIdle = (show: Properties): boolean =>
+const isIdle = (show: UnitProperties): boolean =>
   show.get("Type") === "oneshot" &&
   show.get("RemainAfterExit") !== "yes" &&
   show.get("ActiveState") === "inactive" &&
   show.get("Result") === "success";
 
-const isStarting = (show: Properties): boolean =>
+const isStarting = (show: UnitProperties): boolean =>
   show.get("ActiveState") === "activating" && show.get("SubState") !== "auto-restart";

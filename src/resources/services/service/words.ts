@@ -1,25 +1,25 @@
 /**
  * @module The answer about services without systemd: three words on a line.
  */
-import { AnswerError, rowsOf } from "../../framework/index.ts";
+import { ResponseError, splitNonEmptyLines } from "../../framework/index.ts";
 import type { InitName, ServiceFacts } from "./init-system.ts";
 
-/** @throws AnswerError */
+/** @throws ResponseError */
 export function parseWords(
   init: InitName,
   answer: string,
   units: readonly string[],
 ): readonly ServiceFacts[] {
-  const reported = rowsOf(answer);
+  const reported = splitNonEmptyLines(answer);
   if (reported.length !== units.length) {
-    throw new AnswerError(
+    throw new ResponseError(
       `could not be read: the host reported ${reported.length} services instead of ${units.length}`,
     );
   }
   return reported.map((line) => {
     const words = /^(exists|missing) (running|stopped) (enabled|disabled)$/.exec(line);
     if (words === null)
-      throw new AnswerError(`could not be read: the host reported the invalid service status "${line}"`);
+      throw new ResponseError(`could not be read: the host reported the invalid service status "${line}"`);
     return {
       init,
       exists: words[1] === "exists",

@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { showValues } from "../../../values/schema/schema.ts";
-import type { Start } from "../../framework/kind.ts";
+import type { ServiceStart } from "../../framework/kind.ts";
 import { initSystems } from "../service/init-systems.ts";
 import { serviceActionKind } from "./service-action.ts";
 
-const started: Start = { what: "service web", isComplete: false };
+const started: ServiceStart = { what: "service web", isComplete: false };
 
 describe("run", () => {
   test("reloads only what runs", () => {
@@ -30,7 +30,7 @@ describe("on a host with systemd", () => {
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
   /** Runs an action where `systemctl show` tells one of `states` after another, the last one for ever. */
-  function act(action: string, states: readonly string[], more = "", load = "loaded", fresh?: Start) {
+  function act(action: string, states: readonly string[], more = "", load = "loaded", fresh?: ServiceStart) {
     const said = states.map((state, i) => `${i + 1}) echo '${state.replaceAll(" ", "\n")}' ;;`);
     const last = states.at(-1)!.replaceAll(" ", "\n");
     const systemctl = `#!/bin/sh

@@ -10,18 +10,18 @@ import {
   at,
   type Diagnostic,
   defineAction,
+  defineHostCheck,
   errorDiagnostic,
-  type Found,
-  type HostLook,
-  hostLook,
+  type HostCheck,
   type Operation,
   oneOf,
+  type ReadResult,
   runAgainOnTriggers,
-  runningService,
+  runningServiceKey,
   type Script,
   type ScriptOperation,
+  type ServiceStart,
   type Settings,
-  type Start,
   script,
   type ValidateRequest,
   warningDiagnostic,
@@ -70,17 +70,20 @@ handler "reload" {
   plan: { modify: runAgainOnTriggers, check: checkReload },
   run: ({ settings, started }) => runAction(settings, started),
   runInParts: ({ settings, started }) => runInParts(settings, started),
-  restarts: ({ settings: { name, action } }) => ({ what: runningService(name), wholly: action !== "reload" }),
+  restarts: ({ settings: { name, action } }) => ({
+    what: runningServiceKey(name),
+    wholly: action !== "reload",
+  }),
   display: {
     title: ({ settings: { name, action } }) => `${name} ${action === "reload" ? "reload" : "restart"}`,
   },
 });
 
 /** A restart is possible of whatever there is. What is not running is not reloaded, and is no trouble. */
-function checkReload({ config: { name, action } }: ValidateRequest<ActionSettings>): HostLook | undefined {
+function checkReload({ config: { name, action } }: ValidateRequest<ActionSettings>): HostCheck | undefined {
   if (action !== "reload" || typeof name !== "string") return undefined;
   const about = "conn3x_service";
-  const means = (found: Found<ServiceFacts>): readonly Diagnostic[] => {
+  const means = (found: ReadResult<ServiceFacts>): readonly Diagnostic[] => {
     if (found.state !== "present") return [];
     const { exists, running, canReload } = found.facts;
     if (!exists)
@@ -91,7 +94,7 @@ function checkReload({ config: { name, action } }: ValidateRequest<ActionSetting
       ];
     return running && canReload === false ? [cannotReload(name)] : [];
   };
-  return hostLook({ type: about, facts: serviceFacts }, { object: { name }, about, means });
+  return defineHostCheck({ type: about, facts: serviceFacts }, { object: { name }, about, means });
 }
 
 const cannotReload = (name: string): Diagnostic =>
@@ -104,16 +107,16 @@ const cannotReload = (name: string): Diagnostic =>
 
 const nothing = () => script`:`;
 
-const wholeAction = (init: InitSystem, settings: Action, fresh: Start | undefined) =>
+const wholeAction = (init: InitSystem, settings: Action, fresh: ServiceStart | undefined) =>
   (fresh ? init.settle : undefined) ?? init[settings.action];
 
-function runAction(settings: Action, fresh?: Start): readonly Operation[] {
+function runAction(settings: Action, fresh?: ServiceStart): readonly Operation[] {
   if (fresh?.isComplete) return [{ ...operation(settings, (init) => init.stillRuns ?? nothing), own: false }];
   return [operation(settings, (init) => wholeAction(init, settings, fresh))];
 }
 
 /** Not a reload: whether there is anything to watch after that is only known on the host. */
-function runInParts(settings: Action, fresh: Start | undefined) {
+function runInParts(settings: Action, fresh: ServiceStart | undefined) {
   if (settings.action === "reload" || fresh?.isComplete) return undefined;
   const verb = fresh ? "settle" : "restart";
   return {

@@ -1,7 +1,7 @@
 /**
  * @module Unit files in `/etc/systemd/system`, and the state of their units from one `systemctl show`.
  */
-import { type FactQuery, script, type TextFile, textFacts, tidy } from "../../framework/index.ts";
+import { defineTextQuery, type FactQuery, script, type TextFile, tidy } from "../../framework/index.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
 import { systemd } from "../service/systemd.ts";
 
@@ -25,11 +25,11 @@ export const loadableName = (unit: string): string => unit.replace(/@(?=\.\w+$)/
 const namesOf = (subjects: readonly UnitSubject[]) => subjects.map(([unit]) => loadableName(unit));
 
 export const unitFacts = <O>(subject: (settings: O) => UnitSubject): FactQuery<UnitFacts, UnitSubject, O> =>
-  textFacts<UnitFacts, UnitSubject, ServiceFacts | undefined, O>({
+  defineTextQuery<UnitFacts, UnitSubject, ServiceFacts | undefined, O>({
     subject,
     files: ([, ...names]) => names.map((name) => [`${unitDirectory}/${name}`, true]),
-    also: {
-      ask: (subjects) =>
+    extraQuery: {
+      buildScript: (subjects) =>
         tidy(script`if [ -d /run/systemd/system ]; then ${systemd.ask(namesOf(subjects))}; fi`),
       parse: (stdout, subjects) =>
         stdout.length === 0

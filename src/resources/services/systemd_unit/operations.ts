@@ -5,9 +5,9 @@
 import { posix } from "node:path";
 import {
   type Diagnostic,
+  errorAt,
   lines,
   type Operation,
-  obstacle,
   script,
   slowScript,
   systemFile,
@@ -20,7 +20,7 @@ import { loadableName, type UnitFacts, unitDirectory } from "./facts.ts";
 /** What keeps unit files from being written. */
 export function unitObstacle(name: string, { unit, files }: UnitFacts): Diagnostic | undefined {
   if (unit === undefined)
-    return obstacle(
+    return errorAt(
       "name",
       "systemd-not-running",
       "Host does not run systemd",
@@ -28,7 +28,7 @@ export function unitObstacle(name: string, { unit, files }: UnitFacts): Diagnost
     );
   if (!files.some(({ file }) => file?.link)) return undefined;
   const detail = `The unit file of ${name} in ${unitDirectory} is a symbolic link, so writing it would change another file. Set "name" to the unit that the link points to, use a drop-in, or remove the link.`;
-  return obstacle("name", "unit-is-alias-or-link", "Unit is an alias or a link", detail);
+  return errorAt("name", "unit-is-alias-or-link", "Unit is an alias or a link", detail);
 }
 
 export const writeUnitFile = (name: string, old: TextFile, text: string): readonly Operation[] =>

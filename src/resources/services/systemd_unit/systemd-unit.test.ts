@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { commandsIn, present, testObject } from "../../framework/testing/test-object.ts";
+import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { systemdUnitKind as kind } from "./systemd-unit.ts";
 
@@ -17,7 +17,7 @@ const unit = (settings: PlainObject) => testObject(kind, { name: "web.service", 
 const onHost = (text: string | undefined) => present({ files: [textFile(text)], unit: stopped });
 
 test("verifies a new file, writes it and reloads systemd before it starts the unit", () => {
-  expect(commandsIn(kind.operate(unit({ running: true }), onHost(undefined)))).toEqual([
+  expect(describeOperations(kind.operate(unit({ running: true }), onHost(undefined)))).toEqual([
     expect.stringContaining("systemd-analyze"),
     `put /etc/systemd/system/web.service: ${content}`,
     "systemctl daemon-reload",
@@ -26,7 +26,7 @@ test("verifies a new file, writes it and reloads systemd before it starts the un
 });
 
 test("writes a drop-in to the directory that systemd.unit(5) names", () => {
-  expect(commandsIn(kind.operate(unit({ drop_in: "limits" }), onHost(undefined)))).toContain(
+  expect(describeOperations(kind.operate(unit({ drop_in: "limits" }), onHost(undefined)))).toContain(
     `put /etc/systemd/system/web.service.d/limits.conf: ${content}`,
   );
 });
@@ -40,12 +40,12 @@ test("does not write externally managed content", () => {
 
 test("refuses a host without systemd", () => {
   const found = present({ files: [textFile(undefined)], unit: undefined });
-  expect(commandsIn(kind.operate(unit({}), found))).toEqual(["refused: systemd-not-running"]);
+  expect(describeOperations(kind.operate(unit({}), found))).toEqual(["refused: systemd-not-running"]);
 });
 
 test("stops a removed unit, but not the unit of a removed drop-in", () => {
-  expect(commandsIn(kind.remove(unit({}), onHost(content))).join()).toContain("systemctl stop");
-  expect(commandsIn(kind.remove(unit({ drop_in: "limits" }), onHost(content))).join()).not.toContain(
+  expect(describeOperations(kind.remove(unit({}), onHost(content))).join()).toContain("systemctl stop");
+  expect(describeOperations(kind.remove(unit({ drop_in: "limits" }), onHost(content))).join()).not.toContain(
     "systemctl stop",
   );
 });

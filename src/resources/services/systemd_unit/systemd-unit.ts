@@ -11,24 +11,24 @@ import {
   type ApplyRequest,
   type Diagnostic,
   defineStep,
+  errorAt,
+  getFileText,
   ignored,
   type Operation,
-  obstacle,
   type PlanContext,
   type Planned,
   type Problems,
   quickScript,
+  redactPrivateText,
   removeText,
   reportReadFailure,
   type Stored,
   script,
   slowScript,
   suggestName,
-  textOf,
   type ValidateRequest,
   warningAt,
   wholeFile,
-  withheldText,
 } from "../../framework/index.ts";
 import { observeService } from "../service/facts.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
@@ -94,7 +94,7 @@ handler "restart" {
     }) {
       const { enabled, running } = unit === undefined ? settings : observeService(unit, settings);
       return {
-        content: withheldText(file!, settings.content) ?? textOf(file!),
+        content: redactPrivateText(file!, settings.content) ?? getFileText(file!),
         enabled: settings.enabled === null ? null : enabled,
         running: settings.running === null ? null : running,
       };
@@ -139,15 +139,13 @@ function validateUnit({
   ) {
     const detail =
       'A template unit cannot be started or enabled without an instance name. Remove "enabled" and "running", and manage each instance with a service step.';
-    return [
-      obstacle("name", "template-unit-requires-instance", "Template unit requires an instance", detail),
-    ];
+    return [errorAt("name", "template-unit-requires-instance", "Template unit requires an instance", detail)];
   }
   if (enabled !== true || drop_in !== null || typeof content !== "string" || installation(content) !== "")
     return [];
   const detail =
     "The unit file does not specify when the unit starts. Add an [Install] section, for example with WantedBy=multi-user.target.";
-  return [obstacle("enabled", "unit-enable-unsupported", "Unit cannot be enabled", detail)];
+  return [errorAt("enabled", "unit-enable-unsupported", "Unit cannot be enabled", detail)];
 }
 
 /** The settings of a unit, apart from its content. */
@@ -196,14 +194,14 @@ function installUnit({
   prior,
 }: ApplyRequest<UnitSettings, UnitFacts>): readonly Operation[] {
   const { name } = desired;
-  const content = desired.content === ignored ? textOf(file!) : desired.content;
+  const content = desired.content === ignored ? getFileText(file!) : desired.content;
   const write = writeUnitFile(fileName(desired), file!, content);
   const operations: Operation[] = [];
   if (write.length > 0)
     operations.push(verifyUnit(name, { [fileName(desired)]: content }), ...write, reloadUnits);
   else if (prior !== undefined) operations.push(reloadIfStale(name));
   const staysEnabled = desired.drop_in === null && unit!.enabled && desired.enabled !== false;
-  if (staysEnabled && installation(content) !== installation(textOf(file!)))
+  if (staysEnabled && installation(content) !== installation(getFileText(file!)))
     operations.push(slowScript(`re-enable ${name}`, script`systemctl reenable -- ${name}`));
   return [...operations, ...changeService(serviceState(desired), onceWritten(desired, unit!), prior)];
 }

@@ -5,8 +5,8 @@
 import {
   accountName,
   allOf,
-  anyPath,
   bool,
+  checkAbsolutePath,
   environmentVariables,
   matching,
   onRemove,
@@ -95,7 +95,7 @@ export const timerSettings = {
     description:
       "The working directory of the command. If it is inside a shared directory such as `/tmp`, it must already exist and be owned by root or by `user`.",
     check: allOf(
-      anyPath,
+      checkAbsolutePath,
       unitValue,
       matching(/\S$/, "a path without trailing whitespace (systemd would strip it)"),
     ),

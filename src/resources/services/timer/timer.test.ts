@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { commandsIn, present, testObject } from "../../framework/testing/test-object.ts";
+import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { timerKind as kind } from "./timer.ts";
 import { renderUnits, splitUnits } from "./units.ts";
@@ -38,12 +38,12 @@ test.each([
   [null, false, [expect.stringMatching(/systemctl enable .* systemctl restart -- backup.timer/)]],
   [false, true, [expect.stringMatching(/systemctl disable .* systemctl stop -- backup.timer/)]],
 ])("applies enabled = %j to a timer whose activity is %j", (enabled, isActive, expected) => {
-  expect(commandsIn(kind.operate(timer({ enabled }), installed(isActive)))).toEqual(expected);
+  expect(describeOperations(kind.operate(timer({ enabled }), installed(isActive)))).toEqual(expected);
 });
 
 test("does not start a timer whose state is externally managed", () => {
   const desired = timer({ drift: { mode: null, ignore: ["enabled"] } });
-  expect(commandsIn(kind.operate(desired, installed(false), timer({}))).join()).not.toContain(
+  expect(describeOperations(kind.operate(desired, installed(false), timer({}))).join()).not.toContain(
     "systemctl enable",
   );
 });

@@ -15,19 +15,19 @@ import {
   type Desired,
   defineStep,
   driftedValues,
+  errorAt,
+  getFileText,
   nameImport,
-  needsNamed,
   type Operation,
-  obstacle,
   type Planned,
   planRenderedText,
   quickScript,
   raw,
   reportReadFailure,
-  requireUnsquattedCwd,
+  requireAccounts,
+  requireTrustedCwd,
   script,
   slowScript,
-  textOf,
   wholeFile,
 } from "../../framework/index.ts";
 import { requireUser } from "../shared/users.ts";
@@ -59,7 +59,7 @@ export const timerKind = defineStep({
   validate: ({ config: { on_calendar, interval, on_boot } }) =>
     [on_calendar, interval, on_boot].every((one) => one === null)
       ? [
-          obstacle(
+          errorAt(
             "on_calendar",
             "missing-argument",
             "Missing timer schedule",
@@ -85,7 +85,7 @@ export const timerKind = defineStep({
       },
     }) => ({
       ...driftedValues(timerSettings, settings, { enabled: unit?.enabled }, { enabled: unit?.running }),
-      rendered: joinUnits(textOf(timer!), textOf(service!)),
+      rendered: joinUnits(getFileText(timer!), getFileText(service!)),
     }),
     differences: {
       enabled({ host }) {
@@ -105,7 +105,7 @@ export const timerKind = defineStep({
   plan: {
     modify: ({ diff }) =>
       planRenderedText(diff, { settings: timerSettings, from: renderedSettings, render: renderUnits }),
-    needs: ({ planned }) => needsNamed(planned, "user", "user"),
+    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
   },
   apply: installTimer,
   delete: ({ prior, facts }) =>
@@ -152,7 +152,7 @@ function checkCwd(desired: Desired<TimerSettings>): readonly Operation[] {
   return [
     quickScript(
       "verify the timer's working directory",
-      raw(requireUnsquattedCwd(cwd, desired.user ?? undefined)),
+      raw(requireTrustedCwd(cwd, desired.user ?? undefined)),
       {
         advice: "Create the directory in an earlier step, preferably outside /tmp and /var/tmp.",
       },

@@ -2,7 +2,7 @@
  * @module The two unit files of a timer, as one text: systemd.timer(5), systemd.service(5).
  */
 
-import { entriesOf, type Settings } from "../../framework/index.ts";
+import { knownEntries, type Settings } from "../../framework/index.ts";
 import type { renderedSettings, TimerSettings } from "./schema.ts";
 
 export const unitNames = ({ name }: { readonly name: string }) =>
@@ -47,7 +47,7 @@ export function renderUnits(timer: Pick<Settings<TimerSettings>, (typeof rendere
     ["User", timer.user],
     ["WorkingDirectory", timer.cwd],
     ["SyslogIdentifier", timer.name],
-    ...entriesOf(timer.environment).map(
+    ...knownEntries(timer.environment).map(
       ([name, value]) => ["Environment", quoted(`${name}=${value}`)] as const,
     ),
     ["ExecStart", `/bin/sh -c ${quoted(timer.command).replaceAll("$", () => "$$")}`],

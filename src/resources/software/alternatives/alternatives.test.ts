@@ -1,12 +1,12 @@
 /** The group has the form of a file in /var/lib/dpkg/alternatives. */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { alternativesKind as kind } from "./alternatives.ts";
 
 const name = "editor";
-const answer = answerOf(
+const answer = encodeResponse(
   { group: ["manual", "/usr/bin/editor", "", "/bin/nano", "40", "/usr/bin/vim", "30", ""], linked: "" },
   { "program update-alternatives": "", targets: "/bin/nano" },
 );

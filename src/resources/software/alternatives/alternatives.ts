@@ -15,14 +15,15 @@ import {
   type DeleteRequest,
   type Desired,
   defineStep,
-  definite,
+  definiteValue,
   didYouMean,
-  entriesOf,
+  errorAt,
+  knownEntries,
   lines,
-  missingProgram,
+  missingProgramError,
   nameImport,
   type Operation,
-  obstacle,
+  type PartialValues,
   type PreconditionRequest,
   type Problems,
   type ReadRequest,
@@ -30,7 +31,6 @@ import {
   requireTrustedParents,
   requireTrustedTrees,
   type Script,
-  type SomeValues,
   type Stored,
   script,
 } from "../../framework/index.ts";
@@ -70,7 +70,7 @@ export const alternativesKind = defineStep({
 function readValues({
   settings,
   facts: { group, selected },
-}: ReadRequest<AlternativesSettings, AlternativesFacts>): SomeValues<AlternativesSettings> {
+}: ReadRequest<AlternativesSettings, AlternativesFacts>): PartialValues<AlternativesSettings> {
   const candidate = group?.candidates.get(settings.path ?? selected ?? "");
   return {
     path: selected ?? "(a broken link)",
@@ -83,11 +83,11 @@ function checkCandidate({
   planned: { name, path, link },
   facts: { hasTool, group, names },
 }: PreconditionRequest<AlternativesSettings, AlternativesFacts>): Problems {
-  if (!hasTool) return [missingProgram("name", "update-alternatives")];
+  if (!hasTool) return [missingProgramError("name", "update-alternatives")];
   if (link !== null) return [];
   if (group === undefined)
     return [
-      obstacle(
+      errorAt(
         "name",
         "unknown-alternatives-group",
         "Unknown alternatives group",
@@ -97,7 +97,7 @@ function checkCandidate({
   if (typeof path !== "string" || group.candidates.has(path)) return [];
   const known = [...group.candidates.keys()].join(", ");
   return [
-    obstacle(
+    errorAt(
       "path",
       "unknown-alternative",
       "Unknown alternative",
@@ -123,7 +123,7 @@ function installArguments(
   const found = group?.candidates.get(path);
   const link = desired.link ?? group!.link;
   const priority = desired.priority ?? found?.priority ?? 50;
-  const followers = entriesOf(desired.followers ?? found?.followers);
+  const followers = knownEntries(desired.followers ?? found?.followers);
   if (
     link === group?.link &&
     isDeepStrictEqual(found, { priority, followers: Object.fromEntries(followers) })
@@ -139,7 +139,7 @@ function installArguments(
 }
 
 const followerLinks = ({ followers }: Pick<Stored<AlternativesSettings>, "followers">): readonly string[] =>
-  entriesOf(followers).map(([link]) => link);
+  knownEntries(followers).map(([link]) => link);
 
 function selectAlternative({
   desired,
@@ -147,7 +147,7 @@ function selectAlternative({
 }: ApplyRequest<AlternativesSettings, AlternativesFacts>): readonly Operation[] {
   const { name } = desired;
   const { group, selected } = facts;
-  const path = definite(desired.path) ?? selected;
+  const path = definiteValue(desired.path) ?? selected;
   if (path === undefined) return [];
   const install = installArguments(desired, path, group);
   if (install === undefined && group?.isManual && selected === path) return [];
@@ -159,7 +159,7 @@ function selectAlternative({
 done
 ${install === undefined ? script`:` : script`update-alternatives --install ${install}`} && update-alternatives --set ${name} ${path}`;
   // Root runs the selected program under the group's name. Of a directory, such as a JDK's home, every file counts.
-  const targets = [path, ...entriesOf(desired.followers).map(([, target]) => target)];
+  const targets = [path, ...knownEntries(desired.followers).map(([, target]) => target)];
   const body = lines([requireTrustedTrees(targets), select]);
   return [run(`select ${path} for ${name}`, links, body)];
 }

@@ -4,14 +4,14 @@
  */
 
 import {
-  askRecords,
-  definite,
+  buildRecordsScript,
+  definiteValue,
   type FactQuery,
   type Planned,
   parseRecords,
   raw,
-  rowsOf,
   script,
+  splitNonEmptyLines,
 } from "../../framework/index.ts";
 import { type Group, parseGroup } from "./group.ts";
 import type { AlternativesSettings } from "./schema.ts";
@@ -35,9 +35,9 @@ export const alternativesFacts: FactQuery<
   AlternativesSubject,
   Planned<AlternativesSettings>
 > = {
-  subject: ({ name, path }) => [name, definite(path) ?? ""],
-  ask: (subjects) =>
-    askRecords(
+  subject: ({ name, path }) => [name, definiteValue(path) ?? ""],
+  buildScript: (subjects) =>
+    buildRecordsScript(
       [
         ...subjects.map(
           ([name]) => script`if c3x_group ${name}; then set -- "$@" ${`/etc/alternatives/${name}`}; fi`,
@@ -51,7 +51,7 @@ set --`,
   parse(stdout, subjects) {
     const records = parseRecords(stdout, subjects.length + 1);
     const host = records.at(-1)!;
-    const targets = [...rowsOf(host.get("targets"))];
+    const targets = [...splitNonEmptyLines(host.get("targets"))];
     return subjects.map(([, path], i) => {
       const record = records[i]!;
       const group = record.get("group") ? parseGroup(record.lines("group")) : undefined;

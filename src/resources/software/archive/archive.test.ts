@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { archiveKind } from "./archive.ts";
@@ -8,7 +8,7 @@ import { archiveKind } from "./archive.ts";
 const manifest = "/var/lib/conn3x/archives/app";
 const settings = { path: "/opt/app", url: "https://example.com/app.tgz", differing: [] };
 const host = (sections: Record<string, string>) =>
-  withHostOutput(archiveKind, answerOf({ manifest, ...sections }, {}));
+  withHostOutput(archiveKind, encodeResponse({ manifest, ...sections }, {}));
 
 function apply(values: PlainObject, fingerprint?: string, differing: string[] = []) {
   return archiveKind.operate(

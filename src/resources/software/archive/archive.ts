@@ -13,18 +13,18 @@ import {
   type DeleteRequest,
   type Desired,
   defineStep,
-  definite,
+  definiteValue,
   describeEach,
-  entriesOf,
+  errorAt,
+  knownEntries,
   listRevertedDrift,
   type ModifyRequest,
-  namedOwners,
   type Operation,
-  obstacle,
   type Problems,
   pathLock,
   reportReadFailure,
-  shortened,
+  requireOwnerAndGroup,
+  truncateDriftList,
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { digestOf, fetchAdvice } from "../download/fetch.ts";
@@ -61,7 +61,7 @@ export const archiveKind = defineStep({
     exists: ({ facts }) => facts.fingerprint !== undefined,
     values: ({ facts }) => ({
       fingerprint: facts.fingerprint ?? null,
-      differing: shortened(facts.differing),
+      differing: truncateDriftList(facts.differing),
     }),
     differences: {
       fingerprint: ({ found }) => [
@@ -81,7 +81,7 @@ export const archiveKind = defineStep({
     },
     onFailure: reportReadFailure("archive"),
   },
-  plan: { modify: planArchive, needs: ({ planned }) => namedOwners(planned) },
+  plan: { modify: planArchive, needs: ({ planned }) => requireOwnerAndGroup(planned) },
   apply: applyArchive,
   delete: deleteArchive,
   import: {
@@ -97,25 +97,25 @@ export const archiveKind = defineStep({
 function validateArchive({ config, isSet }: ValidateRequest<ArchiveSettings>): Problems {
   if (!sources.some(isSet))
     return [
-      obstacle(
+      errorAt(
         "url",
         "missing-argument",
         "Missing archive source",
         "The step does not specify which archive to extract. Set one of url, source or host_source.",
       ),
     ];
-  if (definite(config.checksum_url) !== undefined && !isSet("url"))
+  if (definiteValue(config.checksum_url) !== undefined && !isSet("url"))
     return [
-      obstacle(
+      errorAt(
         "checksum_url",
         "checksum-requires-url",
         "Checksum setting requires a URL",
         "The setting checksum_url can only be used together with url. To verify source or host_source, set checksum instead.",
       ),
     ];
-  if (definite(config.path)?.includes("\n"))
+  if (definiteValue(config.path)?.includes("\n"))
     return [
-      obstacle(
+      errorAt(
         "path",
         "newline-in-path",
         "Invalid line break in path",
@@ -134,7 +134,7 @@ function computeFingerprint(settings: FingerprintInputs): string {
   const digests = new Set([settings.source_sha256, digestOf(settings.checksum)].filter(Boolean));
   const parts = [
     digests.size > 0 ? [...digests] : [settings.url, settings.checksum_url, settings.host_source],
-    entriesOf(settings.triggers),
+    knownEntries(settings.triggers),
     settings.strip ?? 0,
     settings.include?.toSorted() ?? [],
     settings.exclude?.toSorted() ?? [],
@@ -145,7 +145,7 @@ function computeFingerprint(settings: FingerprintInputs): string {
 }
 
 function planArchive({ diff, localFiles }: ModifyRequest<ArchiveSettings>): void {
-  const source = definite(diff.get("source"));
+  const source = definiteValue(diff.get("source"));
   const file = source === undefined ? undefined : localFiles.get(source);
   if (file?.state === "unreadable")
     diff.veto(

@@ -7,10 +7,10 @@ import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
 import {
   type Desired,
-  enter,
-  failures,
+  enterDirectory,
   held,
-  printHeld,
+  printPinnedFile,
+  programCheckFunctions,
   raw,
   renameOver,
   requireTrustedContent,
@@ -76,7 +76,7 @@ function obtain(desired: Desired<ArchiveSettings>, manifest: string): Script {
   const copy =
     path === null
       ? script`mv -- ${uploadPath(manifest)} archive || exit`
-      : script`${printHeld(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist or is not a readable file`}`;
+      : script`${printPinnedFile(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist or is not a readable file`}`;
   if (path !== null && checksum === null)
     return script`if [ "$c3x_euid" = 0 ]; then
 ${requireTrustedContent(path, "can be modified by other users, who could then control the files that root extracts. Set checksum, or move it to a directory that only root can write to")}
@@ -120,7 +120,7 @@ export function installArchive(
   fingerprint: string,
 ): Script {
   const { path, owner, group } = desired;
-  return script`${failures}
+  return script`${programCheckFunctions}
 trap ${script`rm -f -- ${uploadPath(manifest)}`.text} EXIT
 (
 ${enterOrCreate(path, owner)}
@@ -168,7 +168,10 @@ echo ${fingerprint} >"$manifest.done"
 }
 
 /** Removes what the archive has added, and the directory if it was created for it and is empty then. */
-export const uninstallArchive = (path: string, manifest: string): Script => script`${enter(path, true)}
+export const uninstallArchive = (
+  path: string,
+  manifest: string,
+): Script => script`${enterDirectory(path, true)}
 export LC_ALL=C
 ${removeListed}
 ${staging(manifest)}

@@ -9,20 +9,20 @@
 
 import { createHash } from "node:crypto";
 import {
-  askRecords,
-  definite,
+  buildRecordsScript,
+  definiteValue,
   type FactQuery,
+  forEachEntry,
   groupBy,
   lines,
+  normalizeSlashes,
   type Planned,
   parseRecords,
   raw,
   reportSlowRead,
-  rowsOf,
   type Script,
   script,
-  simplePath,
-  toEach,
+  splitNonEmptyLines,
 } from "../../framework/index.ts";
 import { reportLocation, unsafeLocation } from "../shared/as-owner.ts";
 import factsLibrary from "./facts.sh";
@@ -43,7 +43,7 @@ export type ArchiveSubject = readonly [manifestName: string, path: string, hostS
 
 /** Returns `PATH`, or `PATH:NAME` for an archive with a name. */
 export const archiveId = ({ path, name }: Pick<Planned<ArchiveSettings>, "path" | "name">): string =>
-  definite(name) === undefined ? simplePath(path) : `${simplePath(path)}:${name}`;
+  definiteValue(name) === undefined ? normalizeSlashes(path) : `${normalizeSlashes(path)}:${name}`;
 
 export const statFormat = "%f:%u:%g:%s:%Y %n";
 
@@ -67,11 +67,11 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<Archi
   subject: (settings) => [
     createHash("sha256").update(archiveId(settings)).digest("hex").slice(0, 24),
     settings.path,
-    settings.checksum === null ? (definite(settings.host_source) ?? "") : "",
-    definite(settings.name) ?? "",
+    settings.checksum === null ? (definiteValue(settings.host_source) ?? "") : "",
+    definiteValue(settings.name) ?? "",
   ],
-  ask: (subjects) =>
-    askRecords(
+  buildScript: (subjects) =>
+    buildRecordsScript(
       [
         ...subjects.map((subject) => script`if c3x_archive ${subject}; then set -- "$@" "$m"; fi`),
         lines([
@@ -84,7 +84,7 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<Archi
   parse(stdout, subjects) {
     const records = parseRecords(stdout, subjects.length + 1);
     const differing = groupBy(
-      new Set(rowsOf(records.at(-1)!.get("differing"))),
+      new Set(splitNonEmptyLines(records.at(-1)!.get("differing"))),
       (line) => line.split(" ", 1)[0],
     );
     return subjects.map(([name], i) => {
@@ -94,7 +94,7 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<Archi
         manifest: record.get("manifest")!,
         fingerprint: record.get("fingerprint"),
         realId: record.get("real"),
-        differing: [...rowsOf(record.get("newer")), ...paths],
+        differing: [...splitNonEmptyLines(record.get("newer")), ...paths],
       };
       return unsafeLocation(record) ?? { state: "present", facts };
     });
@@ -108,7 +108,7 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<Archi
 export const removeListed: Script = script`c3x_remove_listed() {
   c3x_root=$PWD/ awk ${`${awkEntry}
 part[1] == "new" && index(path, ENVIRON["c3x_root"]) == 1 { print "./" substr(path, length(ENVIRON["c3x_root"]) + 1) }`} |
-    sort -r | tr '\n' '\000' | ${toEach(script`c3x_act() {
+    sort -r | tr '\n' '\000' | ${forEachEntry(script`c3x_act() {
   for f do
     shift
     if [ -d "$f" ] && ! [ -L "$f" ]; then rmdir -- "$f" 2>/dev/null; else set -- "$@" "$f"; fi

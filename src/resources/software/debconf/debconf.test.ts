@@ -1,11 +1,11 @@
 /** The paragraphs have the format 822 of debconf.conf(5), and the commands are those of debconf-devel(7). */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { debconfKind as kind } from "./debconf.ts";
 
-const answer = answerOf({
+const answer = encodeResponse({
   questions: [
     "Name: shop/name\nValue: corner\nFlags: seen\n",
     "Name: shop/parts\nValue: a, b\nFlags: seen\n",

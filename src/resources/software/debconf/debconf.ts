@@ -12,20 +12,20 @@ import {
   type DeleteRequest,
   defineStep,
   didYouMean,
-  failures,
+  errorAt,
+  isSameSet,
   lines,
-  missingProgram,
+  missingProgramError,
   type Operation,
-  obstacle,
   type Planned,
   type PreconditionRequest,
   type Problems,
   pathEquals,
+  programCheckFunctions,
   raw,
   reportReadFailure,
   type Script,
   type Stored,
-  sameSet,
   script,
   suggestion,
   type ValidateRequest,
@@ -77,7 +77,7 @@ export const debconfKind = defineStep({
 function validateAnswer({ config: { type, value, password } }: ValidateRequest<DebconfSettings>): Problems {
   if (value === null && password === null)
     return [
-      obstacle(
+      errorAt(
         "value",
         "missing-argument",
         "Missing debconf answer",
@@ -86,7 +86,7 @@ function validateAnswer({ config: { type, value, password } }: ValidateRequest<D
     ];
   if (type === "boolean" && typeof value === "string" && value !== "true" && value !== "false")
     return [
-      obstacle(
+      errorAt(
         "value",
         "invalid-boolean",
         "Invalid boolean value",
@@ -100,16 +100,16 @@ const choicesIn = (text: string): readonly string[] =>
   text.split(/\s*(?<!\\),\s*/).filter((choice) => choice !== "");
 
 const isSameAnswer = (found: string, { type, value }: Stored<DebconfSettings>): boolean =>
-  type === "multiselect" && value !== null ? sameSet(choicesIn(found), choicesIn(value)) : found === value;
+  type === "multiselect" && value !== null ? isSameSet(choicesIn(found), choicesIn(value)) : found === value;
 
 function checkQuestionType({
   planned: { value, password },
   facts: { hasDebconf, question },
 }: PreconditionRequest<DebconfSettings, DebconfFacts>): Problems {
-  if (!hasDebconf) return [missingProgram("question", "debconf")];
+  if (!hasDebconf) return [missingProgramError("question", "debconf")];
   if (question?.isPassword === true && typeof value === "string")
     return [
-      obstacle(
+      errorAt(
         "value",
         "debconf-password-required",
         "Question requires a password",
@@ -118,7 +118,7 @@ function checkQuestionType({
     ];
   if (question?.isPassword === false && typeof password === "string")
     return [
-      obstacle(
+      errorAt(
         "password",
         "debconf-password-unexpected",
         "Question does not accept a password",
@@ -166,7 +166,7 @@ function warnOfMisspellings(
 const run = (purpose: string, settings: Stored<DebconfSettings>, body: Script): Operation => ({
   do: "script",
   script: script`${onlyRoot}
-${failures}
+${programCheckFunctions}
 ${tryWithLock({ lockTimeout: 300 }, { locked: raw("*'locked by another process'*") })}
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 package=${owningPackage(settings)} question=${settings.question}

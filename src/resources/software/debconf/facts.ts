@@ -4,11 +4,11 @@
  */
 
 import {
-  askSections,
-  definite,
+  buildSectionsScript,
+  definiteValue,
   type FactQuery,
   type FollowUpHooks,
-  isOfPlan,
+  isPlanRead,
   type Planned,
   parseSections,
   script,
@@ -49,9 +49,9 @@ on && /^Value:/ { print secret ? "Value: " : $0 }`;
 
 export const debconfFacts: FactQuery<DebconfFacts, string, Planned<DebconfSettings>> = {
   subject: ({ question }) => question,
-  hidesAnswer: true,
-  ask: (names) =>
-    askSections(
+  hidesResponse: true,
+  buildScript: (names) =>
+    buildSectionsScript(
       script`if c3x_has debconf-communicate; then
   set -- /dev/null
   for f in /var/cache/debconf/config.dat /var/cache/debconf/passwords.dat; do [ ! -r "$f" ] || set -- "$@" "$f"; done
@@ -77,11 +77,11 @@ fi`,
 
 /** Returns the name of the package that owns the question. */
 export const owningPackage = (settings: Planned<DebconfSettings>): string =>
-  definite(settings.package) ?? settings.question.split("/", 1)[0]!;
+  definiteValue(settings.package) ?? settings.question.split("/", 1)[0]!;
 
 export const packageTemplates: FollowUpHooks<DebconfSettings, DebconfFacts> = {
-  ask: ({ settings, facts, purpose }) =>
-    facts.hasDebconf && isOfPlan(purpose)
+  buildProbe: ({ settings, facts, purpose }) =>
+    facts.hasDebconf && isPlanRead(purpose)
       ? {
           ask: "script",
           script: script`dpkg-query --control-show ${owningPackage(settings)} templates 2>/dev/null | grep -E '^((Template|Type|Choices|Choices-C):|$)'`,

@@ -1,11 +1,11 @@
 /** The records follow /var/lib/dpkg/diversions, in which ":" is the holder of a local diversion. */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { divertKind as kind } from "./divert.ts";
 
-const answer = answerOf({
+const answer = encodeResponse({
   "program dpkg-divert": "",
   "to /etc/issue": "/etc/issue.distrib",
   "holder /etc/issue": ":",
@@ -34,7 +34,7 @@ test.each<[PlainObject, readonly unknown[]]>([
 
 test("keeps an externally managed target", () => {
   const settings = observe({ path: "/etc/issue", to: "/etc/issue.orig", drift: { ignore: ["to"] } });
-  expect(kind.asFound).toContain("to");
+  expect(kind.inheritsHostValue).toContain("to");
   expect(kind.operate(...read(settings), settings)).toEqual([]);
 });
 

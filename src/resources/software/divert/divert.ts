@@ -11,17 +11,16 @@
 import {
   type ApplyRequest,
   absolutePath,
-  askSections,
   bool,
+  buildSectionsScript,
   type DeleteRequest,
   defineStep,
+  errorAt,
   type FactQuery,
-  failures,
   hostPath,
-  lastingObstacle,
   lines,
+  normalizeSlashes,
   type Operation,
-  obstacle,
   onRemove,
   type Planned,
   type PreconditionRequest,
@@ -29,13 +28,14 @@ import {
   parseSections,
   pathId,
   pathImport,
+  persistentErrorAt,
+  programCheckFunctions,
   raw,
   reportReadFailure,
   requireTrustedParents,
   type Script,
   type Stored,
   script,
-  simplePath,
   string,
 } from "../../framework/index.ts";
 import divertLibrary from "./divert.sh";
@@ -74,9 +74,9 @@ const local = ":";
 
 /** dpkg's database has three lines for each diversion: path, target, holder. */
 const divertFacts: FactQuery<DivertFacts, string, Planned<DivertSettings>> = {
-  subject: ({ path }) => simplePath(path),
-  ask: () =>
-    askSections(
+  subject: ({ path }) => normalizeSlashes(path),
+  buildScript: () =>
+    buildSectionsScript(
       script`c3x_programs dpkg-divert
 [ ! -f /var/lib/dpkg/diversions ] || while IFS= read -r from && IFS= read -r to && read -r holder; do
   c3x_section "to $from" "$to"
@@ -97,7 +97,7 @@ done </var/lib/dpkg/diversions || exit`,
 };
 
 const targetPath = ({ path, to }: Stored<DivertSettings>): string =>
-  simplePath(to ?? `${simplePath(path)}.distrib`);
+  normalizeSlashes(to ?? `${normalizeSlashes(path)}.distrib`);
 
 export const divertKind = defineStep({
   name: "divert",
@@ -112,7 +112,7 @@ export const divertKind = defineStep({
   validate: ({ config: { path, to } }) =>
     typeof to === "string" && to === path
       ? [
-          obstacle(
+          errorAt(
             "to",
             "diversion-to-same-path",
             "Invalid diversion target",
@@ -145,7 +145,7 @@ function checkDivertible({
 }: PreconditionRequest<DivertSettings, DivertFacts>): Problems {
   if (!hasDpkg)
     return [
-      lastingObstacle(
+      persistentErrorAt(
         "path",
         "dpkg-not-found",
         "Diversions require dpkg",
@@ -154,7 +154,7 @@ function checkDivertible({
     ];
   if (holder === local) return [];
   return [
-    lastingObstacle(
+    persistentErrorAt(
       "path",
       "file-diverted-by-package",
       "File is already diverted by a package",
@@ -165,7 +165,7 @@ function checkDivertible({
 
 const run = (purpose: string, path: string, body: Script): Operation => ({
   do: "script",
-  script: script`${failures}
+  script: script`${programCheckFunctions}
 c3x_diverted=${path}
 ${raw(divertLibrary)}
 ${body}`,
@@ -174,7 +174,7 @@ ${body}`,
 });
 
 function addDiversion({ desired, facts }: ApplyRequest<DivertSettings, DivertFacts>): readonly Operation[] {
-  const [path, to] = [simplePath(desired.path), targetPath(desired)];
+  const [path, to] = [normalizeSlashes(desired.path), targetPath(desired)];
   const old = facts.to;
   if (old === to) return [];
   const add = script`if c3x_exists ${to}; then how=--no-rename; else how=${desired.rename === false ? "--no-rename" : "--rename"}; fi
@@ -198,7 +198,7 @@ c3x_divert --no-rename --divert ${old} --add
 exit 1`;
 
 function removeDiversion({ prior, facts }: DeleteRequest<DivertSettings, DivertFacts>): readonly Operation[] {
-  const path = simplePath(prior.path);
+  const path = normalizeSlashes(prior.path);
   if (facts.holder !== local) return [];
   const moveBack = script`${requireTrustedParents([path, facts.to!])}
 if c3x_exists ${path} && c3x_exists ${facts.to!}; then

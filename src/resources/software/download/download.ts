@@ -11,31 +11,31 @@
 import {
   type ApplyRequest,
   adjustMetadata,
-  changesAny,
   checkWholeFile,
   type Desired,
   defineStep,
-  definite,
+  definiteValue,
   deleteWholeFile,
   describeNonFile,
+  describePathConflict,
   type FailureCause,
   type FileFacts,
-  failures,
+  hasAnyChange,
   lines,
   type ModifyRequest,
-  namedOwners,
   type Operation,
   observeMetadata,
   pathId,
   pathImport,
   pathLock,
-  printHeld,
+  printPinnedFile,
   produceFile,
+  programCheckFunctions,
   putRequest,
   type Refusal,
   raw,
-  refusedFor,
-  refuseSquattedFile,
+  refuseUntrustedFile,
+  requireOwnerAndGroup,
   type Script,
   script,
   toWriteOptions,
@@ -71,7 +71,11 @@ export const downloadKind = defineStep({
             sha256: facts.sha256 ?? null,
           },
   },
-  plan: { modify: planDownload, check: checkWholeFile, needs: ({ planned }) => namedOwners(planned) },
+  plan: {
+    modify: planDownload,
+    check: checkWholeFile,
+    needs: ({ planned }) => requireOwnerAndGroup(planned),
+  },
   apply: applyDownload,
   delete: deleteWholeFile,
   import: pathImport,
@@ -79,8 +83,8 @@ export const downloadKind = defineStep({
 
 /** Plans `sha256`. The apply downloads the file if that value is unknown or differs from the host's. */
 function planDownload({ diff }: ModifyRequest<DownloadSettings>): void {
-  const digest = digestOf(definite(diff.get("checksum")));
-  const isEdited = changesAny(
+  const digest = digestOf(definiteValue(diff.get("checksum")));
+  const isEdited = hasAnyChange(
     diff,
     digest === undefined ? ["url", "checksum", "checksum_url", "triggers"] : ["checksum"],
   );
@@ -102,13 +106,13 @@ function applyDownload({
   const other = describeNonFile(path, desired, facts);
   if (other !== undefined) return [refuse(other)];
   if (facts.kind !== "file" || facts.sha256 !== desired.sha256) return [download];
-  const squatted = refuseSquattedFile(path, facts, desired);
+  const squatted = refuseUntrustedFile(path, facts, desired);
   if (squatted) return [squatted];
   const adjust = adjustMetadata(path, desired, facts);
   if (adjust.length === 0 || !facts.shared) return adjust;
   // Where others can swap the file meanwhile, only a new file gets an owner and a mode.
   if (facts.hidden) return [download];
-  const copy = script`${printHeld(path, false, "")} >${newFile} || exit`;
+  const copy = script`${printPinnedFile(path, false, "")} >${newFile} || exit`;
   return [
     write(
       desired,
@@ -123,7 +127,7 @@ function refuse(problem: string, cause?: FailureCause): Refusal {
     do: "refuse",
     code: "download-blocked",
     summary: "Cannot download the file",
-    detail: refusedFor(problem, cause),
+    detail: describePathConflict(problem, cause),
   };
 }
 
@@ -131,7 +135,10 @@ const newFile = raw('"$held"');
 
 const write = (desired: Desired<DownloadSettings>, purpose: string, produce: Script): Operation => ({
   do: "script",
-  script: lines([failures, produceFile({ ...putRequest(toWriteOptions(desired)), parents: true }, produce)]),
+  script: lines([
+    programCheckFunctions,
+    produceFile({ ...putRequest(toWriteOptions(desired)), parents: true }, produce),
+  ]),
   purpose,
   own: true,
   timeout: timeoutOf(desired),

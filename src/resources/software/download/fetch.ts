@@ -7,13 +7,14 @@ import { unescape as percentDecode } from "node:querystring";
 import {
   bool,
   entries,
-  entriesOf,
   hostPath,
+  knownEntries,
   lines,
   matching,
   number,
-  oneLine,
   raw,
+  rejectLineBreaks,
+  rejectUrlCredentials,
   requireTrustedTrees,
   type Script,
   type Settings,
@@ -22,7 +23,6 @@ import {
   string,
   stringMap,
   wholeNumber,
-  withoutPassword,
 } from "../../framework/index.ts";
 import { timeout } from "../shared/settings.ts";
 import fetchLibrary from "./fetch.sh";
@@ -33,7 +33,7 @@ export const checkUrl = (
   show: Show,
   instead = "use the authorization setting instead",
 ): string | undefined =>
-  withoutPassword(url, instead) ??
+  rejectUrlCredentials(url, instead) ??
   matching(
     /^(https?|ftp):\/\/[^\s/]\S*$/,
     "a URL that starts with https://, http:// or ftp:// and contains no whitespace",
@@ -86,7 +86,7 @@ export const fetchSettings = {
     ...transfer,
     description:
       "Additional HTTP headers, as a map from name to value. They are stored in the state, so use `authorization` for credentials. They are sent only to the server in `url`. This setting requires curl on the host.",
-    check: entries(matching(/^[\w-]+$/, "an HTTP header name"), oneLine),
+    check: entries(matching(/^[\w-]+$/, "an HTTP header name"), rejectLineBreaks),
   }),
   authorization: string({
     ...transfer,
@@ -94,7 +94,7 @@ export const fetchSettings = {
     writeOnly: "authorized",
     description:
       "The value of the `Authorization` header, such as `Bearer TOKEN`. It never appears in a plan, the state or a command line, and it is sent only to the server in `url`. This setting requires curl on the host.",
-    check: oneLine,
+    check: rejectLineBreaks,
   }),
   authorized: bool({
     computed: true,
@@ -112,7 +112,7 @@ export const fetchSettings = {
     description:
       "The URL of a proxy server, such as `http://proxy:3128`. It must not contain credentials, because it is shown in plans and stored in the state. Defaults to the proxy that the host's environment variables specify.",
     check: (url, show) =>
-      withoutPassword(
+      rejectUrlCredentials(
         url,
         "remove the proxy setting, and set http_proxy and https_proxy in the host's environment instead",
       ) ?? matching(/^\w+:\/\/\S+$/, "a URL")(url, show),
@@ -188,7 +188,7 @@ const originOf = (url: string): string => url.split("/", 3).join("/");
 function get(settings: FetchRequest, url: string, file: Script): Script {
   const { authorization = null } = settings;
   const all = [
-    ...entriesOf(settings.headers),
+    ...knownEntries(settings.headers),
     ...(authorization === null ? [] : [["Authorization", authorization]]),
   ];
   const headers = originOf(url) === originOf(settings.url) ? all : [];

@@ -3,12 +3,12 @@
  */
 
 import {
-  askSections,
+  buildSectionsScript,
   type FactQuery,
   type Planned,
   parseSections,
   raw,
-  rowsOf,
+  splitNonEmptyLines,
 } from "../../framework/index.ts";
 import listInstalledScript from "./list-installed.sh";
 import type { FlatpakSettings } from "./schema.ts";
@@ -29,10 +29,10 @@ export interface FlatpakFacts {
 
 export const flatpakFacts: FactQuery<FlatpakFacts, string, Planned<FlatpakSettings>> = {
   subject: ({ name }) => name,
-  ask: () => askSections(raw(listInstalledScript)),
+  buildScript: () => buildSectionsScript(raw(listInstalledScript)),
   parse(stdout, names) {
     const record = parseSections(stdout);
-    const all = rowsOf(record.get("list")).map((line) => {
+    const all = splitNonEmptyLines(record.get("list")).map((line) => {
       const [ref = "", remote = ""] = line.split("\t");
       return { ref, remote, commit: (record.get(`${ref}/active`) ?? "").slice(0, 64) };
     });

@@ -1,12 +1,17 @@
 /** The list has the columns `ref` and `origin` of flatpak-list(1). */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { flatpakKind as kind } from "./flatpak.ts";
 
 const [name, ref, commit] = ["org.test.One", "org.test.One/x86_64/stable", "a".repeat(64)];
-const answer = answerOf({ flatpak: "", list: `${ref}\tfirst`, remote: "first", [`${ref}/active`]: commit });
+const answer = encodeResponse({
+  flatpak: "",
+  list: `${ref}\tfirst`,
+  remote: "first",
+  [`${ref}/active`]: commit,
+});
 const flags = "--system --noninteractive -y";
 const { read, observe } = withHostOutput(kind, answer);
 

@@ -11,18 +11,18 @@ import {
   type Desired,
   defineStep,
   didYouMean,
+  errorAt,
   lines,
-  missingProgram,
+  missingProgramError,
   nameImport,
   type Operation,
-  obstacle,
+  type PartialValues,
   type PreconditionRequest,
   type Problems,
   type ReadRequest,
   reportReadFailure,
   requireTrustedContent,
   type Script,
-  type SomeValues,
   script,
   walk,
 } from "../../framework/index.ts";
@@ -45,7 +45,7 @@ export const flatpakKind = defineStep({
   validate: ({ config: { remote, remote_url: url } }) =>
     remote === null && typeof url === "string"
       ? [
-          obstacle(
+          errorAt(
             "remote",
             "missing-argument",
             "Missing remote name",
@@ -71,7 +71,7 @@ export const flatpakKind = defineStep({
 function readValues({
   settings,
   facts,
-}: ReadRequest<FlatpakSettings, FlatpakFacts>): SomeValues<FlatpakSettings> {
+}: ReadRequest<FlatpakSettings, FlatpakFacts>): PartialValues<FlatpakSettings> {
   const [found] = facts.installed;
   if (found === undefined) return { state: "absent" };
   return {
@@ -86,10 +86,10 @@ function checkProgramAndRemote({
   facts: { hasFlatpak, remotes },
 }: PreconditionRequest<FlatpakSettings, FlatpakFacts>): Problems {
   if (state !== "present") return [];
-  if (!hasFlatpak) return [missingProgram("name", "flatpak")];
+  if (!hasFlatpak) return [missingProgramError("name", "flatpak")];
   if (typeof remote !== "string" || url !== null || remotes.includes(remote)) return [];
   return [
-    obstacle(
+    errorAt(
       "remote",
       "unknown-flatpak-remote",
       "Unknown Flatpak remote",

@@ -1,7 +1,13 @@
 /**
  * @module Settings of `conn3x_flatpak`.
  */
-import { matching, onRemoveUnused, presence, string, withoutPassword } from "../../framework/index.ts";
+import {
+  matching,
+  onRemoveKeepByDefault,
+  presence,
+  rejectUrlCredentials,
+  string,
+} from "../../framework/index.ts";
 import { timeout } from "../shared/settings.ts";
 
 export type FlatpakSettings = typeof flatpakSettings;
@@ -31,7 +37,7 @@ export const flatpakSettings = {
     description:
       "The URL or host path of a `.flatpakrepo` file. If `remote` does not exist on the host, it is added from this file.",
     check: (url, show) =>
-      withoutPassword(url, "every user of the host can read this URL") ??
+      rejectUrlCredentials(url, "every user of the host can read this URL") ??
       matching(/^(https:\/)?\/\S+$/, "an https:// URL or an absolute path")(url, show),
   }),
   commit: string({
@@ -42,5 +48,5 @@ export const flatpakSettings = {
     check: matching(/^[0-9a-f]{64}$/, "64 hexadecimal digits"),
   }),
   timeout,
-  on_remove: onRemoveUnused("the application is uninstalled, but its user data is kept"),
+  on_remove: onRemoveKeepByDefault("the application is uninstalled, but its user data is kept"),
 };

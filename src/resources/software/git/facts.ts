@@ -4,31 +4,31 @@
  */
 
 import {
-  AnswerError,
-  askRecords,
+  buildRecordsScript,
   checkOwnedPath,
-  definite,
-  enter,
+  definiteValue,
+  type EntryOwnership,
+  enterDirectory,
   type FactQuery,
   type FollowUpHooks,
-  type Found,
-  isOfPlan,
+  isPlanRead,
   lines,
   type Planned,
   parseFailureCause,
   parseRecords,
-  parseSquatter,
+  parseUntrustedOwner,
   plainPath,
+  printUntrustedOwner,
   quote,
+  type ReadResult,
   type ResolvedDirectory,
+  ResponseError,
   raw,
   reportSlowRead,
-  reportSquatter,
-  rowsOf,
   type Script,
   type Sections,
-  type Squatter,
   script,
+  splitNonEmptyLines,
   takeCauseLines,
   trustChecks,
   unreadable,
@@ -56,7 +56,7 @@ export interface Checkout {
   /** Of the directory, where the object has an `owner`. */
   readonly owner?: string | undefined;
   /** Set if any user could have created the directory in advance. */
-  readonly squatter?: Squatter | undefined;
+  readonly squatter?: EntryOwnership | undefined;
   readonly editedFiles: readonly string[];
   /** Submodules that are missing, edited, or at another commit. */
   readonly staleSubmodules: readonly string[];
@@ -123,28 +123,28 @@ c3x_checkout() (
   c3x_section real "$PWD"
   c3x_find_owner
   c3x_report_owner . "$2"
-  ${reportSquatter}
+  ${printUntrustedOwner}
   if [ -z "$c3x_user" ]; then c3x_section status "$(c3x_as_user "$c3x_status" 2>&1)"
   else c3x_section status "$(c3x_as_user "$c3x_status" 2>&1 | $c3x_limit head -c 4000000)"; fi
 )`;
 
 export const gitFacts: FactQuery<GitFacts, GitSubject, Planned<GitSettings>> = {
-  subject: ({ path, owner }) => [plainPath(path), definite(owner) ?? ""],
-  ask: (subjects) =>
-    askRecords(
+  subject: ({ path, owner }) => [plainPath(path), definiteValue(owner) ?? ""],
+  buildScript: (subjects) =>
+    buildRecordsScript(
       subjects.map((subject) => script`c3x_checkout ${subject}`),
       functions,
     ),
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(foundOf),
   // A remote that somebody has set by hand may have a password.
-  hidesAnswer: true,
+  hidesResponse: true,
 };
 
-function foundOf(record: Sections): Found<GitFacts> {
+function foundOf(record: Sections): ReadResult<GitFacts> {
   const why = record.get("unreadable");
   if (why !== undefined) return unreadable(why, parseFailureCause(record.get("cause")));
   const { text, cause } = takeCauseLines(record.get("status") ?? "");
-  const printed = rowsOf(text);
+  const printed = splitNonEmptyLines(text);
   if (record.has("status") && printed.at(-1) !== "# end")
     return unreadable(`cannot be read by git: ${printed[0] ?? "the command printed no output"}`, cause);
   const checkout = parseCheckout(printed);
@@ -156,7 +156,7 @@ function foundOf(record: Sections): Found<GitFacts> {
         realPath: record.get("real"),
         isOccupied: record.has("occupied"),
         ...(checkout && {
-          checkout: { ...checkout, owner: record.get("owner"), squatter: parseSquatter(record) },
+          checkout: { ...checkout, owner: record.get("owner"), squatter: parseUntrustedOwner(record) },
         }),
       },
     }
@@ -181,10 +181,10 @@ const listTimeout = 60;
 
 /** A refresh asks for the followed branch. A plan asks for all names, to check `ref`; an earlier step may yet have to grant access. */
 export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
-  ask({ facts: { hasGit, checkout }, settings, purpose }) {
-    const url = definite(settings.url);
-    const ref = definite(settings.ref);
-    const branch = definite(settings.branch);
+  buildProbe({ facts: { hasGit, checkout }, settings, purpose }) {
+    const url = definiteValue(settings.url);
+    const ref = definiteValue(settings.ref);
+    const branch = definiteValue(settings.branch);
     if (!hasGit || url === undefined) return undefined;
     const requireTrust = script`${gitTrustChecks}
 ${checkout === undefined ? raw("") : raw("c3x_require_trusted_checkout . || exit")}
@@ -193,14 +193,14 @@ c3x_require_trusted_url ${url} || exit`;
       lines([
         checkout === undefined
           ? script`${asOwner}
-cd / && c3x_user=${definite(settings.owner) ?? ""}
+cd / && c3x_user=${definiteValue(settings.owner) ?? ""}
 [ "$(id -u)" = 0 ] || c3x_user=`
-          : lines([enter(settings.path, true), asOwner, raw("c3x_find_owner")]),
-        script`c3x_as_user ${lines([gitEnvironment(definite(settings.ssh_key_file)), requireTrust, trustRootsRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
+          : lines([enterDirectory(settings.path, true), asOwner, raw("c3x_find_owner")]),
+        script`c3x_as_user ${lines([gitEnvironment(definiteValue(settings.ssh_key_file)), requireTrust, trustRootsRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
       ]);
     if (purpose === "refresh" && checkout !== undefined && branch !== undefined && settings.update !== false)
       return { ask: "slow", script: list([`refs/heads/${branch}`]), timeout: listTimeout };
-    if (isOfPlan(purpose) && ref !== undefined && !isCommit(settings.commit))
+    if (isPlanRead(purpose) && ref !== undefined && !isCommit(settings.commit))
       return {
         ask: "slow",
         script: script`(${list(["refs/heads/*", "refs/tags/*", ref])}) || :`,
@@ -210,7 +210,7 @@ cd / && c3x_user=${definite(settings.owner) ?? ""}
   },
   parse({ response: { status: exit, stdout, stderr }, facts }) {
     if (exit !== 0)
-      throw new AnswerError(
+      throw new ResponseError(
         `cannot be compared with the remote repository: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`,
       );
     const rows = [...stdout.toString("utf8").matchAll(/^([0-9a-f]{40,64})\t([^\s^]+)$/gm)];

@@ -1,7 +1,7 @@
 /** The status lines follow git-status(1), "Porcelain Format Version 2". */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { gitKind } from "./git.ts";
 
@@ -14,7 +14,7 @@ const missingSubmodule = `-${commit} vendor`;
 const checkout = (...entries: string[]) =>
   withHostOutput(
     gitKind,
-    answerOf({
+    encodeResponse({
       status: [`# branch.oid ${commit}`, "# branch.head main", ...entries, `# url ${url}`, "# end"],
       "program git": "",
     }),
@@ -47,7 +47,7 @@ test.each<[string, string[], PlainObject, object[]]>([
 });
 
 test("refuses a directory that contains other files", () => {
-  const host = withHostOutput(gitKind, answerOf({ occupied: "", "program git": "" }));
+  const host = withHostOutput(gitKind, encodeResponse({ occupied: "", "program git": "" }));
   expect(gitKind.operate(...host.read(applied))).toMatchObject([
     { do: "refuse", code: "path-type-conflict" },
   ]);

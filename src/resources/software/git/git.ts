@@ -10,42 +10,42 @@
 import {
   type ApplyRequest,
   at,
-  changesAny,
   type DeleteRequest,
   type Desired,
-  type Detail,
   type Diagnostic,
   type Displayed,
   defineStep,
-  definite,
+  definiteValue,
   describeEach,
   didYouMean,
-  enter,
+  enterDirectory,
   excerpt,
-  inTheWay,
-  lastingObstacle,
+  hasAnyChange,
   lines,
   listRevertedDrift,
   type ModifyRequest,
-  missingProgram,
-  namedOwners,
+  missingProgramError,
   type Operation,
+  type PartialValues,
+  type PlanDetail,
   type Planned,
   type PreconditionRequest,
   type Problems,
+  pathConflictWarning,
   pathImport,
   pathLock,
+  persistentErrorAt,
   type ReadRequest,
   raw,
   realPathId,
-  refuseSquatted,
+  refuseUntrustedEntry,
   removeWithContents,
   reportKept,
   reportReadFailure,
-  type SomeValues,
+  requireOwnerAndGroup,
   type Stored,
   script,
-  shortened,
+  truncateDriftList,
   warningDiagnostic,
 } from "../../framework/index.ts";
 import { asOwner, describeOtherOwner, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
@@ -102,12 +102,12 @@ export const gitKind = defineStep({
     check: ({ planned, facts, meetsPreconditions }) =>
       meetsPreconditions
         ? [
-            ...checkRef(definite(planned.ref), facts),
+            ...checkRef(definiteValue(planned.ref), facts),
             ...warnAboutEdits(planned, facts),
             ...warnAboutOwner(planned, facts.checkout?.owner),
           ]
         : [],
-    needs: ({ planned }) => namedOwners(planned),
+    needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
   apply: applyCheckout,
   delete: deleteCheckout,
@@ -121,14 +121,17 @@ export const gitKind = defineStep({
   },
 });
 
-function describeChanges(before: Displayed<GitSettings>, after: Displayed<GitSettings>): readonly Detail[] {
+function describeChanges(
+  before: Displayed<GitSettings>,
+  after: Displayed<GitSettings>,
+): readonly PlanDetail[] {
   const short = (value: string | null | undefined) =>
     isCommit(value) ? value.slice(0, 12) : (value ?? "none");
   const moved = (["branch", "commit"] as const).filter(
     (name) => name in before && before[name] !== after[name],
   );
   return [
-    ...moved.map((name): Detail => ["~", `${name} ${short(before[name])} -> ${short(after[name])}`]),
+    ...moved.map((name): PlanDetail => ["~", `${name} ${short(before[name])} -> ${short(after[name])}`]),
     ...listRevertedDrift(before.modified, after.modified),
   ];
 }
@@ -146,17 +149,17 @@ const listDrift = (
 function readValues({
   facts: { checkout, remote },
   settings,
-}: ReadRequest<GitSettings, GitFacts>): SomeValues<GitSettings> {
+}: ReadRequest<GitSettings, GitFacts>): PartialValues<GitSettings> {
   if (checkout === undefined) return {};
   const { url, commit, branch } = checkout;
   const latest = remote?.get(`refs/heads/${settings.branch}`) ?? null;
   const upstream = latest === settings.commit ? null : latest;
-  return { url, commit, branch, upstream, modified: shortened(listDrift(checkout, settings)) };
+  return { url, commit, branch, upstream, modified: truncateDriftList(listDrift(checkout, settings)) };
 }
 
 function planGit({ diff }: ModifyRequest<GitSettings>): void {
   const ref = diff.get("ref");
-  const isRetargeted = changesAny(diff, ["url", "ref"]);
+  const isRetargeted = hasAnyChange(diff, ["url", "ref"]);
   if (!isRetargeted && diff.isIgnored("path")) return;
   diff.setNew("upstream", null);
   diff.setNew("modified", []);
@@ -178,8 +181,9 @@ function checkPathAndGit({
   planned,
   facts: { hasGit, isOccupied },
 }: PreconditionRequest<GitSettings, GitFacts>): Problems {
-  if (isOccupied) return [inTheWay(`${planned.path} is neither a checkout nor an empty directory`)];
-  return hasGit ? [] : [missingProgram("url", "git")];
+  if (isOccupied)
+    return [pathConflictWarning(`${planned.path} is neither a checkout nor an empty directory`)];
+  return hasGit ? [] : [missingProgramError("url", "git")];
 }
 
 function checkRef(ref: string | undefined, { remote }: GitFacts): readonly Diagnostic[] {
@@ -190,7 +194,7 @@ function checkRef(ref: string | undefined, { remote }: GitFacts): readonly Diagn
     ? " To select a commit, use its full hash in lowercase."
     : didYouMean(ref, names);
   return [
-    lastingObstacle(
+    persistentErrorAt(
       "ref",
       "unknown-git-ref",
       "Unknown Git branch or tag",
@@ -203,7 +207,7 @@ function checkRef(ref: string | undefined, { remote }: GitFacts): readonly Diagn
 function warnAboutEdits(planned: Planned<GitSettings>, { checkout }: GitFacts): readonly Diagnostic[] {
   const files = checkout?.editedFiles ?? [];
   if (files.length === 0 || (planned.local_changes ?? "refuse") !== "refuse") return [];
-  const detail = `These files in ${planned.path} were edited on the host: ${shortened(files).join(", ")}. The step will fail rather than overwrite them. To continue, set local_changes to "discard" or "keep".`;
+  const detail = `These files in ${planned.path} were edited on the host: ${truncateDriftList(files).join(", ")}. The step will fail rather than overwrite them. To continue, set local_changes to "discard" or "keep".`;
   return [
     warningDiagnostic("git-local-changes", "Checkout has local changes", detail, {
       attribute: at("local_changes"),
@@ -215,7 +219,7 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
   const { desired, facts } = request;
   const { path } = desired;
   const { checkout } = facts;
-  const squatted = refuseSquatted(path, checkout?.squatter, definite(desired.owner));
+  const squatted = refuseUntrustedEntry(path, checkout?.squatter, definiteValue(desired.owner));
   if (squatted !== undefined) return [squatted];
   const staysOnTarget = checkout?.url === desired.url && !isEdited(request, ["ref"]);
   // With drift mode "warn" the commit is left as it is found.
@@ -249,7 +253,7 @@ function deleteCheckout({ prior, facts }: DeleteRequest<GitSettings, GitFacts>):
   const { path } = prior;
   if (facts.checkout === undefined) return [];
   const isDisposable = lines([gitEnvironment(), gitTrustChecks, raw(isDisposableScript)]);
-  const ifDisposable = script`(${enter(path, true)}
+  const ifDisposable = script`(${enterDirectory(path, true)}
 ${asOwner}
 c3x_find_owner
 c3x_as_user ${isDisposable.text} >/dev/null) || { ${reportKept}; exit; }

@@ -12,10 +12,10 @@ import {
   number,
   oneOf,
   onRemove,
+  rejectUrlCredentials,
   string,
   stringList,
   wholeNumber,
-  withoutPassword,
 } from "../../framework/index.ts";
 import { directoryOwner } from "../shared/as-owner.ts";
 import { timeout } from "../shared/settings.ts";
@@ -45,7 +45,7 @@ export const gitSettings = {
     description:
       "The location of the repository as seen from the host: a URL, `USER@SERVER:PATH` or an absolute path. It is configured as the remote `origin`. A repository on the host itself is rejected if a user other than root and the checkout's owner can modify it or any of its parent directories. Access such a repository over SSH instead.",
     check: (url, show) =>
-      withoutPassword(url, "use ssh_key_file, or configure a Git credential helper for the owner") ??
+      rejectUrlCredentials(url, "use ssh_key_file, or configure a Git credential helper for the owner") ??
       matching(/^(\/\P{Cc}*|\w[\w.@+-]*:(?!:)\P{Cc}+)$/u, "a URL, USER@SERVER:PATH or an absolute path")(
         url,
         show,

@@ -6,10 +6,10 @@ import {
   at,
   type Diagnostic,
   errorDiagnostic,
+  knownStrings,
   type Planned,
   type PlannedRemovals,
   type SideEffects,
-  stringsOf,
   warningDiagnostic,
   wildcardRegExp,
 } from "../../framework/index.ts";
@@ -59,7 +59,7 @@ type Permissions = Pick<Planned<PackageSettings>, "allow_removal" | "removed_lat
 
 /** Returns the names and patterns of the packages that a step may remove as a side effect. */
 export const removable = (planned: Permissions, named: ReadonlySet<string>): readonly string[] => [
-  ...new Set([...stringsOf(planned.allow_removal), ...stringsOf(planned.removed_later), ...named]),
+  ...new Set([...knownStrings(planned.allow_removal), ...knownStrings(planned.removed_later), ...named]),
 ];
 
 /**

@@ -4,23 +4,23 @@
  */
 
 import {
-  AnswerError,
+  buildCaseStatement,
   detectPackageManager,
-  dispatch,
   type FactQuery,
   type FollowUpHooks,
-  type Found,
-  foundAs,
-  isOfPlan,
-  type Look,
+  isPlanRead,
   lines,
   type Planned,
+  type ReadPurpose,
+  type ReadResult,
   type RealNames,
+  ResponseError,
   raw,
   type Script,
   script,
   tidy,
   Unknown,
+  withRealNames,
 } from "../../framework/index.ts";
 import { apk } from "./apk/apk.ts";
 import { apt } from "./apt/apt.ts";
@@ -44,11 +44,11 @@ export const managers: readonly PackageManager[] = [apt, dnfLike("dnf"), dnfLike
 /** Runs what belongs to the host's manager, after a line with its name. */
 const withManager = (scripts: ReadonlyMap<string, Script>): Script => script`${detectPackageManager}
 c3x_manager
-${dispatch(raw("$c3x_manager"), scripts)}`;
+${buildCaseStatement(raw("$c3x_manager"), scripts)}`;
 
 export const packageFacts: FactQuery<PackageFacts, readonly string[], Planned<PackageSettings>> = {
   subject: namesOf,
-  ask: (subjects) =>
+  buildScript: (subjects) =>
     tidy(withManager(new Map(managers.map((manager) => [manager.name, manager.ask(all(subjects))])))),
   parse(stdout, subjects) {
     const text = stdout.toString("utf8");
@@ -59,7 +59,7 @@ export const packageFacts: FactQuery<PackageFacts, readonly string[], Planned<Pa
     return subjects.map((names) => {
       const own = new Map(names.map((name) => [name, packages.get(name)!]));
       const facts = { manager, interrupted, packages: own };
-      return foundAs<PackageFacts>({ state: "present", facts }, realNamesOf(own));
+      return withRealNames<PackageFacts>({ state: "present", facts }, realNamesOf(own));
     });
   },
 };
@@ -73,8 +73,8 @@ function realNamesOf(packages: Inventory["packages"]): RealNames | undefined {
 
 const all = (subjects: readonly (readonly string[])[]): readonly string[] => [...new Set(subjects.flat())];
 
-function unknownManager(word: string): Found<PackageFacts> {
-  if (word === "") throw new AnswerError("the host did not report its package manager");
+function unknownManager(word: string): ReadResult<PackageFacts> {
+  if (word === "") throw new ResponseError("the host did not report its package manager");
   const why =
     word === "none"
       ? "cannot be managed because no supported package manager was found"
@@ -100,23 +100,23 @@ ${all}
 fi`;
 }
 
-const isAllOf = (purpose: Look, { asksReasons }: PackageManager): boolean =>
-  isOfPlan(purpose) || (purpose === "act" && asksReasons === true);
+const isAllOf = (purpose: ReadPurpose, { asksReasons }: PackageManager): boolean =>
+  isPlanRead(purpose) || (purpose === "act" && asksReasons === true);
 
 /** A plan that changes nothing asks for none of it. */
 export const missingPackages: FollowUpHooks<PackageSettings, PackageFacts> = {
-  ask({ settings, facts, purpose }) {
+  buildProbe({ settings, facts, purpose }) {
     const { manager, packages } = facts;
     const missing = [...packages].filter(([, one]) => one.state !== "installed").map(([name]) => name);
     const asked = isRemoval(settings) ? [] : isAllOf(purpose, manager) ? [...packages.keys()] : missing;
     const change =
-      isOfPlan(purpose) && !(settings.state instanceof Unknown) ? neededChange(settings, facts) : undefined;
+      isPlanRead(purpose) && !(settings.state instanceof Unknown) ? neededChange(settings, facts) : undefined;
     if (asked.length === 0 && change === undefined) return undefined;
     return {
       ask: "script",
       script: lines([
         ...(change === undefined ? [] : [askSimulation(manager, change)]),
-        ...(asked.length === 0 ? [] : [askMore(manager, asked, isOfPlan(purpose), change)]),
+        ...(asked.length === 0 ? [] : [askMore(manager, asked, isPlanRead(purpose), change)]),
       ]),
     };
   },

@@ -90,11 +90,11 @@ export interface PackageManager {
   readonly ask: (names: readonly string[]) => Script;
   /** Whether only `askMore` finds which packages count as automatic. Default: `ask` does. */
   readonly asksReasons?: true;
-  /** @throws AnswerError */
+  /** @throws ResponseError */
   readonly parse: (answer: string, names: readonly string[]) => Inventory;
   /** A closer look: what stands in for names that are not there and, with `available`, what could be installed. */
   readonly askMore: (names: readonly string[], available: boolean) => Script;
-  /** @throws AnswerError */
+  /** @throws ResponseError */
   readonly parseMore: (answer: string, inventory: Inventory) => Inventory;
   /** Prints the name of every package in the lists that the host has, one a line; after {@link functions}. Unset: it cannot. */
   readonly allNames?: Script;

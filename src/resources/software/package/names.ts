@@ -2,7 +2,7 @@
  * @module The packages of an object, and the form of names and versions.
  */
 
-import { type Planned, stringsOf } from "../../framework/index.ts";
+import { knownStrings, type Planned } from "../../framework/index.ts";
 import type { PackageSettings } from "./schema.ts";
 
 /** Returns the names of a step's packages, sorted and without duplicates. */
@@ -10,7 +10,7 @@ export const namesOf = ({
   name,
   names,
 }: Pick<Planned<PackageSettings>, "name" | "names">): readonly string[] =>
-  typeof name === "string" ? [name] : [...new Set(stringsOf(names))].sort();
+  typeof name === "string" ? [name] : [...new Set(knownStrings(names))].sort();
 
 /** Returns whether the step removes its packages. */
 export const isRemoval = ({ state }: { readonly state: Planned<PackageSettings>["state"] | null }): boolean =>

@@ -2,7 +2,7 @@
  * @module The change of packages that a host needs, and what holds it up.
  */
 
-import { type Planned, type Stored, sameSet } from "../../framework/index.ts";
+import { isSameSet, type Planned, type Stored } from "../../framework/index.ts";
 import type { Change, Inventory } from "./manager.ts";
 import { isRemoval, namesOf } from "./names.ts";
 import { isInState, toInstall } from "./observe.ts";
@@ -35,7 +35,7 @@ export function simulationOf(
   const { simulation, packages } = facts;
   const names = neededChange(planned, facts)?.packages.map(({ name }) => name) ?? [];
   const isKnown = isRemoval(planned) || names.every((name) => packages.get(name)!.available?.length !== 0);
-  return simulation !== undefined && isKnown && sameSet(names, simulation.of) ? simulation : undefined;
+  return simulation !== undefined && isKnown && isSameSet(names, simulation.of) ? simulation : undefined;
 }
 
 /**

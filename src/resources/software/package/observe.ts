@@ -1,7 +1,7 @@
 /**
  * @module The observed packages, in the form of the settings.
  */
-import type { Planned, SomeValues, Stored } from "../../framework/index.ts";
+import type { PartialValues, Planned, Stored } from "../../framework/index.ts";
 import type { Inventory, PackageState } from "./manager.ts";
 import { isRemoval, namesOf } from "./names.ts";
 import type { InstallState, PackageSettings } from "./schema.ts";
@@ -23,7 +23,7 @@ export function isInState(state: Planned<PackageSettings>["state"], one: Package
 export function observePackages(
   settings: Stored<PackageSettings>,
   { packages }: Inventory,
-): SomeValues<PackageSettings> {
+): PartialValues<PackageSettings> {
   const states = [...packages.values()];
   const drifted = [...packages].filter(([, one]) => !isInState(settings.state, one)).map(([name]) => name);
   const marks = {

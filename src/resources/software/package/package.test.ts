@@ -3,7 +3,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { showValues } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { ScriptOperation } from "../../framework/operation.ts";
-import { AnswerError, type Found, type Look } from "../../framework/reading.ts";
+import { type ReadPurpose, type ReadResult, ResponseError } from "../../framework/reading.ts";
 import { apt } from "./apt/apt.ts";
 import type { PackageFacts } from "./facts.ts";
 import type { PackageState } from "./manager.ts";
@@ -43,11 +43,11 @@ const facts = (packages: Readonly<Record<string, PackageState>>, interrupted = f
 const found = (
   packages: Readonly<Record<string, PackageState>>,
   interrupted = false,
-): Found<PackageFacts> => ({
+): ReadResult<PackageFacts> => ({
   state: "present",
   facts: facts(packages, interrupted),
 });
-const purposes = (settings: PlainObject, there: Found<PackageFacts>) =>
+const purposes = (settings: PlainObject, there: ReadResult<PackageFacts>) =>
   packageKind.operate(want(settings), there).map((operation) => (operation as ScriptOperation).purpose);
 
 describe("operate", () => {
@@ -112,8 +112,8 @@ describe("operate", () => {
 });
 
 describe("a closer look", () => {
-  const { ask } = packageKind.closer!;
-  const asks = (settings: PlainObject, state: StateName, look: Look): readonly string[] => {
+  const { buildProbe: ask } = packageKind.followUp!;
+  const asks = (settings: PlainObject, state: StateName, look: ReadPurpose): readonly string[] => {
     const question = ask(facts({ p: states[state] }), want({ name: "p", ...settings }), look);
     if (question === undefined) return [];
     if (question.ask !== "script") throw new Error(question.ask);
@@ -123,7 +123,7 @@ describe("a closer look", () => {
   };
   const all = ["providers", "available", "simulation"];
   const providers = ["providers", "available"];
-  test.each<[PlainObject, StateName, Look, readonly string[]]>([
+  test.each<[PlainObject, StateName, ReadPurpose, readonly string[]]>([
     // A plan that changes nothing reads, and asks no more where all is there.
     [{}, "installed", "refresh", []],
     [{}, "absent", "refresh", providers],
@@ -149,12 +149,12 @@ describe("what would happen besides", () => {
     const simulation = { of: ["p", "q"], effects };
     const there = { ...facts({ p: states.installed, q: states.provided }), simulation };
     const object = want({ names: ["p", "q"], version: null, state: "present" });
-    expect(packageKind.besides!(there, object, { named: new Set() })).toBeUndefined();
+    expect(packageKind.sideEffects!(there, object, { named: new Set() })).toBeUndefined();
     const unknown = {
       ...facts({ p: { ...states.absent, available: [] } }),
       simulation: { of: ["p"], effects },
     };
-    expect(packageKind.besides!(unknown, want({ name: "p" }), { named: new Set() })).toBeUndefined();
+    expect(packageKind.sideEffects!(unknown, want({ name: "p" }), { named: new Set() })).toBeUndefined();
   });
   const checked = (settings: PlainObject, named: readonly string[] = [], others = false) => {
     const there = { ...facts({ p: states.installed }), simulation: { of: ["p"], effects } };
@@ -188,7 +188,7 @@ describe("facts", () => {
     const reported = packageKind.facts.parse(Buffer.from(answer), [["a"], ["a", "b"]]);
     expect(reported).toMatchObject([{ state: "present" }, { state: "present" }]);
     expect([...(reported[1] as { facts: PackageFacts }).facts.packages.keys()]).toEqual(["a", "b"]);
-    expect(packageKind.facts.ask([["a"], ["a", "b"]]).text).toContain("-- a b 2>/dev/null");
+    expect(packageKind.facts.buildScript([["a"], ["a", "b"]]).text).toContain("-- a b 2>/dev/null");
   });
   test("a manager that cannot be used is no absence", () => {
     expect(parse("emerge\n", "a")).toMatchObject([
@@ -197,7 +197,7 @@ describe("facts", () => {
     expect(parse("none\n", "a")).toMatchObject([{ state: "unreadable" }]);
   });
   test("no answer is none", () => {
-    expect(() => parse("", "a")).toThrow(AnswerError);
+    expect(() => parse("", "a")).toThrow(ResponseError);
   });
 });
 

@@ -11,7 +11,7 @@ import {
   type CheckRequest,
   type Diagnostic,
   defineStep,
-  definite,
+  definiteValue,
   didYouMean,
   errorDiagnostic,
   type ModifyRequest,
@@ -19,10 +19,10 @@ import {
   type PlanContext,
   type Planned,
   type Problems,
+  subtractStrings,
   Unknown,
   type ValidateRequest,
   warningDiagnostic,
-  without,
 } from "../../framework/index.ts";
 import { checkSideEffects, listSideEffects, removable } from "./besides.ts";
 import { missingPackages, type PackageFacts, packageFacts } from "./facts.ts";
@@ -77,7 +77,7 @@ export const packageKind = defineStep({
           return undefined;
         const condition =
           state === "purged" ? "is installed or still has configuration files" : "is installed";
-        return without(names, found.names).map((name) => ({
+        return subtractStrings(names, found.names).map((name) => ({
           text: `The package ${name} ${condition}.`,
           remedy: `It will be ${state === "purged" ? "purged" : "removed"}.`,
         }));
@@ -167,7 +167,7 @@ function validatePackage({ config }: ValidateRequest<PackageSettings>): Problems
   return [];
 }
 
-const alone: PlanContext = { going: { named: new Set() }, others: false };
+const alone: PlanContext = { removals: { named: new Set() }, hasOtherChanges: false };
 
 const interruptedWarning = warningDiagnostic(
   "unfinished-package-installation",
@@ -180,7 +180,7 @@ function checkChange({
   planned,
   facts,
   prior,
-  context: { going, others } = alone,
+  context: { removals: going, hasOtherChanges: others } = alone,
 }: CheckRequest<PackageSettings, PackageFacts>): Problems {
   const change = neededChange(planned, facts);
   if (change === undefined) return [];
@@ -205,7 +205,7 @@ function checkChange({
 /** Reports packages and versions that the host's lists lack. This is only a warning if the apply updates the lists first. */
 function unknownPackages(planned: Planned<PackageSettings>, facts: PackageFacts): readonly Diagnostic[] {
   const diagnostic = planned.update_cache === false ? errorDiagnostic : warningDiagnostic;
-  const version = definite(planned.version);
+  const version = definiteValue(planned.version);
   return toInstall(planned, facts).flatMap((name) => {
     const { available } = facts.packages.get(name)!;
     if (available === undefined) return [];

@@ -2,7 +2,7 @@
  * @module What RPM reports of installed packages, for every manager on top of it: rpm(8), "Query options" and
  * "--queryformat".
  */
-import { AnswerError, type Script, script } from "../../framework/index.ts";
+import { ResponseError, type Script, script } from "../../framework/index.ts";
 import { absent, type Inventory, type PackageState, plainName } from "./manager.ts";
 
 /** As RPM writes a name with an architecture: `glibc.i686` for `glibc:i686`. */
@@ -16,7 +16,7 @@ echo end`;
 /**
  * @param answer what {@link askRpm} printed
  * @param marks how a package of that name is marked
- * @throws AnswerError
+ * @throws ResponseError
  */
 export function parseRpm(
   answer: string,
@@ -24,7 +24,7 @@ export function parseRpm(
   marks: (name: string) => Pick<PackageState, "held" | "automatic">,
 ): ReadonlyMap<string, PackageState> {
   const reported = /^rpm\n([\s\S]*?)^end$/m.exec(answer)?.[1];
-  if (reported === undefined) throw new AnswerError("rpm did not list the installed packages");
+  if (reported === undefined) throw new ResponseError("rpm did not list the installed packages");
   const rows = reported
     .split("\n")
     .map((line) => line.split("\t"))
@@ -66,7 +66,7 @@ export interface Offer {
 /**
  * @param answer what {@link askProviders} printed, then `available` with what the manager lists, if it was asked, and `end`
  * @param offersOf reads that list
- * @throws AnswerError
+ * @throws ResponseError
  */
 export function parseOffers(
   answer: string,
@@ -74,7 +74,7 @@ export function parseOffers(
   offersOf: (listed: string) => readonly Offer[],
 ): Inventory {
   const parts = /^providers\n([\s\S]*?)^(?:reasons\n[\s\S]*?^)?available\n([\s\S]*?)^end$/m.exec(answer);
-  if (parts === null) throw new AnswerError("the package manager did not list the available packages");
+  if (parts === null) throw new ResponseError("the package manager did not list the available packages");
   const [, providers, listed] = parts;
   const offers = offersOf(listed!);
   const packages = [...inventory.packages].map(([asked, state]): [string, PackageState] => {

@@ -4,11 +4,11 @@
 import {
   bool,
   type DeclaredAttribute,
+  isSameSet,
   number,
   oneOf,
-  onRemoveUnused,
+  onRemoveKeepByDefault,
   type Show,
-  sameSet,
   string,
   stringList,
 } from "../../framework/index.ts";
@@ -81,7 +81,7 @@ export const packageSettings = {
       names.length === 0
         ? "must contain at least one package name"
         : names.map((name) => badName(name, show)).find(Boolean),
-    equivalent: sameSet,
+    equivalent: isSameSet,
   }),
   version: string({
     fits: fitsVersion,
@@ -147,5 +147,5 @@ export const packageSettings = {
       "The number of seconds to wait for another process, such as unattended-upgrades, to release the package manager's lock. Defaults to 300.",
     check: notNegative,
   }),
-  on_remove: onRemoveUnused("the packages are uninstalled"),
+  on_remove: onRemoveKeepByDefault("the packages are uninstalled"),
 };

@@ -5,7 +5,7 @@
  * The same simulation answers a plan. An apply leaves it out where the manager itself refuses to remove anything.
  */
 
-import { AnswerError, lines, raw, type Script, script } from "../../framework/index.ts";
+import { lines, ResponseError, raw, type Script, script } from "../../framework/index.ts";
 import type { Change, Guarded, PackageManager, Patience } from "./manager.ts";
 import sideEffectsLibrary from "./side-effects.sh";
 import { onlyRoot, tryWithLock } from "./with-lock.ts";
@@ -82,12 +82,12 @@ echo simulated`;
 
 /**
  * @param answer that has what {@link askSimulation} printed
- * @throws AnswerError when it has not
+ * @throws ResponseError when it has not
  */
 export function parseSimulation(answer: string): Simulation {
   const reported = /^simulation\n([\s\S]*?)^simulated$/m.exec(answer)?.[1];
   if (reported === undefined)
-    throw new AnswerError("the package manager did not return the result of the simulation");
+    throw new ResponseError("the package manager did not return the result of the simulation");
   const rows = reported.split("\n").map((line) => line.split("\t"));
   const complaints = rows.filter(([word]) => word === "impossible").map(([, ...text]) => text.join(" "));
   const names = (label: string) =>

@@ -4,13 +4,13 @@
  */
 
 import {
-  askRecords,
-  definite,
+  buildRecordsScript,
+  definiteValue,
   type FactQuery,
-  type Found,
   lines,
   type Planned,
   parseRecords,
+  type ReadResult,
   type ResolvedDirectory,
   raw,
   type Sections,
@@ -49,19 +49,19 @@ export const environmentFacts: FactQuery<
 > = {
   subject: (settings) => [
     settings.path,
-    definite(settings.python) ?? environmentSettings.python.default,
-    definite(settings.requirements_file) ?? "",
-    definite(settings.owner) ?? "",
+    definiteValue(settings.python) ?? environmentSettings.python.default,
+    definiteValue(settings.requirements_file) ?? "",
+    definiteValue(settings.owner) ?? "",
   ],
-  ask: (subjects) =>
-    askRecords(
+  buildScript: (subjects) =>
+    buildRecordsScript(
       subjects.map((subject) => script`c3x_environment ${subject}`),
       functions,
     ),
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(foundOf),
 };
 
-function foundOf(record: Sections): Found<EnvironmentFacts> {
+function foundOf(record: Sections): ReadResult<EnvironmentFacts> {
   if (record.has("hidden"))
     return unreadable("is in a directory that the user cannot access", "search-denied");
   const projects = record.all("project").flatMap((file) => {

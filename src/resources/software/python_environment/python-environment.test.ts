@@ -1,7 +1,7 @@
 /** The directory names follow PyPA's "Recording installed projects", and the project names PEP 503. */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { pythonEnvironmentKind as kind } from "./python-environment.ts";
 
@@ -13,7 +13,7 @@ const applied = {
 };
 const working = { environment: "", project: "typing_extensions-4.12.2.dist-info" };
 const upgraded = { ...working, project: "typing_extensions-4.13.0.dist-info" };
-const host = (sections: Record<string, string>) => withHostOutput(kind, answerOf(sections));
+const host = (sections: Record<string, string>) => withHostOutput(kind, encodeResponse(sections));
 
 test.each<[Record<string, string>, string[]]>([
   [working, []],

@@ -10,27 +10,27 @@
 
 import {
   type ApplyRequest,
-  changesAny,
   type DeleteRequest,
   defineStep,
   describeEach,
-  entriesOf,
-  inTheWay,
+  errorAt,
+  hasAnyChange,
+  knownEntries,
   listRevertedDrift,
   type ModifyRequest,
-  namedOwners,
   type Operation,
-  obstacle,
   type PreconditionRequest,
   type Problems,
+  pathConflictWarning,
   pathImport,
   pathLock,
   realPathId,
   reportKept,
   reportReadFailure,
+  requireOwnerAndGroup,
   type Stored,
   script,
-  shortened,
+  truncateDriftList,
   Unknown,
 } from "../../framework/index.ts";
 import { describeOtherOwner, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
@@ -59,7 +59,7 @@ export const pythonEnvironmentKind = defineStep({
     exists: ({ facts }) => exists(facts),
     values: ({ facts, settings }) => ({
       versions: settings.versions ?? Object.fromEntries(facts.versions),
-      differing: shortened(listDrift(facts, settings)),
+      differing: truncateDriftList(listDrift(facts, settings)),
     }),
     differences: {
       versions: () => [{ text: "The installed packages have changed." }],
@@ -77,7 +77,7 @@ export const pythonEnvironmentKind = defineStep({
     modify: planEnvironment,
     check: ({ planned, facts, meetsPreconditions }) =>
       meetsPreconditions ? warnAboutOwner(planned, facts.owner) : [],
-    needs: ({ planned }) => namedOwners(planned),
+    needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
   apply: applyEnvironment,
   delete: deleteEnvironment,
@@ -92,7 +92,7 @@ const listDrift = (
   ...describeOtherOwner(settings.owner, owner),
   ...(condition === "broken" ? ["the interpreter is gone or of another version"] : []),
   ...(hasNewerRequirements ? ["the requirements file has changed"] : []),
-  ...entriesOf(settings.versions)
+  ...knownEntries(settings.versions)
     .filter(([name, version]) => versions.get(name) !== version)
     .map(([name, version]) => `${name} is ${versions.get(name) ?? "missing"}, was ${version}`),
 ];
@@ -102,7 +102,7 @@ const requirementSettings = ["packages", "requirements_file", "triggers"] as con
 /** Plans `versions` as unknown if the apply has to run pip. */
 function planEnvironment({ diff }: ModifyRequest<EnvironmentSettings>): void {
   const hasDrifted = (diff.prior("differing") ?? []).length > 0 && !diff.isIgnored("path");
-  if (!hasDrifted && !changesAny(diff, [...requirementSettings, "python", "system_site_packages", "owner"]))
+  if (!hasDrifted && !hasAnyChange(diff, [...requirementSettings, "python", "system_site_packages", "owner"]))
     return;
   diff.setNew("differing", []);
   diff.setNewComputed("versions");
@@ -113,11 +113,11 @@ function checkPathAndInterpreter({
   facts: { condition, otherInterpreters },
 }: PreconditionRequest<EnvironmentSettings, EnvironmentFacts>): Problems {
   if (condition === "occupied")
-    return [inTheWay(`${path} is neither a virtual environment nor an empty directory`)];
+    return [pathConflictWarning(`${path} is neither a virtual environment nor an empty directory`)];
   if (otherInterpreters === undefined || python instanceof Unknown) return [];
   const others = otherInterpreters.length === 0 ? "" : ` The host has ${otherInterpreters.join(", ")}.`;
   return [
-    obstacle(
+    errorAt(
       "python",
       "interpreter-not-found",
       "Python interpreter not found",
@@ -157,7 +157,9 @@ function applyEnvironment(
   const change = {
     venv,
     uninstall: (prior?.packages ?? []).map(projectOf).filter((name) => !wanted.has(name)),
-    constraints: isRepair ? entriesOf(prior?.versions).map(([name, version]) => `${name}==${version}`) : [],
+    constraints: isRepair
+      ? knownEntries(prior?.versions).map(([name, version]) => `${name}==${version}`)
+      : [],
   };
   const install = runAsOwner(desired, installEnvironment(desired, change));
   return [

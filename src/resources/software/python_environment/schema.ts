@@ -8,15 +8,15 @@ import {
   driftList,
   each,
   hostPath,
+  isSameSet,
   matching,
   onRemove,
+  rejectUrlCredentials,
   type Show,
-  sameSet,
   stepTriggers,
   string,
   stringList,
   stringMap,
-  withoutPassword,
 } from "../../framework/index.ts";
 import { directoryOwner } from "../shared/as-owner.ts";
 import { timeout } from "../shared/settings.ts";
@@ -30,7 +30,7 @@ export const projectOf = (requirement: string): string =>
     .replace(/[-_.]+/g, "-");
 
 const location = (url: string, show: Show) =>
-  withoutPassword(url, "store the credentials in the owner's .netrc file instead") ??
+  rejectUrlCredentials(url, "store the credentials in the owner's .netrc file instead") ??
   matching(/^(\w+:\/)?\/\S+$/, "a URL or an absolute path")(url, show);
 
 export const environmentSettings = {
@@ -43,7 +43,7 @@ export const environmentSettings = {
     description:
       "The packages to install, such as `gunicorn`, `django>=5,<6` or `shop @ file:///srv/shop`. Each element is one PEP 508 requirement, optionally followed by `--hash`. Put any other pip options in `requirements_file`. An installed package that already satisfies its requirement is not upgraded. A package that you remove from the list is uninstalled, unless another package depends on it.",
     check: each(checkRequirement),
-    equivalent: sameSet,
+    equivalent: isSameSet,
   }),
   requirements_file: string({
     optional: true,

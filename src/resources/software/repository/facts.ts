@@ -3,12 +3,12 @@
  */
 
 import {
-  definite,
+  computeSha256,
+  defineTextQuery,
+  definiteValue,
   detectPackageManager,
-  hashOf,
   type Planned,
   script,
-  textFacts,
 } from "../../framework/index.ts";
 import { managers } from "../package/facts.ts";
 import type { PackageManager } from "../package/manager.ts";
@@ -29,16 +29,16 @@ export type RepositorySubject = { readonly name: string; readonly key_name: stri
 const candidates = (subject: RepositorySubject): readonly string[] =>
   [...formats.values()].flatMap((format) => [format.path(subject), format.keyPath(subject)]);
 
-export const repositoryFacts = textFacts<
+export const repositoryFacts = defineTextQuery<
   RepositoryFacts,
   RepositorySubject,
   string,
   Planned<RepositorySettings>
 >({
-  subject: ({ name, key_name }) => ({ name, key_name: definite(key_name) ?? null }),
+  subject: ({ name, key_name }) => ({ name, key_name: definiteValue(key_name) ?? null }),
   files: (subject) => candidates(subject).map((path) => [path, true]),
-  also: {
-    ask: () => script`${detectPackageManager}
+  extraQuery: {
+    buildScript: () => script`${detectPackageManager}
 c3x_manager`,
     parse: (stdout, subjects) => subjects.map(() => stdout.toString("utf8").trim()),
   },
@@ -57,7 +57,7 @@ c3x_manager`,
     const definition = content(format.path(subject))?.toString("utf8") ?? null;
     return {
       state: "present",
-      facts: { manager, format, definition, keySha256: key === undefined ? null : hashOf(key) },
+      facts: { manager, format, definition, keySha256: key === undefined ? null : computeSha256(key) },
     };
   },
 });

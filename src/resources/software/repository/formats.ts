@@ -5,9 +5,9 @@
 
 import {
   type Diagnostic,
-  entriesOf,
-  lastingObstacle,
+  knownEntries,
   type Planned,
+  persistentErrorAt,
   raw,
   type Script,
   type Settings,
@@ -51,7 +51,7 @@ function renderFields(
   separator: string,
   own: Readonly<Record<string, string>>,
 ): string {
-  const all = [...Object.entries(own), ...entriesOf(settings.options)];
+  const all = [...Object.entries(own), ...knownEntries(settings.options)];
   const fields = new Map(
     all.map(([name, value]) => [name.toLowerCase(), value === "" ? "" : `${name}${separator}${value}\n`]),
   );
@@ -79,7 +79,7 @@ const apt: RepositoryFormat = {
   check: ({ suites }) =>
     suites === null || (Array.isArray(suites) && suites.length === 0)
       ? [
-          lastingObstacle(
+          persistentErrorAt(
             "suites",
             "missing-argument",
             "Missing suites",
@@ -121,7 +121,7 @@ const rpmFormat = (
   check: ({ url }) =>
     typeof url === "string" && url.includes(",")
       ? [
-          lastingObstacle(
+          persistentErrorAt(
             "url",
             "comma-in-repository-url",
             "URL contains a comma",
@@ -156,7 +156,7 @@ const apk: RepositoryFormat = {
   check: (settings) => [
     ...(settings.trusted === true
       ? [
-          lastingObstacle(
+          persistentErrorAt(
             "trusted",
             "unsupported-apk-setting",
             "Unsupported setting for apk",
@@ -164,9 +164,9 @@ const apk: RepositoryFormat = {
           ),
         ]
       : []),
-    ...(entriesOf(settings.options).length > 0
+    ...(knownEntries(settings.options).length > 0
       ? [
-          lastingObstacle(
+          persistentErrorAt(
             "options",
             "unsupported-apk-setting",
             "Unsupported setting for apk",
@@ -176,7 +176,7 @@ const apk: RepositoryFormat = {
       : []),
     ...(hasKey(settings) && settings.key_name === null
       ? [
-          lastingObstacle(
+          persistentErrorAt(
             "key_name",
             "missing-argument",
             "Missing key name",

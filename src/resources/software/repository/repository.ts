@@ -10,20 +10,20 @@
 
 import {
   type ApplyRequest,
-  changesAny,
+  computeSha256,
   defineStep,
-  definite,
-  hashOf,
+  definiteValue,
+  errorAt,
+  hasAnyChange,
+  knownStrings,
   type ModifyRequest,
   nameImport,
   type Operation,
-  obstacle,
+  type PartialValues,
   type Problems,
   planRenderedText,
   reportReadFailure,
-  type SomeValues,
   type Stored,
-  stringsOf,
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { type RepositoryFacts, repositoryFacts } from "./facts.ts";
@@ -93,7 +93,7 @@ function validateRepository({ config }: ValidateRequest<RepositorySettings>): Pr
   const { key_url: url, key_checksum: checksum } = config;
   if (typeof url === "string" && /^(http|ftp):/.test(url) && checksum === null)
     return [
-      obstacle(
+      errorAt(
         "key_url",
         "unverified-repository-key",
         "Insecure repository key URL",
@@ -102,16 +102,16 @@ function validateRepository({ config }: ValidateRequest<RepositorySettings>): Pr
     ];
   if (url === null && typeof checksum === "string")
     return [
-      obstacle(
+      errorAt(
         "key_checksum",
         "checksum-requires-url",
         "Checksum setting requires a URL",
         "The setting key_checksum can only be used together with key_url. Set key_url, or remove key_checksum.",
       ),
     ];
-  if (stringsOf(config.suites).some(isFlat) && stringsOf(config.components).length > 0)
+  if (knownStrings(config.suites).some(isFlat) && knownStrings(config.components).length > 0)
     return [
-      obstacle(
+      errorAt(
         "components",
         "flat-repository-with-components",
         "Flat repository cannot have components",
@@ -124,7 +124,7 @@ function validateRepository({ config }: ValidateRequest<RepositorySettings>): Pr
 function readValues(
   settings: Stored<RepositorySettings>,
   { manager, format, definition, keySha256 }: RepositoryFacts,
-): SomeValues<RepositorySettings> {
+): PartialValues<RepositorySettings> {
   return {
     url: settings.url ?? /^(?:URIs:|baseurl\s*=|(?=\w+:\/))\s*(\S+)/im.exec(definition ?? "")?.[1] ?? "",
     manager: manager.name,
@@ -136,15 +136,15 @@ function readValues(
 
 /** The text is known once the host's package manager is. An unknown `key_sha256` is what makes an apply download the key. */
 function planFiles({ diff }: ModifyRequest<RepositorySettings>): void {
-  const format = formats.get(definite(diff.get("manager")) ?? "");
+  const format = formats.get(definiteValue(diff.get("manager")) ?? "");
   const from = ["name", ...definitionSettings, ...keySettings] as const;
   if (format === undefined) diff.setNewComputed("rendered");
   else planRenderedText(diff, { settings: repositorySettings, from, render: format.render });
 
   const [key, url] = [diff.get("key"), diff.get("key_url")];
-  const isEdited = changesAny(diff, keySettings);
+  const isEdited = hasAnyChange(diff, keySettings);
   if (!isEdited && (diff.isIgnored("key") || diff.isIgnored("key_url"))) return;
-  if (typeof key === "string") diff.setNew("key_sha256", hashOf(Buffer.from(key)));
+  if (typeof key === "string") diff.setNew("key_sha256", computeSha256(Buffer.from(key)));
   else if (key === null && url === null) diff.setNew("key_sha256", null);
   else if (isEdited || diff.prior("key_sha256") !== diff.lastApplied("key_sha256"))
     diff.setNewComputed("key_sha256");

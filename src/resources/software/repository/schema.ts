@@ -7,13 +7,13 @@ import {
   each,
   entries,
   matching,
-  oneLine,
   onRemove,
+  rejectLineBreaks,
+  rejectUrlCredentials,
   renderedText,
   string,
   stringList,
   stringMap,
-  withoutPassword,
 } from "../../framework/index.ts";
 import { checkChecksum, checkUrl } from "../download/fetch.ts";
 
@@ -59,7 +59,7 @@ export const repositorySettings = {
     description:
       "The base URL of the repository. Package manager variables such as `$releasever` are written to the file unchanged.",
     check: (url, show) =>
-      withoutPassword(
+      rejectUrlCredentials(
         url,
         "the repository file is world-readable. Store the credentials in the package manager's credentials file instead",
       ) ??
@@ -141,7 +141,10 @@ export const repositorySettings = {
     inheritsHostValue: true,
     description:
       'Additional fields for the repository file, such as `{ Types = "deb deb-src" }` or `{ priority = 10 }`. They override generated fields with the same name, and an empty value omits the field. This setting is not supported with apk.',
-    check: entries(matching(/^(?!enabled$)[A-Za-z][\w-]*$/i, 'a field name other than "enabled"'), oneLine),
+    check: entries(
+      matching(/^(?!enabled$)[A-Za-z][\w-]*$/i, 'a field name other than "enabled"'),
+      rejectLineBreaks,
+    ),
   }),
   update_cache: bool({
     optional: true,

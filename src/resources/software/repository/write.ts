@@ -6,10 +6,10 @@
 import { posix } from "node:path";
 import {
   type Desired,
-  entriesOf,
-  failures,
+  knownEntries,
   lines,
   produceFile,
+  programCheckFunctions,
   raw,
   requireTrustedTrees,
   type Script,
@@ -38,7 +38,7 @@ export interface RepositoryChange {
  * repository may belong to any user. Of a path with a variable such as `$releasever`, the directory before the variable is returned.
  */
 function localSources(desired: Definition): readonly string[] {
-  const options = new Map(entriesOf(desired.options).map(([name, value]) => [name.toLowerCase(), value]));
+  const options = new Map(knownEntries(desired.options).map(([name, value]) => [name.toLowerCase(), value]));
   const words = (...names: string[]) => names.flatMap((name) => options.get(name)?.split(/[\s,]+/) ?? []);
   const isOn = (value: string) => /^(yes|true|on|1)$/i.test(value);
   // apt has more spellings of true, such as "enable" and "01", so an unknown value counts as unsigned.
@@ -83,7 +83,7 @@ export function writeRepository(
     manager,
     patience,
     lines([
-      failures,
+      programCheckFunctions,
       requireTrustedTrees(localSources(desired)),
       script`c3x_repository_file=${path} c3x_repository_key=${keyPath} c3x_stamp=${manager.lists.stamp}`,
       raw(rollbackScript),

@@ -4,18 +4,18 @@
  */
 
 import {
-  asUser,
   type Diagnostic,
-  definite,
-  type Found,
-  failures,
-  goToHolder,
-  into,
+  definiteValue,
+  enterEntryFunction,
+  enterParentDirectory,
   lines,
   type MaybeUnknown,
   matching,
+  programCheckFunctions,
+  type ReadResult,
   raw,
   requireNoSquattedParent,
+  runAsUser,
   type Script,
   type Sections,
   script,
@@ -55,7 +55,7 @@ export const warnAboutOwner = (
   { path, owner }: { readonly path: string; readonly owner: MaybeUnknown<string | null> },
   found: string | undefined,
 ): readonly Diagnostic[] =>
-  describeOtherOwner(definite(owner) ?? null, found).map((problem) =>
+  describeOtherOwner(definiteValue(owner) ?? null, found).map((problem) =>
     warningAt(
       "owner",
       "directory-owner-mismatch",
@@ -64,7 +64,7 @@ export const warnAboutOwner = (
     ),
   );
 
-const runScript = asUser({
+const runScript = runAsUser({
   user: raw('"$c3x_user"'),
   command: 'eval "$(cat)"',
   input: raw('printf %s "$c3x_script"'),
@@ -98,12 +98,12 @@ export function runAsOwner(
   body: Script,
 ): Script {
   return lines([
-    failures,
+    programCheckFunctions,
     enterOrCreate(path, owner),
     asOwner,
     ...(owner === null ? [] : [giveIfEmpty(owner)]),
     script`c3x_find_owner
-c3x_as_user ${lines([failures, raw("umask 022"), body]).text} || exit
+c3x_as_user ${lines([programCheckFunctions, raw("umask 022"), body]).text} || exit
 trap - EXIT`,
   ]);
 }
@@ -116,8 +116,8 @@ trap - EXIT`,
 export const enterOrCreate = (
   path: string,
   owner: string | null,
-): Script => script`${goToHolder(path, true, true)}
-${into}
+): Script => script`${enterParentDirectory(path, true, true)}
+${enterEntryFunction}
 trap c3x_remove_created EXIT
 trap 'exit 1' HUP INT TERM PIPE
 if [ -e "./$c3x_name" ]; then
@@ -139,7 +139,7 @@ fi`;
 export const reportLocation: Script = lines([walk, raw(reportLocationLibrary)]);
 
 /** Returns a failed read if the path is unsafe, and undefined if it is safe or was not checked. */
-export function unsafeLocation(record: Sections): Found<never> | undefined {
+export function unsafeLocation(record: Sections): ReadResult<never> | undefined {
   const why = record.get("refused");
   return why !== undefined && record.get("cause") === "unsafe-path"
     ? unreadable(why, "unsafe-path")

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withoutPassword } from "../../framework/checks.ts";
+import { rejectUrlCredentials } from "../../framework/checks.ts";
 
 test.each([
   "https://TOKEN@example.com/a",
@@ -7,9 +7,9 @@ test.each([
   "ftp://me:pw@example.com",
   "socks5h://me:pw@proxy",
   "s3://me:pw@bucket",
-])("%s has credentials", (url) => expect(withoutPassword(url, "")).toContain("must not contain"));
+])("%s has credentials", (url) => expect(rejectUrlCredentials(url, "")).toContain("must not contain"));
 
 test.each(["ssh://git@example.com/a", "git@example.com:a", "https://example.com/@scope/a@1"])(
   "%s has none",
-  (url) => expect(withoutPassword(url, "")).toBeUndefined(),
+  (url) => expect(rejectUrlCredentials(url, "")).toBeUndefined(),
 );

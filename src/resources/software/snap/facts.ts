@@ -3,13 +3,13 @@
  */
 
 import {
-  AnswerError,
-  askRecords,
+  buildRecordsScript,
   type FactQuery,
   type Planned,
   parseRecords,
-  rowsOf,
+  ResponseError,
   script,
+  splitNonEmptyLines,
 } from "../../framework/index.ts";
 import type { SnapSettings } from "./schema.ts";
 
@@ -43,14 +43,17 @@ esac`;
 
 export const snapFacts: FactQuery<SnapFacts, SnapSubject, Planned<SnapSettings>> = {
   subject: (settings) => [settings.name, settings.options !== null],
-  hidesAnswer: true,
-  ask: (subjects) =>
-    askRecords([list, ...subjects.map(([name, withOptions]) => (withOptions ? options(name) : script``))]),
+  hidesResponse: true,
+  buildScript: (subjects) =>
+    buildRecordsScript([
+      list,
+      ...subjects.map(([name, withOptions]) => (withOptions ? options(name) : script``)),
+    ]),
   parse(stdout, subjects) {
     const [host, ...records] = parseRecords(stdout, subjects.length + 1);
     // Name, version, revision, tracking, publisher, notes.
     const rows = new Map(
-      rowsOf(host!.get("list")).map((line) => [line.split(" ", 1)[0], line.trim().split(/ +/)]),
+      splitNonEmptyLines(host!.get("list")).map((line) => [line.split(" ", 1)[0], line.trim().split(/ +/)]),
     );
     return subjects.map(([name], i) => {
       const row = rows.get(name);
@@ -69,7 +72,7 @@ function parseConfiguration(text: string): unknown {
   try {
     return JSON.parse(text.slice(text.indexOf("{"), text.lastIndexOf("}") + 1));
   } catch (cause) {
-    throw new AnswerError("has options that could not be read because snap get did not return valid JSON", {
+    throw new ResponseError("has options that could not be read because snap get did not return valid JSON", {
       cause,
     });
   }

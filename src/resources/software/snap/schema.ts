@@ -5,9 +5,9 @@ import {
   bool,
   entries,
   matching,
-  oneLine,
-  onRemoveUnused,
+  onRemoveKeepByDefault,
   presence,
+  rejectLineBreaks,
   string,
   stringMap,
 } from "../../framework/index.ts";
@@ -58,8 +58,8 @@ export const snapSettings = {
     inheritsHostValue: true,
     description:
       'Configuration options to apply with `snap set`, such as `{ "ports.http" = 8080 }`. A value that is valid JSON is interpreted as JSON. An option that you remove from the map is unset, and options that were never listed are not changed. Do not use this setting for secrets, because the values are passed to `snap` as command-line arguments.',
-    check: entries(matching(/^[a-z0-9]+([.-][a-z0-9]+)*$/, "the name of an option"), oneLine),
+    check: entries(matching(/^[a-z0-9]+([.-][a-z0-9]+)*$/, "the name of an option"), rejectLineBreaks),
   }),
   timeout,
-  on_remove: onRemoveUnused("the snap is removed, and snapd keeps a snapshot of its data"),
+  on_remove: onRemoveKeepByDefault("the snap is removed, and snapd keeps a snapshot of its data"),
 };

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { snapKind } from "./snap.ts";
 
 const list = `Name  Version  Rev  Tracking       Publisher    Notes
@@ -10,7 +10,7 @@ a     1.0      4    latest/stable  canonical**  -
 b     1.0      4    5.21/stable/…  canonical**  classic
 c     1.0      4    -              canonical**  -`;
 const options = '{\n\t"ports": {\n\t\t"http": 80\n\t}\n}';
-const answer = answerOf({ list }, { options });
+const answer = encodeResponse({ list }, { options });
 
 test.each<[PlainObject, PlainObject]>([
   [{ name: "a", channel: "stable", options: { "ports.http": "80", ports: '{ "http": 80 }' } }, {}],

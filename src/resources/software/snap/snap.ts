@@ -10,14 +10,14 @@ import { isDeepStrictEqual } from "node:util";
 import {
   type Desired,
   defineStep,
-  entriesOf,
-  missingProgram,
+  knownEntries,
+  missingProgramError,
   nameImport,
   type Operation,
+  type PartialValues,
   type ReadRequest,
   raw,
   reportReadFailure,
-  type SomeValues,
   type Stored,
   script,
 } from "../../framework/index.ts";
@@ -45,7 +45,7 @@ export const snapKind = defineStep({
     onFailure: reportReadFailure("snap"),
   },
   preconditions: ({ planned, facts }) =>
-    facts.hasSnap || planned.state !== "present" ? [] : [missingProgram("name", "snapd")],
+    facts.hasSnap || planned.state !== "present" ? [] : [missingProgramError("name", "snapd")],
   apply: ({ desired, facts, prior }) => buildOperations(desired, facts, prior),
   delete: ({ prior, facts }) =>
     prior.state === "absent" ? [] : buildOperations({ ...prior, state: "absent" }, facts),
@@ -78,9 +78,9 @@ function parseOptionValue(text: string): unknown {
 function readValues({
   settings: { channel, hold, options },
   facts: { installed },
-}: ReadRequest<SnapSettings, SnapFacts>): SomeValues<SnapSettings> {
+}: ReadRequest<SnapSettings, SnapFacts>): PartialValues<SnapSettings> {
   if (installed === undefined) return { state: "absent" };
-  const hostOptions = entriesOf(options).flatMap(([key, wanted]) => {
+  const hostOptions = knownEntries(options).flatMap(([key, wanted]) => {
     const value = readOption(installed, key, wanted);
     return value === undefined ? [] : [[key, value] as const];
   });
@@ -104,11 +104,11 @@ function listCommands(
     ...(channel ? [`--channel=${fullChannel(channel)}`] : []),
     ...(desired.classic ? ["--classic"] : []),
   ];
-  const options = new Map(entriesOf(desired.options));
+  const options = new Map(knownEntries(desired.options));
   const set = [...options].filter(
     ([key, value]) => !installed || readOption(installed, key, value) !== value,
   );
-  const unset = entriesOf(prior?.options).flatMap(([key]) => (options.has(key) ? [] : [key]));
+  const unset = knownEntries(prior?.options).flatMap(([key]) => (options.has(key) ? [] : [key]));
   const changesHold = desired.hold !== null && desired.hold !== (installed?.isHeld ?? false);
   // The list does not show which branch is tracked.
   const isOtherBranch = installed?.tracking.endsWith("…") && channel !== prior?.channel;

@@ -3,7 +3,7 @@
  */
 
 import {
-  askSections,
+  buildSectionsScript,
   type FactQuery,
   type FstabEntry,
   fstabPath,
@@ -38,8 +38,8 @@ const remainder = 64 * mebibyte;
 
 export const filesystemFacts: FactQuery<FilesystemFacts, FilesystemSubject, Planned<FilesystemSettings>> = {
   subject: ({ device, type, grow }) => [device, grow === true && typeof type === "string" ? type : ""],
-  ask: (subjects) =>
-    askSections(script`${probeFunction}
+  buildScript: (subjects) =>
+    buildSectionsScript(script`${probeFunction}
 c3x_probe_devices ${subjects.map(([device]) => device)}
 c3x_show ${fstabPath}
 c3x_programs ${Object.keys(formats).map((type) => `mkfs.${type}`)}

@@ -15,10 +15,11 @@ import {
   type DeleteRequest,
   type Desired,
   type Diagnostic,
+  errorAt,
   lines,
-  missingProgram,
+  missingProgramError,
   type Operation,
-  obstacle,
+  type PartialValues,
   type Problems,
   quickScript,
   type ReadRequest,
@@ -26,7 +27,6 @@ import {
   reportReadFailure,
   type Script,
   type Settings,
-  type SomeValues,
   script,
   slowScript,
   type ValidateRequest,
@@ -109,7 +109,7 @@ export const filesystemKind = defineStorageStep(
 function readValues({
   settings,
   facts: { device, hasRoom },
-}: ReadRequest<FilesystemSettings, FilesystemFacts>): SomeValues<FilesystemSettings> {
+}: ReadRequest<FilesystemSettings, FilesystemFacts>): PartialValues<FilesystemSettings> {
   if (device.state !== "used") return {};
   const { type, uuid, label } = device;
   return { type, uuid, ...(settings.label !== null && { label }), ...(hasRoom && { grow: false }) };
@@ -120,11 +120,11 @@ function checkFormatLimits({ config: { type, label, grow } }: ValidateRequest<Fi
   if (format === undefined) return [];
   if (typeof label === "string" && label.length > format.longestLabel) {
     const detail = `Labels for this file system type are limited to ${format.longestLabel} characters. Choose a shorter label.`;
-    return [obstacle("label", "label-too-long", "Label is too long", detail)];
+    return [errorAt("label", "label-too-long", "Label is too long", detail)];
   }
   if (grow !== true || format.growth !== undefined) return [];
   return [
-    obstacle(
+    errorAt(
       "grow",
       "filesystem-resize-unsupported",
       "File system cannot be resized",
@@ -140,7 +140,7 @@ function findObstacle({
 }: ObstacleRequest<FilesystemSettings, FilesystemFacts>): Diagnostic | undefined {
   const { device: path, type } = desired;
   if (device.state === "missing")
-    return obstacle(
+    return errorAt(
       "device",
       "device-not-found",
       "Device not found",
@@ -149,13 +149,13 @@ function findObstacle({
   if (device.state === "used" && device.type === type) return undefined;
   if (device.state === "used" && device.type !== desired.overwrite) {
     const detail = `${path} already contains data (${device.type}). To destroy all data on the device and format it, set overwrite = "${device.type}".`;
-    return obstacle("device", "device-in-use", "Device is not blank", detail);
+    return errorAt("device", "device-in-use", "Device is not blank", detail);
   }
   // A stored file system is identified by its uuid.
   const mismatch = prior === undefined ? findOverwriteMismatch(desired, device) : undefined;
   if (mismatch !== undefined) return mismatch;
   if (available.includes(type)) return undefined;
-  return missingProgram("type", `mkfs.${type}`, formats[type]?.package ?? "it");
+  return missingProgramError("type", `mkfs.${type}`, formats[type]?.package ?? "it");
 }
 
 function describeOverwrite(

@@ -8,11 +8,11 @@
 import {
   type Desired,
   type Diagnostic,
+  errorAt,
   hasUnknown,
-  obstacle,
+  type PartialValues,
   type Planned,
   type PlanRequest,
-  type SomeValues,
 } from "../../framework/index.ts";
 import type { Device } from "../shared/block-devices.ts";
 import type { FilesystemFacts } from "./facts.ts";
@@ -33,7 +33,7 @@ export function predictOverwriteTarget({
   mayBeSkipped,
 }: PlanRequest<FilesystemSettings> & {
   readonly facts: FilesystemFacts | undefined;
-}): SomeValues<FilesystemSettings> {
+}): PartialValues<FilesystemSettings> {
   if (planned.overwrite === null) return { overwrite_target: null };
   if (facts === undefined || facts.device.state === "missing") return {};
   if (hasUnknown([planned.type, planned.overwrite]) || mayBeSkipped) return {};
@@ -49,5 +49,5 @@ export function findOverwriteMismatch(
   if (planned === null || actual === none || actual === planned) return undefined;
   const expected = planned === none ? "did not include overwriting any data" : `was to overwrite ${planned}`;
   const detail = `${desired.device} contains ${desired.overwrite} with ${actual}, but the plan ${expected}. The device was not changed. Check the device name with \`lsblk -fp\`, and create a new plan.`;
-  return obstacle("device", "device-changed-since-plan", "Device has changed since the plan", detail);
+  return errorAt("device", "device-changed-since-plan", "Device has changed since the plan", detail);
 }

@@ -8,7 +8,7 @@ import {
   each,
   matching,
   oneOf,
-  onRemoveUnused,
+  onRemoveKeepByDefault,
   singleLine,
   string,
   stringList,
@@ -71,7 +71,7 @@ export const filesystemSettings = {
     description:
       "The UUID of the file system, which you can use in the `source` of a `mount` step. Conn3x reports an error if the device later has a different UUID.",
   }),
-  on_remove: onRemoveUnused("the file system's signature is erased, and **its data is lost**"),
+  on_remove: onRemoveKeepByDefault("the file system's signature is erased, and **its data is lost**"),
   identity_error: identityError("device"),
   device_missing: deviceMissing,
 };

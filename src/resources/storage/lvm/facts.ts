@@ -3,14 +3,14 @@
  */
 
 import {
-  askSections,
+  buildSectionsScript,
   type FactQuery,
+  knownStrings,
   type Planned,
   parseSections,
-  rowsOf,
   type Sections,
   script,
-  stringsOf,
+  splitNonEmptyLines,
 } from "../../framework/index.ts";
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { LvmSettings } from "./schema.ts";
@@ -49,9 +49,9 @@ const report = ["--noheadings", "--nosuffix", "--units", "b", "--separator", "|"
 
 /** The subject is the list of devices: all groups are read anyway. */
 export const lvmFacts: FactQuery<LvmFacts, readonly string[], Planned<LvmSettings>> = {
-  subject: ({ devices }) => stringsOf(devices),
-  ask: (subjects) =>
-    askSections(script`${probeFunction}
+  subject: ({ devices }) => knownStrings(devices),
+  buildScript: (subjects) =>
+    buildSectionsScript(script`${probeFunction}
 export LVM_SUPPRESS_FD_WARNINGS=1
 physical=
 if c3x_has pvs; then
@@ -83,7 +83,7 @@ c3x_probe_devices "$@"`),
 };
 
 function parseGroups(sections: Sections): ReadonlyMap<string, VolumeGroup> {
-  const table = (name: string) => rowsOf(sections.get(name)).map((row) => row.trim().split("|"));
+  const table = (name: string) => splitNonEmptyLines(sections.get(name)).map((row) => row.trim().split("|"));
   const [physical, logical] = [table("pvs"), table("lvs")];
   const groups = new Map<string, VolumeGroup>();
   for (const [, name, size, free, extent, uuid = ""] of physical) {

@@ -3,10 +3,10 @@
  */
 
 import {
-  entriesOf,
+  knownEntries,
+  type PartialValues,
   type Planned,
   type Script,
-  type SomeValues,
   type Stored,
   script,
 } from "../../framework/index.ts";
@@ -18,17 +18,17 @@ export function recordUuids(
   stored: Stored<LvmSettings>,
   group: VolumeGroup,
   { devices }: LvmFacts,
-): SomeValues<LvmSettings> {
+): PartialValues<LvmSettings> {
   const members = (stored.devices ?? []).flatMap((path) => {
     const device = devices.get(path);
     return device?.state === "member" && group.physicalVolumes.has(device.uuid) ? [[path, device.uuid]] : [];
   });
-  const volumes = entriesOf(stored.volumes).flatMap(([name]) => {
+  const volumes = knownEntries(stored.volumes).flatMap(([name]) => {
     const volume = group.volumes.get(name);
     return volume === undefined ? [] : [[name, volume.uuid]];
   });
-  const keptMembers = entriesOf(stored.device_uuids).filter(([, uuid]) => group.physicalVolumes.has(uuid));
-  const keptVolumes = entriesOf(stored.volume_uuids).filter(([name]) => group.volumes.has(name));
+  const keptMembers = knownEntries(stored.device_uuids).filter(([, uuid]) => group.physicalVolumes.has(uuid));
+  const keptVolumes = knownEntries(stored.volume_uuids).filter(([name]) => group.volumes.has(name));
   return {
     uuid: stored.uuid ?? group.uuid,
     device_uuids: Object.fromEntries([...members, ...keptMembers]),
@@ -51,7 +51,7 @@ export function describeLvmMismatch(
   }
   if (group.uuid !== uuid)
     return `The volume group ${name} has UUID ${group.uuid}. The state has UUID ${uuid}.`;
-  const devices = entriesOf(recorded.device_uuids).flatMap(([path, expected]) => {
+  const devices = knownEntries(recorded.device_uuids).flatMap(([path, expected]) => {
     const [device, location] = [facts.devices.get(path), group.physicalVolumes.get(expected)];
     // It is harmless if two members of the group exchange their names.
     const isMember = device?.state === "member" && device.group === name;
@@ -61,8 +61,8 @@ export function describeLvmMismatch(
           `${path} is not in the volume group ${name}. Its physical volume with UUID ${expected} is now ${location}.`,
         ];
   });
-  const managed = new Map(entriesOf(target.volumes));
-  const volumes = entriesOf(recorded.volume_uuids).flatMap(([volume, expected]) => {
+  const managed = new Map(knownEntries(target.volumes));
+  const volumes = knownEntries(recorded.volume_uuids).flatMap(([volume, expected]) => {
     const actual = group.volumes.get(volume)?.uuid ?? expected;
     return actual === expected || !managed.has(volume)
       ? []

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Operation } from "../../framework/operation.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { lvmKind } from "./lvm.ts";
 
@@ -9,7 +9,7 @@ const group = (values = {}) => testObject(lvmKind, { name: "data", devices: ["/d
 
 // A group of 10 GiB with extents of 4 MiB and one volume of 2 GiB, as lvmreport(7) describes the output.
 const member = `/dev/sdb|data|${10 * gibibyte}|${8 * gibibyte}|4194304|vg-1|pv-1`;
-const output = answerOf({
+const output = encodeResponse({
   pvs: `  ${member}`,
   lvs: `  data|db|${2 * gibibyte}|lv-1`,
   "member /dev/sdb": member,

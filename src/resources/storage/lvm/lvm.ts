@@ -13,21 +13,21 @@ import {
   type DeleteRequest,
   type Diagnostic,
   didYouMean,
-  entriesOf,
-  lastingIfMisspelled,
-  missingProgram,
+  errorAt,
+  knownEntries,
+  knownStrings,
+  markPersistentIfMisspelled,
+  missingProgramError,
   nameImport,
   type Operation,
-  obstacle,
+  type PartialValues,
   type Planned,
   quickScript,
   type ReadRequest,
   reportKept,
   reportReadFailure,
   type Settings,
-  type SomeValues,
   script,
-  stringsOf,
   warningAt,
 } from "../../framework/index.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
@@ -71,7 +71,7 @@ export const lvmKind = defineStorageStep(
       keepsByDefault: true,
       dataLoss: {
         location: "the logical volumes",
-        onDelete: ({ prior }) => entriesOf(prior.volumes).length > 0,
+        onDelete: ({ prior }) => knownEntries(prior.volumes).length > 0,
       },
     },
     import: nameImport,
@@ -87,23 +87,23 @@ export const lvmKind = defineStorageStep(
 
 /** A missing group only counts as deleted if all its configured devices are present and unused. */
 function isDetached(facts: LvmFacts, { name, devices }: Planned<LvmSettings>): boolean {
-  const paths = stringsOf(devices);
+  const paths = knownStrings(devices);
   const isDeleted = paths.length > 0 && paths.every((path) => whyUnusable(path, facts) === undefined);
   return !facts.groups.has(name) && !isDeleted;
 }
 
 /** The configured devices that are not in the group. */
 const newDevices = ({ name, devices }: Planned<LvmSettings>, facts: LvmFacts): readonly string[] =>
-  stringsOf(devices).filter((path) => {
+  knownStrings(devices).filter((path) => {
     const device = facts.devices.get(path);
     return device?.state !== "member" || device.group !== name;
   });
 
-function readValues({ settings, facts }: ReadRequest<LvmSettings, LvmFacts>): SomeValues<LvmSettings> {
+function readValues({ settings, facts }: ReadRequest<LvmSettings, LvmFacts>): PartialValues<LvmSettings> {
   const group = facts.groups.get(settings.name);
   if (group === undefined) return {};
   const missing = new Set(newDevices(settings, facts));
-  const volumes = entriesOf(settings.volumes).flatMap(([name, size]) => {
+  const volumes = knownEntries(settings.volumes).flatMap(([name, size]) => {
     const bytes = group.volumes.get(name)?.size;
     return bytes === undefined ? [] : [[name, bytes < leastSize(size, group) ? formatSize(bytes) : size]];
   });
@@ -115,11 +115,11 @@ function readValues({ settings, facts }: ReadRequest<LvmSettings, LvmFacts>): So
 }
 
 function findObstacle({ desired, facts }: ObstacleRequest<LvmSettings, LvmFacts>): Diagnostic | undefined {
-  if (!facts.installed) return missingProgram("name", "pvs", "lvm2");
+  if (!facts.installed) return missingProgramError("name", "pvs", "lvm2");
   const added = newDevices(desired, facts);
   const unusable = added.flatMap((path) => whyUnusable(path, facts) ?? []);
   if (unusable.length > 0)
-    return obstacle(
+    return errorAt(
       "devices",
       "unusable-physical-volume",
       "Cannot add device to volume group",
@@ -131,17 +131,17 @@ function findObstacle({ desired, facts }: ObstacleRequest<LvmSettings, LvmFacts>
   if (group === undefined) {
     const hint = didYouMean(name, facts.groups.keys());
     const detail = `The volume group ${name} does not exist on the host.${hint} Set "devices" to create it.`;
-    return lastingIfMisspelled(
+    return markPersistentIfMisspelled(
       hint !== "",
-      obstacle("name", "volume-group-not-found", "Volume group not found", detail),
+      errorAt("name", "volume-group-not-found", "Volume group not found", detail),
     );
   }
-  const needed = entriesOf(desired.volumes)
+  const needed = knownEntries(desired.volumes)
     .map(([volume, size]) => Math.max(0, leastSize(size, group) - (group.volumes.get(volume)?.size ?? 0)))
     .reduce((a, b) => a + b, 0);
   if (needed <= group.free) return undefined;
   const detail = `The logical volumes need an additional ${formatSize(needed)}, but the volume group ${name} has only ${formatSize(group.free)} free. Add a device, or reduce the volume sizes.`;
-  return obstacle("volumes", "insufficient-space", "Not enough space", detail);
+  return errorAt("volumes", "insufficient-space", "Not enough space", detail);
 }
 
 function whyUnusable(path: string, { devices }: LvmFacts): string | undefined {
@@ -163,7 +163,7 @@ function whyUnusable(path: string, { devices }: LvmFacts): string | undefined {
 function warnOfLargerVolumes(desired: Settings<LvmSettings>, { groups }: LvmFacts): readonly Diagnostic[] {
   const group = groups.get(desired.name);
   if (group === undefined) return [];
-  return entriesOf(desired.volumes).flatMap(([volume, size]) => {
+  return knownEntries(desired.volumes).flatMap(([volume, size]) => {
     const bytes = group.volumes.get(volume)?.size ?? 0;
     if (size.includes("%") || bytes <= leastSize(size, group)) return [];
     const detail = `The logical volume ${volume} is ${formatSize(bytes)}, which is larger than the configured ${size}. Conn3x does not shrink volumes, because that can destroy data. Configure the current size, or run \`lvreduce --resizefs\` on the host.`;
@@ -189,7 +189,7 @@ function removeGroup({ prior, facts }: DeleteRequest<LvmSettings, LvmFacts>): re
   const { name } = prior;
   const group = facts.groups.get(name);
   if (group === undefined) return [];
-  const volumes = entriesOf(prior.volumes).filter(([volume]) => group.volumes.has(volume));
+  const volumes = knownEntries(prior.volumes).filter(([volume]) => group.volumes.has(volume));
   const removals = volumes.flatMap(([volume]) => [
     warnIfInFstab(`/dev/${name}/${volume}`),
     removeVolume(name, volume, group),

@@ -6,7 +6,7 @@ import {
   each,
   entries,
   matching,
-  onRemoveUnused,
+  onRemoveKeepByDefault,
   recordedIdentity,
   singleLine,
   string,
@@ -74,7 +74,7 @@ export const lvmSettings = {
     reveals: ["volumes"],
     description: "The UUIDs of the logical volumes in `volumes`, by name.",
   }),
-  on_remove: onRemoveUnused(
+  on_remove: onRemoveKeepByDefault(
     "the listed volumes are removed **with their data** (as is the volume group, if `devices` is set and no other volumes remain)",
   ),
   identity_error: identityError("devices"),

@@ -4,7 +4,7 @@
 
 import {
   type Desired,
-  entriesOf,
+  knownEntries,
   type Operation,
   type Script,
   script,
@@ -35,7 +35,7 @@ export function volumeOperations(
 ): readonly Operation[] {
   const { name } = desired;
   const takesRest = (size: string) => Number(size.endsWith("%FREE"));
-  return entriesOf(desired.volumes)
+  return knownEntries(desired.volumes)
     .toSorted(([, a], [, b]) => takesRest(a) - takesRest(b))
     .flatMap(([volume, size]) => {
       const present = group?.volumes.get(volume)?.size;

@@ -6,15 +6,15 @@
  */
 import {
   type Diagnostic,
+  errorAt,
   type FstabEntry,
   isRequiredAtBoot,
-  lasting,
+  markPersistent,
   type Operation,
-  obstacle,
   overlayLayers,
   script,
   slowScript,
-  wordsOf,
+  splitWords,
 } from "../../framework/index.ts";
 import type { MountFacts } from "./facts.ts";
 import type { LiveMount } from "./fstab.ts";
@@ -22,7 +22,7 @@ import { isBind } from "./options.ts";
 import { mountScript } from "./scripts.ts";
 
 /** Types that the kernel lists only once their module is loaded, or never. */
-export const commonTypes = wordsOf(
+export const commonTypes = splitWords(
   "auto none bind ext2 ext3 ext4 xfs zfs jfs efs btrfs f2fs vfat exfat ntfs ntfs3 nfs nfs4 cifs smb3 ceph udf",
 );
 
@@ -72,14 +72,14 @@ export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic
       ? ' If the source is optional, set mounted = false and add the option "nofail".'
       : "";
     const detail = `${source} does not exist on the host.${consequence} Run \`lsblk -fp\` on the host to list its devices with their labels and UUIDs.${advice}`;
-    return obstacle("source", "mount-source-not-found", "Mount source not found", detail);
+    return errorAt("source", "mount-source-not-found", "Mount source not found", detail);
   }
   const actual = findConflictingType(entry, facts);
   if (actual === undefined) return undefined;
   const detail = `${source} contains ${actual}, but the configured type is ${type}.${consequence} Correct "type" or "source". A mount step never formats its source.`;
-  const error = obstacle("type", "filesystem-type-mismatch", "File system type does not match", detail);
+  const error = errorAt("type", "filesystem-type-mismatch", "File system type does not match", detail);
   // An earlier step cannot format a device that is mounted.
-  return live === undefined ? error : lasting(error);
+  return live === undefined ? error : markPersistent(error);
 }
 
 /** Returns why an entry that is in fstab already cannot be mounted at the next boot; undefined if no reason is known. */

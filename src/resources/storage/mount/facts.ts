@@ -3,23 +3,23 @@
  */
 
 import {
-  AnswerError,
-  definite,
+  defineSystemQuery,
+  definiteValue,
   type FstabEntry,
   fstabPath,
+  knownStrings,
   lines,
+  memoizeParser,
+  normalizeSlashes,
   type Planned,
-  parsedOnce,
   type ResolvedDirectory,
+  ResponseError,
   raw,
-  rowsOf,
   type Sections,
   script,
-  simplePath,
-  stringsOf,
-  systemFacts,
+  splitNonEmptyLines,
+  splitWords,
   type TextFile,
-  wordsOf,
 } from "../../framework/index.ts";
 import { parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { DeviceFacts } from "../shared/device-uuid.ts";
@@ -87,18 +87,18 @@ if ! [ -b ${source} ] && [ ${source} -ef ${path} ]; then c3x_section ${`bound ${
   ]);
 }
 
-const mountsIn = parsedOnce((sections: Sections) => parseMountinfo(sections.get("mountinfo") ?? ""));
+const mountsIn = memoizeParser((sections: Sections) => parseMountinfo(sections.get("mountinfo") ?? ""));
 
-export const mountFacts = systemFacts<MountFacts, MountSubject, Planned<MountSettings>>({
+export const mountFacts = defineSystemQuery<MountFacts, MountSubject, Planned<MountSettings>>({
   subject: ({ path, source, type, options }) => [
-    simplePath(path),
-    definite(source) ?? "",
-    definite(type) ?? "",
-    isBind(stringsOf(options)),
-    stringsOf(options).some((option) => option.startsWith("offset=")),
+    normalizeSlashes(path),
+    definiteValue(source) ?? "",
+    definiteValue(type) ?? "",
+    isBind(knownStrings(options)),
+    knownStrings(options).some((option) => option.startsWith("offset=")),
   ],
   files: () => [fstabPath],
-  ask: (subjects) =>
+  buildScript: (subjects) =>
     lines([
       raw(mountLibrary),
       probeFunction,
@@ -110,14 +110,14 @@ export const mountFacts = systemFacts<MountFacts, MountSubject, Planned<MountSet
   facts([fstab], sections, subject) {
     const [path, source, type] = subject;
     if (!sections.get("mountinfo"))
-      throw new AnswerError("could not be read: the host has no /proc/self/mountinfo");
+      throw new ResponseError("could not be read: the host has no /proc/self/mountinfo");
     const mounts = mountsIn(sections);
     const resolve = (point: string) => sections.get(`real ${point}`) ?? point;
     const real = resolve(path);
     const own = fstabEntries(fstab!).filter((entry) => entry.path === path);
     const layers = mounts.filter((mount) => mount.path === real && mount.type !== "autofs");
     const ours = layers.findLastIndex((mount) => isOfSource(mount, subject, sections));
-    const names = rowsOf(sections.get(`names ${source}`));
+    const names = splitNonEmptyLines(sections.get(`names ${source}`));
     return {
       fstab: fstab!,
       source,
@@ -135,7 +135,7 @@ export const mountFacts = systemFacts<MountFacts, MountSubject, Planned<MountSet
       sourceMissing: sections.has(`missing ${source}`),
       hasContent: sections.has(`content ${path}`),
       mounts,
-      types: wordsOf(sections.get("/proc/filesystems")).filter((word) => word !== "nodev"),
+      types: splitWords(sections.get("/proc/filesystems")).filter((word) => word !== "nodev"),
     };
   },
 });
@@ -161,7 +161,7 @@ function isOfSource(mount: LiveMount, subject: MountSubject, sections: Sections)
   if (/^(?:fuse|glusterfs)/.test(type) && type !== "fuseblk") return mount.type.startsWith("fuse");
   if (type === "efs") return mount.type === "nfs4";
   return (
-    simplePath(mount.source) === simplePath(source) ||
-    rowsOf(sections.get(`names ${source}`)).includes(mount.source)
+    normalizeSlashes(mount.source) === normalizeSlashes(source) ||
+    splitNonEmptyLines(sections.get(`names ${source}`)).includes(mount.source)
   );
 }

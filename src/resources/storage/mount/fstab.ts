@@ -5,18 +5,18 @@
 import {
   type FstabEntry,
   fstabPath,
+  getFileText,
+  memoizeParser,
   type Operation,
-  parsedOnce,
   parseFstab,
   parseFstabEntry,
   quickScript,
-  rowsOf,
   script,
   slowScript,
+  splitNonEmptyLines,
   splitOptions,
   systemFile,
   type TextFile,
-  textOf,
   unescapeField,
   withEntry,
   writeText,
@@ -26,7 +26,7 @@ import {
 export const escapeField = (text: string): string =>
   text.replace(/[ \t\n\\]|^#/g, (one) => `\\${one.charCodeAt(0).toString(8).padStart(3, "0")}`);
 
-export const fstabEntries = parsedOnce((fstab: TextFile) => parseFstab(textOf(fstab)));
+export const fstabEntries = memoizeParser((fstab: TextFile) => parseFstab(getFileText(fstab)));
 
 const formatEntry = ({ source, path, type, options, dump, pass }: FstabEntry): string =>
   [...[source, path, type, options.join(",") || "defaults"].map(escapeField), dump, pass].join(" ");
@@ -76,7 +76,7 @@ export interface LiveMount {
 
 /** In the kernel's order: of two mounts on one path, the later one hides the earlier. */
 export const parseMountinfo = (text: string): readonly LiveMount[] =>
-  rowsOf(text).map((row) => {
+  splitNonEmptyLines(text).map((row) => {
     const fields = row.split(" ").map(unescapeField);
     const [path = "", flags = ""] = fields.slice(4);
     const [type = "", source = "", options = ""] = fields.slice(fields.indexOf("-", 6) + 1);

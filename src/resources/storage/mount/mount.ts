@@ -11,11 +11,13 @@
 import {
   type Diagnostic,
   driftedValues,
+  errorAt,
   excerpt,
   fstabPath,
   isRequiredAtBoot,
+  knownStrings,
   nearest,
-  obstacle,
+  type PartialValues,
   type Problems,
   pathImport,
   type ReadRequest,
@@ -23,10 +25,8 @@ import {
   reportReadFailure,
   type Settings,
   type SettingsDiff,
-  type SomeValues,
   type Stored,
   sharedFile,
-  stringsOf,
   suggestName,
   type ValidateRequest,
   warningAt,
@@ -117,7 +117,7 @@ export const mountKind = defineStorageStep(
  */
 function mayChangeUuid(diff: SettingsDiff<MountSettings>): boolean {
   if (diff.hasChange("source") || diff.hasChange("type")) return true;
-  const needsUuid = diff.isKnown("options") && !stringsOf(diff.get("options")).includes("noauto");
+  const needsUuid = diff.isKnown("options") && !knownStrings(diff.get("options")).includes("noauto");
   if (needsUuid && typeof diff.get("uuid") === "string") return false;
   return (["options", "pass", "mounted", "boot_error"] as const).some((name) => diff.hasChange(name));
 }
@@ -127,16 +127,16 @@ function validateMount({
 }: ValidateRequest<MountSettings>): Problems {
   if (path === "/" && (mounted === false || on_remove === "delete"))
     return [
-      obstacle(
+      errorAt(
         "path",
         "root-unmount-refused",
         "Root file system cannot be unmounted",
         'The file system at / must stay mounted. Remove the "mounted" and "on_remove" settings.',
       ),
     ];
-  if (!isBind(stringsOf(options)) || typeof source !== "string" || source.startsWith("/")) return [];
+  if (!isBind(knownStrings(options)) || typeof source !== "string" || source.startsWith("/")) return [];
   return [
-    obstacle(
+    errorAt(
       "source",
       "relative-mount-source",
       "Invalid bind mount source",
@@ -146,7 +146,10 @@ function validateMount({
 }
 
 /** Drift in fstab takes precedence over drift of the live options. */
-function readValues({ settings, facts }: ReadRequest<MountSettings, MountFacts>): SomeValues<MountSettings> {
+function readValues({
+  settings,
+  facts,
+}: ReadRequest<MountSettings, MountFacts>): PartialValues<MountSettings> {
   const { entries, live, foreign, device } = facts;
   // An entry with noauto is commonly used for removable media.
   const hasUuid = settings.source !== null && !settings.options.includes("noauto");
@@ -177,7 +180,7 @@ function readValues({ settings, facts }: ReadRequest<MountSettings, MountFacts>)
 function foreignMountValues(
   { source, type }: LiveMount,
   settings: Stored<MountSettings>,
-): SomeValues<MountSettings> {
+): PartialValues<MountSettings> {
   if (source !== settings.source) return { source };
   return type === settings.type ? { source: `${source} (another mount)` } : { type };
 }
@@ -187,7 +190,7 @@ function findObstacle(request: ObstacleRequest<MountSettings, MountFacts>): Diag
   const other = facts.foreign.at(-1);
   if (other !== undefined && (prior === undefined || desired.path === "/")) {
     const detail = `${other.source} (${other.type}) is already mounted on ${other.path}. Set "source" to that file system, or unmount it first.`;
-    return obstacle("path", "mount-point-in-use", "Mount point is already in use", detail);
+    return errorAt("path", "mount-point-in-use", "Mount point is already in use", detail);
   }
   return mustBeMountable(request) ? findEntryError(plannedEntry(request), facts) : undefined;
 }

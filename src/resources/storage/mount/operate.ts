@@ -6,15 +6,15 @@ import {
   type ApplyRequest,
   type DeleteRequest,
   type Desired,
-  definite,
-  differingFrom,
+  definiteValue,
   type FstabEntry,
+  findDifferingSettings,
   isRequiredAtBoot,
+  normalizeSlashes,
   type Operation,
-  type SomeValues,
+  type PartialValues,
   type Stored,
   script,
-  simplePath,
   slowScript,
 } from "../../framework/index.ts";
 import { findBootError, testMount, testOverlay } from "./boot-check.ts";
@@ -33,7 +33,7 @@ export function wantsMounted({
   options,
 }: Pick<Desired<MountSettings>, "mounted" | "options">): boolean | undefined {
   if (mounted !== null) return mounted;
-  return definite(options)?.some((one) => one === "noauto" || one === "x-systemd.automount")
+  return definiteValue(options)?.some((one) => one === "noauto" || one === "x-systemd.automount")
     ? undefined
     : true;
 }
@@ -42,7 +42,12 @@ export function wantsMounted({
 export const entryValues = (
   { source, type, options, pass }: FstabEntry,
   settings: Pick<Stored<MountSettings>, "pass">,
-): SomeValues<MountSettings> => ({ source, type, options, pass: settings.pass === null ? undefined : pass });
+): PartialValues<MountSettings> => ({
+  source,
+  type,
+  options,
+  pass: settings.pass === null ? undefined : pass,
+});
 
 /**
  * Returns the entry that fstab has after the apply. Externally managed settings keep their values from fstab. If the entry was
@@ -51,10 +56,10 @@ export const entryValues = (
 export function plannedEntry({ desired, facts, isIgnored }: MountRequest): FstabEntry {
   const [old] = facts.entries;
   return {
-    path: simplePath(desired.path),
-    source: definite(desired.source) ?? old?.source ?? facts.source,
-    type: definite(desired.type) ?? old?.type ?? facts.type,
-    options: (isIgnored("options") ? old?.options : definite(desired.options)) ?? [],
+    path: normalizeSlashes(desired.path),
+    source: definiteValue(desired.source) ?? old?.source ?? facts.source,
+    type: definiteValue(desired.type) ?? old?.type ?? facts.type,
+    options: (isIgnored("options") ? old?.options : definiteValue(desired.options)) ?? [],
     dump: old?.dump ?? 0,
     pass: desired.pass ?? old?.pass ?? 0,
   };
@@ -69,7 +74,7 @@ export function needsFreshMount(
   const hasFixedOptions = /^(?:nfs|cifs|smb|fuse|overlay|vfat|exfat)/.test(live.type);
   const fixed = (all: readonly string[]) =>
     ownOptions(all).filter((one) => hasFixedOptions || /^(?:subvol|offset=|r?bind$)/.test(one));
-  return !sameOptions(fixed(definite(options) ?? []), fixed(old.options));
+  return !sameOptions(fixed(definiteValue(options) ?? []), fixed(old.options));
 }
 
 /** The live mount comes first: an entry that cannot be mounted would stop the next boot. */
@@ -79,7 +84,9 @@ export function applyMount(request: MountRequest): readonly Operation[] {
   const entry = plannedEntry(request);
   const isStored =
     old?.path === entry.path &&
-    facts.entries.every((one) => differingFrom(mountSettings, entry, entryValues(one, desired)).length === 0);
+    facts.entries.every(
+      (one) => findDifferingSettings(mountSettings, entry, entryValues(one, desired)).length === 0,
+    );
   const keepsSource = entry.source === old?.source && entry.type === old.type;
   const isExternalMount =
     facts.foreign.length > 0 && keepsSource && (isIgnored("source") || isIgnored("type"));
@@ -178,7 +185,7 @@ export function removeMount({
   const isOnTop = facts.source === prior.source && facts.live !== undefined && facts.foreign.length === 0;
   const unmounts = isOnTop && (createdMount || prior.on_remove === "delete");
   return [
-    ...(unmounts ? [unmount({ path: simplePath(prior.path), options: prior.options })] : []),
+    ...(unmounts ? [unmount({ path: normalizeSlashes(prior.path), options: prior.options })] : []),
     ...writeEntry(facts, undefined),
   ];
 }

@@ -1,7 +1,7 @@
 /**
  * @module Mount options: what they mean, and which of them the kernel reports back. See mount(8).
  */
-import { nearest, wordsOf } from "../../framework/index.ts";
+import { nearest, splitWords } from "../../framework/index.ts";
 import { parseSize } from "../shared/block-devices.ts";
 import type { LiveMount } from "./fstab.ts";
 
@@ -112,7 +112,7 @@ export function remountOptions(wanted: Options, previous: Options, live: LiveMou
 
 /** Common options that no mount of a host may happen to show. */
 const common =
-  wordsOf(`defaults auto noauto nofail _netdev bind rbind loop user users nouser owner group relatime norelatime
+  splitWords(`defaults auto noauto nofail _netdev bind rbind loop user users nouser owner group relatime norelatime
   lazytime nolazytime sync async dirsync nosymfollow shared rshared slave rslave private rprivate discard nodiscard acl noacl
   errors commit size mode uid gid umask dmask fmask nr_inodes subvol subvolid compress credentials username vers hard soft
   rsize wsize timeo retrans hidepid usrquota grpquota prjquota x-systemd.automount x-systemd.requires x-systemd.device-timeout`);

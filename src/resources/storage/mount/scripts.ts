@@ -6,9 +6,9 @@ import { posix } from "node:path";
 import {
   exitOnRefusal,
   type FstabEntry,
+  findPathsInOptions,
   goTo,
   lines,
-  pathsInOptions,
   raw,
   requireTrustedLocation,
   requireTrustedTrees,
@@ -54,7 +54,7 @@ export function refuseReplaceablePaths(configured: FstabEntry): Script {
   const paths = [
     entry.path,
     ...(hasLocalSource(entry) ? [entry.source] : fuseSources(entry)),
-    ...pathsInOptions(entry.options),
+    ...findPathsInOptions(entry.options),
   ];
   const reason =
     "is in a directory that other users can change. They could gain root access by replacing it with a symbolic link that is followed at the next boot.";

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { parseSections } from "../../framework/sections.ts";
 import { parseDevice, requireBlank } from "./block-devices.ts";
 
@@ -15,7 +15,7 @@ test.each([
   ['/dev/a: TYPE="ext4"\n', { state: "unknown" }],
   ["", { state: "unknown" }],
 ])("%j", (output, device) => {
-  const sections = parseSections(answerOf({ "node /dev/a": "block", "probed /dev/a": output }));
+  const sections = parseSections(encodeResponse({ "node /dev/a": "block", "probed /dev/a": output }));
   expect(parseDevice(sections, "/dev/a")).toMatchObject(device);
 });
 

@@ -8,7 +8,7 @@
 import {
   exitOnRefusal,
   goTo,
-  propertiesOf,
+  parseUnitProperties,
   raw,
   type Script,
   type Sections,
@@ -52,7 +52,7 @@ export function parseDevice(sections: Sections, path: string): Device {
     (sections.get("probed") ?? "").split("\n\n").find((block) => block.startsWith(`DEVNAME=${path}\n`)) ??
     "";
   if (output === "STATUS=2\n") return { state: "blank", isFile };
-  const tags = propertiesOf(output.replace(/\\(.)/g, "$1"));
+  const tags = parseUnitProperties(output.replace(/\\(.)/g, "$1"));
   if (!tags.has("DEVNAME") || tags.has("STATUS")) {
     const reason = output.split("\n")[0] || "blkid from util-linux is required";
     const uuid = isFile ? undefined : findBusyBoxUuid(sections, path);

@@ -3,13 +3,13 @@
  */
 
 import {
-  type CommandAnswer,
+  type CommandResponse,
   type MaybeUnknown,
-  type Question,
+  type Probe,
   raw,
-  rowsOf,
   type Script,
   script,
+  splitNonEmptyLines,
 } from "../../framework/index.ts";
 import type { Device } from "./block-devices.ts";
 
@@ -47,11 +47,11 @@ export const searchForUuid = <F extends DeviceFacts>() => ({
   }: {
     facts: F;
     settings: { readonly uuid: RecordedUuid };
-  }): Question | undefined =>
+  }): Probe | undefined =>
     lacksUuid(facts.device, uuid) ? { ask: "slow", script: findDeviceWithTag(`UUID=${uuid}`) } : undefined,
-  parse: ({ response, facts }: { response: CommandAnswer; facts: F }): F => ({
+  parse: ({ response, facts }: { response: CommandResponse; facts: F }): F => ({
     ...facts,
-    movedTo: rowsOf(response.stdout.toString("utf8"))[0],
+    movedTo: splitNonEmptyLines(response.stdout.toString("utf8"))[0],
   }),
 });
 

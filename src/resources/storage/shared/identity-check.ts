@@ -15,10 +15,10 @@ import {
   type Desired,
   type Diagnostic,
   type Displayed,
+  defineHostCheck,
   defineStep,
   errorDiagnostic,
-  hostLook,
-  lasting,
+  markPersistent,
   type Plain,
   type Planned,
   type SettingDeclarations,
@@ -173,7 +173,7 @@ export function defineStorageStep<
         const { planned, known, facts, prior } = request;
         // The planned UUID is unknown when the step moves to another host, where the stored one does not apply.
         const error = typeof planned.uuid === "string" && checkIdentity(facts, prior, planned, changeAdvice);
-        if (error) return [lasting(error)];
+        if (error) return [markPersistent(error)];
         const unmet = known && findObstacle({ ...request, desired: known });
         const others = plan?.check?.({ ...request, meetsPreconditions: unmet === undefined }) ?? [];
         return unmet === undefined ? others : [unmet, ...others];
@@ -193,7 +193,7 @@ export function defineStorageStep<
       checkLeftovers: ({ prior }) =>
         prior.identity_error === null
           ? undefined
-          : hostLook(kind, {
+          : defineHostCheck(kind, {
               // The casts restore types that the core does not keep: these are this kind's own object and facts.
               object: prior as Stored<IdentitySettings>,
               about: kind.type,

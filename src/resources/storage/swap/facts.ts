@@ -3,16 +3,16 @@
  */
 
 import {
+  defineSystemQuery,
   type FstabEntry,
   fstabPath,
+  normalizeSlashes,
   type Planned,
-  rowsOf,
   script,
-  simplePath,
-  systemFacts,
+  splitNonEmptyLines,
+  splitWords,
   type TextFile,
   unescapeField,
-  wordsOf,
 } from "../../framework/index.ts";
 import { fstabEntries } from "../mount/fstab.ts";
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
@@ -30,10 +30,10 @@ export interface SwapFacts extends DeviceFacts {
   readonly livePriority: number | undefined;
 }
 
-export const swapFacts = systemFacts<SwapFacts, string, Planned<SwapSettings>>({
-  subject: ({ path }) => simplePath(path),
+export const swapFacts = defineSystemQuery<SwapFacts, string, Planned<SwapSettings>>({
+  subject: ({ path }) => normalizeSlashes(path),
   files: () => [fstabPath],
-  ask: (paths) => script`${probeFunction}
+  buildScript: (paths) => script`${probeFunction}
 c3x_probe_devices ${paths}
 c3x_show /proc/swaps
 set --
@@ -53,11 +53,13 @@ c3x_section sizes
   facts([fstab], sections, path) {
     const device = parseDevice(sections, path);
     const tags = device.state === "used" ? [`UUID=${device.uuid}`, `LABEL=${device.label}`] : [];
-    const names = new Set([path, ...tags, ...rowsOf(sections.get(`names ${path}`))]);
-    const live = rowsOf(sections.get("/proc/swaps"))
-      .map(wordsOf)
+    const names = new Set([path, ...tags, ...splitNonEmptyLines(sections.get(`names ${path}`))]);
+    const live = splitNonEmptyLines(sections.get("/proc/swaps"))
+      .map(splitWords)
       .find(([name = ""]) => names.has(unescapeField(name)));
-    const size = rowsOf(sections.get("sizes")).find((row) => row.slice(row.indexOf(" ") + 1) === path);
+    const size = splitNonEmptyLines(sections.get("sizes")).find(
+      (row) => row.slice(row.indexOf(" ") + 1) === path,
+    );
     return {
       fstab: fstab!,
       entries: fstabEntries(fstab!).filter(({ type, source }) => type === "swap" && names.has(source)),

@@ -5,9 +5,10 @@
 import {
   type ApplyRequest,
   type DeleteRequest,
-  definite,
+  definiteValue,
   type FstabEntry,
   lines,
+  normalizeSlashes,
   type Operation,
   quickScript,
   raw,
@@ -15,7 +16,6 @@ import {
   type Script,
   type Settings,
   script,
-  simplePath,
   slowScript,
   sweep,
   sweepFunction,
@@ -44,11 +44,11 @@ export function applySwap({
   facts,
   isIgnored,
 }: ApplyRequest<SwapSettings, SwapFacts>): readonly Operation[] {
-  const path = simplePath(desired.path);
+  const path = normalizeSlashes(desired.path);
   const size = parseSize(desired.size ?? "");
   const isInUse = facts.livePriority !== undefined;
-  const managedActive = isIgnored("active") ? undefined : definite(desired.active);
-  const managedPriority = isIgnored("priority") ? undefined : definite(desired.priority);
+  const managedActive = isIgnored("active") ? undefined : definiteValue(desired.active);
+  const managedPriority = isIgnored("priority") ? undefined : definiteValue(desired.priority);
   const [old = { active: true, priority: -1 }] = facts.entries.map(parseSwapOptions);
   const stored = { active: managedActive ?? old.active, priority: managedPriority ?? old.priority };
   const active = managedActive ?? isInUse;
@@ -142,7 +142,7 @@ export function removeSwap({
   facts,
   createdContainer: createdFile,
 }: DeleteRequest<SwapSettings, SwapFacts>): readonly Operation[] {
-  const path = simplePath(prior.path);
+  const path = normalizeSlashes(prior.path);
   const deletes = isSwap(facts) && facts.size !== undefined && (createdFile || prior.on_remove === "delete");
   return [
     ...(facts.livePriority === undefined ? [] : [deactivate(path, facts)]),

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Operation } from "../../framework/operation.ts";
-import type { Found, Lookup } from "../../framework/reading.ts";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import type { Lookup, ReadResult } from "../../framework/reading.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { swapKind } from "./swap.ts";
@@ -13,7 +13,7 @@ const swap = (values = {}) => testObject(swapKind, { path, ...values });
 /** The formats are those of `blkid -o export` and of /proc/swaps in proc(5). */
 function host({ tags = "UUID=aa\nTYPE=swap", fstab = entry, priority = "5" } = {}) {
   const inUse = priority === "" ? [] : [`${path}   partition\t1048572\t\t0\t\t${priority}`];
-  const output = answerOf({
+  const output = encodeResponse({
     [`node ${path}`]: "block",
     [`probed ${path}`]: tags === "" ? "STATUS=2\n" : `DEVNAME=${path}\n${tags}\n`,
     "/proc/swaps": ["Filename\tType\tSize\tUsed\tPriority", ...inUse],
@@ -21,7 +21,9 @@ function host({ tags = "UUID=aa\nTYPE=swap", fstab = entry, priority = "5" } = {
   const { lookups, join } = swapKind.facts.split!(path);
   // The first lookup reads fstab, and the second one runs the kind's script.
   const found = join(<A>(lookup: Lookup<A>) =>
-    lookup === lookups[0] ? (present(textFile(fstab)) as Found<A>) : lookup.query.parse(output, [path])[0]!,
+    lookup === lookups[0]
+      ? (present(textFile(fstab)) as ReadResult<A>)
+      : lookup.query.parse(output, [path])[0]!,
   );
   if (found.state !== "present") throw new Error("The output was not parsed.");
   return found;

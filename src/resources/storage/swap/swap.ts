@@ -12,14 +12,14 @@
 import {
   type Diagnostic,
   driftedValues,
+  errorAt,
   fstabPath,
-  obstacle,
+  type PartialValues,
   type Problems,
   pathId,
   pathImport,
   type ReadRequest,
   reportReadFailure,
-  type SomeValues,
   sharedFile,
   type ValidateRequest,
 } from "../../framework/index.ts";
@@ -73,13 +73,13 @@ function rejectSizeOnDevice({ config: { path, size } }: ValidateRequest<SwapSett
   if (typeof path !== "string" || !path.startsWith("/dev/") || typeof size !== "string") return [];
   const detail =
     'The setting "size" applies only to swap files, because a swap device is always used in full. Remove "size".';
-  return [obstacle("size", "swap-size-on-device", "Unsupported size for a swap device", detail)];
+  return [errorAt("size", "swap-size-on-device", "Unsupported size for a swap device", detail)];
 }
 
 function readValues({
   settings,
   facts: { entries, size, livePriority, device },
-}: ReadRequest<SwapSettings, SwapFacts>): SomeValues<SwapSettings> {
+}: ReadRequest<SwapSettings, SwapFacts>): PartialValues<SwapSettings> {
   return driftedValues(swapSettings, settings, ...entries.map(parseSwapOptions), {
     active: livePriority !== undefined,
     priority: livePriority,
@@ -91,7 +91,7 @@ function readValues({
 function findObstacle({ desired, facts }: ObstacleRequest<SwapSettings, SwapFacts>): Diagnostic | undefined {
   const { device } = facts;
   const refuse = (problem: string) =>
-    obstacle("path", "unusable-swap-space", "Cannot use path as swap space", `${desired.path} ${problem}.`);
+    errorAt("path", "unusable-swap-space", "Cannot use path as swap space", `${desired.path} ${problem}.`);
   if (device.state === "unknown") return refuse(device.why);
   if (device.state === "missing")
     return desired.size === null ? refuse('does not exist. To create a swap file, set "size"') : undefined;

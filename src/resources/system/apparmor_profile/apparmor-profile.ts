@@ -15,26 +15,26 @@ import {
   defineStep,
   didYouMean,
   driftedValues,
+  errorAt,
+  getFileText,
   ignored,
-  lastingIfMisspelled,
   lines,
-  missingProgram,
+  markPersistentIfMisspelled,
+  missingProgramError,
   nameImport,
   type Operation,
-  obstacle,
+  type PartialValues,
   type Problems,
   quickScript,
   type ReadRequest,
+  redactPrivateText,
   removeText,
   reportReadFailure,
-  type SomeValues,
   type Stored,
   script,
   sharedFile,
   slowScript,
   systemFile,
-  textOf,
-  withheldText,
   writeText,
 } from "../../framework/index.ts";
 import { type ApparmorFacts, apparmorFacts, linkDirectories, policyDirectory, securityfs } from "./facts.ts";
@@ -82,11 +82,11 @@ export const apparmorProfileKind = defineStep({
 function readValues({
   settings,
   facts,
-}: ReadRequest<ProfileSettings, ApparmorFacts>): SomeValues<ProfileSettings> {
+}: ReadRequest<ProfileSettings, ApparmorFacts>): PartialValues<ProfileSettings> {
   const content =
     settings.content === null
       ? undefined
-      : (withheldText(facts.file, settings.content) ?? textOf(facts.file));
+      : (redactPrivateText(facts.file, settings.content) ?? getFileText(facts.file));
   // The kernel also has modes that cannot be configured, such as `kill`. They are reported as drift under their own names.
   const live = (settings.live ? liveModes(facts) : []).map((mode) => ({
     mode: mode as ApparmorFacts["linked"],
@@ -96,7 +96,7 @@ function readValues({
 
 /** Of each profile of the file. One that is loaded as `kill` or `unconfined` because it says so is in force. */
 const liveModes = ({ file, loaded }: ApparmorFacts): readonly string[] =>
-  declaredProfiles(textOf(file)).map(({ name, mode }) => {
+  declaredProfiles(getFileText(file)).map(({ name, mode }) => {
     const live = loaded?.get(name) ?? "disabled";
     return live === mode && live !== "complain" ? "enforce" : live;
   });
@@ -106,32 +106,32 @@ function checkProfile(
   facts: ApparmorFacts,
   ignoresMode: boolean,
 ): Problems {
-  if (!facts.hasParser) return [missingProgram("name", "apparmor_parser", "apparmor")];
+  if (!facts.hasParser) return [missingProgramError("name", "apparmor_parser", "apparmor")];
   if (desired.content === null && facts.file.content === undefined) {
     const hint = didYouMean(desired.name, facts.names);
     const detail = `${pathOf(desired)} does not exist on the host.${hint} Set "content" to create it.`;
     return [
-      lastingIfMisspelled(
+      markPersistentIfMisspelled(
         hint !== "",
-        obstacle("name", "unknown-apparmor-profile", "AppArmor profile not found", detail),
+        errorAt("name", "unknown-apparmor-profile", "AppArmor profile not found", detail),
       ),
     ];
   }
   if (facts.loaded === undefined && desired.live && desired.mode !== "disabled")
     return [
-      obstacle(
+      errorAt(
         "name",
         "apparmor-disabled",
         "AppArmor is not enabled",
         "The running kernel cannot load AppArmor profiles. To write the files without loading them, set live = false.",
       ),
     ];
-  const complains = declaredProfiles(desired.content ?? textOf(facts.file)).some(
+  const complains = declaredProfiles(desired.content ?? getFileText(facts.file)).some(
     ({ mode }) => mode === "complain",
   );
   if (!complains || ignoresMode || desired.mode !== "enforce") return undefined;
   return [
-    obstacle(
+    errorAt(
       "mode",
       "apparmor-profile-not-enforceable",
       "Profile cannot be enforced",
@@ -174,7 +174,7 @@ const load = (profile: Named): Operation =>
 /** Unloads the profiles of the file as it was found, but for those that the policy `kept` declares. */
 function unload({ file, loaded }: ApparmorFacts, kept = ""): readonly Operation[] {
   const staying = new Set(declaredProfiles(kept).map(({ name }) => name));
-  return declaredProfiles(textOf(file))
+  return declaredProfiles(getFileText(file))
     .filter(({ name }) => loaded?.has(name) && !staying.has(name))
     .map(({ name }) =>
       quickScript(`unload the profile ${name}`, script`printf %s ${name} >${securityfs}/.remove`),

@@ -3,11 +3,11 @@
  */
 
 import {
-  parsedOnce,
-  rowsOf,
+  defineSystemQuery,
+  memoizeParser,
   type Sections,
   script,
-  systemFacts,
+  splitNonEmptyLines,
   type TextFile,
 } from "../../framework/index.ts";
 import { loadedProfiles } from "./profiles.ts";
@@ -29,14 +29,14 @@ export interface ApparmorFacts {
   readonly names: readonly string[];
 }
 
-const loadedIn = parsedOnce((sections: Sections) =>
+const loadedIn = memoizeParser((sections: Sections) =>
   sections.has("loaded") ? loadedProfiles(sections.get("loaded")!) : undefined,
 );
 
-export const apparmorFacts = systemFacts<ApparmorFacts, string, { readonly name: string }>({
+export const apparmorFacts = defineSystemQuery<ApparmorFacts, string, { readonly name: string }>({
   subject: ({ name }) => name,
   files: (name) => [`${policyDirectory}/${name}`],
-  ask: (names) => script`c3x_programs apparmor_parser
+  buildScript: (names) => script`c3x_programs apparmor_parser
 if [ -e ${securityfs}/profiles ]; then c3x_section loaded; cat ${securityfs}/profiles || exit; fi
 if cd ${policyDirectory} 2>/dev/null; then
   for name in ${names}; do
@@ -53,6 +53,6 @@ fi`,
       "enforce",
     loaded: loadedIn(sections),
     hasParser: sections.hasProgram("apparmor_parser"),
-    names: rowsOf(sections.get("names")),
+    names: splitNonEmptyLines(sections.get("names")),
   }),
 });

@@ -1,7 +1,7 @@
 /**
  * @module The profiles that a policy file declares (apparmor.d(5)), and those that the kernel has loaded.
  */
-import { rowsOf } from "../../framework/index.ts";
+import { splitNonEmptyLines } from "../../framework/index.ts";
 
 export interface Profile {
   readonly name: string;
@@ -38,7 +38,7 @@ function profileOf(head: string): readonly Profile[] {
 /** Modes by name, from the lines `NAME (MODE)` of securityfs. */
 export const loadedProfiles = (text: string): ReadonlyMap<string, string> =>
   new Map(
-    rowsOf(text).map((row) => [
+    splitNonEmptyLines(text).map((row) => [
       row.slice(0, row.lastIndexOf(" (")),
       row.slice(row.lastIndexOf(" (") + 2, -1),
     ]),

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { commandsIn, present, testObject } from "../../framework/testing/test-object.ts";
+import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { hostnameKind as kind } from "./hostname.ts";
 
@@ -17,7 +17,7 @@ test.each([
   // hostname(5) allows comments, which must survive.
   ["old", "web1", ["put /etc/hostname: # comment\nweb1\n"]],
 ])("changes only the name that differs if the file has %s and the kernel %s", (stored, live, expected) => {
-  expect(commandsIn(kind.operate(web1, present(host(stored, live))))).toEqual(expected);
+  expect(describeOperations(kind.operate(web1, present(host(stored, live))))).toEqual(expected);
 });
 
 test.each([host("old", "web1"), host("web1", "old")])("reports drift in either name", (facts) => {

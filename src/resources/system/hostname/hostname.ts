@@ -11,7 +11,9 @@
 
 import {
   defineStep,
+  defineSystemQuery,
   driftedValues,
+  getFileText,
   ignored,
   matching,
   type Operation,
@@ -19,10 +21,8 @@ import {
   reportReadFailure,
   script,
   string,
-  systemFacts,
   systemFile,
   type TextFile,
-  textOf,
   wholeFile,
   withEntry,
   writeText,
@@ -51,10 +51,10 @@ export interface HostnameFacts {
 
 const isName = (line: string): boolean => /^\s*[^#\s]/.test(line);
 
-const hostnameFacts = systemFacts<HostnameFacts, string, unknown>({
+const hostnameFacts = defineSystemQuery<HostnameFacts, string, unknown>({
   subject: () => "",
   files: () => [path],
-  ask: () => script`c3x_show /proc/sys/kernel/hostname
+  buildScript: () => script`c3x_show /proc/sys/kernel/hostname
 if ! [ -e /etc/cloud/cloud-init.disabled ]; then
   for file in /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg; do
     [ -r "$file" ] || continue
@@ -65,7 +65,7 @@ if ! [ -e /etc/cloud/cloud-init.disabled ]; then
 fi`,
   facts: ([file], sections) => ({
     file: file!,
-    stored: textOf(file!).split("\n").find(isName)?.trim() ?? "",
+    stored: getFileText(file!).split("\n").find(isName)?.trim() ?? "",
     live: sections.get("/proc/sys/kernel/hostname")?.trim(),
     isSetByCloudInit: /^false/i.test(sections.get("preserve") ?? ""),
   }),

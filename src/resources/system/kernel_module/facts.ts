@@ -3,18 +3,18 @@
  */
 
 import {
+  defineSystemQuery,
   type FollowUpHooks,
   type FstabEntry,
   fstabPath,
+  getFileText,
   isRequiredAtBoot,
+  memoizeParser,
   type Planned,
-  parsedOnce,
   parseFstab,
   type Sections,
   script,
-  systemFacts,
   type TextFile,
-  textOf,
 } from "../../framework/index.ts";
 import { kernelName, loadFile, type ModuleConfig, optionsFile, parseModuleFiles } from "./files.ts";
 import type { ModuleSettings } from "./schema.ts";
@@ -40,9 +40,11 @@ cd "/lib/modules/$release" 2>/dev/null`;
 const moduleNames = (paths: string): ReadonlySet<string> =>
   new Set([...paths.matchAll(/([\w-]+)\.ko\b/g)].map(([, name]) => kernelName(name!)));
 
-const builtInModules = parsedOnce((sections: Sections) => moduleNames(sections.get("modules.builtin") ?? ""));
+const builtInModules = memoizeParser((sections: Sections) =>
+  moduleNames(sections.get("modules.builtin") ?? ""),
+);
 
-const requiredMounts = parsedOnce((sections: Sections) =>
+const requiredMounts = memoizeParser((sections: Sections) =>
   parseFstab(sections.get(fstabPath) ?? "").filter(isRequiredAtBoot),
 );
 
@@ -53,10 +55,10 @@ const filesystemModules = new Map([
   ["iso9660", ["isofs"]],
 ]);
 
-export const moduleFacts = systemFacts<ModuleFacts, string, Planned<ModuleSettings>>({
+export const moduleFacts = defineSystemQuery<ModuleFacts, string, Planned<ModuleSettings>>({
   subject: ({ name }) => name,
   files: (name) => [loadFile(name), optionsFile(name)],
-  ask: (names) => script`c3x_programs modprobe
+  buildScript: (names) => script`c3x_programs modprobe
 c3x_show ${fstabPath}
 unseen=
 for name in ${names.map(kernelName)}; do
@@ -69,7 +71,7 @@ if [ -n "$unseen" ]; then ${enterIndexes} && c3x_show modules.builtin; fi`,
   facts: ([load, options], sections, name) => ({
     load: load!,
     options: options!,
-    stored: parseModuleFiles(name, textOf(load!), textOf(options!)),
+    stored: parseModuleFiles(name, getFileText(load!), getFileText(options!)),
     loaded: sections.has(`loaded ${kernelName(name)}`),
     builtIn: sections.has(`built in ${kernelName(name)}`) || builtInModules(sections).has(kernelName(name)),
     hasModprobe: sections.hasProgram("modprobe"),
@@ -80,7 +82,7 @@ if [ -n "$unseen" ]; then ${enterIndexes} && c3x_show modules.builtin; fi`,
 });
 
 export const installedModules: FollowUpHooks<ModuleSettings, ModuleFacts> = {
-  ask({ facts: { loaded, builtIn }, settings: { state, live }, purpose }) {
+  buildProbe({ facts: { loaded, builtIn }, settings: { state, live }, purpose }) {
     const loads = state === "loaded" && live !== false && !loaded && !builtIn;
     if (!loads || purpose === "refresh" || purpose === "verify") return undefined;
     return { ask: "script", script: script`${enterIndexes} && sed 's/:.*//; s|.*/||' modules.dep` };

@@ -1,4 +1,4 @@
-import { entriesOf } from "../../framework/index.ts";
+import { knownEntries } from "../../framework/index.ts";
 
 /** The settings that a module's two files contain. */
 export interface ModuleConfig {
@@ -24,7 +24,7 @@ const quoteOption = (value: string): string => (/^[\w,.:/=+@%-]+$/.test(value) ?
 const blocking = (name: string) => [`blacklist ${name}`, `install ${name} /bin/false`];
 
 export function formatOptionsFile(name: string, { state, options }: ModuleConfig): string {
-  const words = entriesOf(options).map(([key, value]) => `${key}=${quoteOption(value)}`);
+  const words = knownEntries(options).map(([key, value]) => `${key}=${quoteOption(value)}`);
   return [
     "# Managed by Conn3x.",
     ...(state === "blocked" ? blocking(name) : []),

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { commandsIn, present, testObject } from "../../framework/testing/test-object.ts";
+import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import type { ModuleFacts } from "./facts.ts";
 import { kernelModuleKind as kind } from "./kernel-module.ts";
@@ -17,7 +17,7 @@ const unloaded: ModuleFacts = {
 };
 const module = (settings: PlainObject) => testObject(kind, { name: "dummy", ...settings });
 const apply = (settings: PlainObject, facts: Partial<ModuleFacts> = {}, prior?: PlainObject) =>
-  commandsIn(kind.operate(module(settings), present({ ...unloaded, ...facts }), prior));
+  describeOperations(kind.operate(module(settings), present({ ...unloaded, ...facts }), prior));
 
 test("lists a module for the boot only after it has loaded", () => {
   expect(apply({}).slice(-2)).toEqual([

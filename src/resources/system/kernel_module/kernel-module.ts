@@ -17,16 +17,16 @@ import {
   defineStep,
   didYouMean,
   driftedValues,
-  entriesOf,
+  errorAt,
   ignored,
-  lastingIfMisspelled,
-  lastingObstacle,
+  knownEntries,
   lines,
-  missingProgram,
+  markPersistentIfMisspelled,
+  missingProgramError,
   nameImport,
   type Operation,
-  obstacle,
   type Problems,
+  persistentErrorAt,
   quickScript,
   quoted,
   removeText,
@@ -106,10 +106,12 @@ function liveChange(
 function checkModule(desired: Desired<ModuleSettings>, facts: ModuleFacts, ignoresState: boolean): Problems {
   if (desired.state === "blocked" && facts.bootMount !== undefined && !facts.builtIn) {
     const detail = `This module is required to mount ${quoted(facts.bootMount.path)} from /etc/fstab. If it is blocked, the host may boot into emergency mode, where sshd does not run. Skip this module on this host, or first remove the entry or add the option "nofail" to it.`;
-    return [lastingObstacle("state", "kernel-module-required-at-boot", "Module is required at boot", detail)];
+    return [
+      persistentErrorAt("state", "kernel-module-required-at-boot", "Module is required at boot", detail),
+    ];
   }
   const change = ignoresState ? undefined : liveChange(desired, facts);
-  if (change !== undefined && !facts.hasModprobe) return [missingProgram("name", "modprobe", "kmod")];
+  if (change !== undefined && !facts.hasModprobe) return [missingProgramError("name", "modprobe", "kmod")];
   const name = kernelName(desired.name);
   if (change !== "load" || facts.installed === undefined || facts.installed.has(name)) return undefined;
   const hint = didYouMean(name, facts.installed);
@@ -119,9 +121,9 @@ function checkModule(desired: Desired<ModuleSettings>, facts: ModuleFacts, ignor
       : hint ||
         ` If the name is an alias, run \`modprobe -R ${name}\` on the host to find the module's real name.`;
   return [
-    lastingIfMisspelled(
+    markPersistentIfMisspelled(
       hint !== "",
-      obstacle(
+      errorAt(
         "name",
         "unknown-kernel-module",
         "Kernel module not found",
@@ -135,7 +137,7 @@ function warnIfBuiltIn(
   { name, state, options }: Settings<ModuleSettings>,
   { builtIn }: ModuleFacts,
 ): readonly Diagnostic[] {
-  if (!builtIn || (state !== "blocked" && entriesOf(options).length === 0)) return [];
+  if (!builtIn || (state !== "blocked" && knownEntries(options).length === 0)) return [];
   const detail = `${name} is built into the running kernel, so it cannot be blocked and reads its parameters from the kernel command line. This step only affects kernels that provide it as a loadable module.`;
   return [warningAt("name", "kernel-module-built-in", "Module is built into the kernel", detail)];
 }
@@ -176,7 +178,7 @@ function setParameters(
   { options }: ModuleConfig,
   { stored }: ModuleFacts,
 ): readonly Operation[] {
-  const [before, after] = [new Map(entriesOf(stored.options)), new Map(entriesOf(options))];
+  const [before, after] = [new Map(knownEntries(stored.options)), new Map(knownEntries(options))];
   const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
     (key) => before.get(key) !== after.get(key),
   );

@@ -1,7 +1,14 @@
 /**
  * @module The locales that a host has, can generate, and uses by default.
  */
-import { rowsOf, script, systemFacts, type TextFile, textOf, variableIn } from "../../framework/index.ts";
+import {
+  defineSystemQuery,
+  getFileText,
+  readShellVariable,
+  script,
+  splitNonEmptyLines,
+  type TextFile,
+} from "../../framework/index.ts";
 import { definitionOf, generates, isBuiltIn, normalLocale } from "./names.ts";
 
 export const listPath = "/etc/locale.gen";
@@ -23,10 +30,10 @@ export interface LocaleFacts {
 const [debianSettings, systemdSettings] = ["/etc/default/locale", "/etc/locale.conf"];
 const supportedPath = "/usr/share/i18n/SUPPORTED";
 
-export const localeFacts = systemFacts<LocaleFacts, string, { readonly name: string }>({
+export const localeFacts = defineSystemQuery<LocaleFacts, string, { readonly name: string }>({
   subject: ({ name }) => name,
   files: () => [listPath, debianSettings, systemdSettings],
-  ask: (names) => script`c3x_section available; locale -a 2>/dev/null
+  buildScript: (names) => script`c3x_section available; locale -a 2>/dev/null
 c3x_show ${supportedPath}
 if [ -e /etc/debian_version ]; then c3x_section debian; fi
 for name in ${names.map(definitionOf)}; do
@@ -37,15 +44,15 @@ done`,
     const settings = sections.has("debian")
       ? { path: debianSettings, file: debian! }
       : { path: systemdSettings, file: systemd! };
-    const isListed = rowsOf(textOf(list!)).some((line) => generates(line, name));
+    const isListed = splitNonEmptyLines(getFileText(list!)).some((line) => generates(line, name));
     return {
-      available: isBuiltIn(name) || rowsOf(sections.get("available")).some(isIt),
+      available: isBuiltIn(name) || splitNonEmptyLines(sections.get("available")).some(isIt),
       list: list!,
       unlisted: list!.content !== undefined && !isBuiltIn(name) && !isListed,
       hasDefinition: sections.has(`definition ${definitionOf(name)}`),
-      supported: rowsOf(sections.get(supportedPath)),
+      supported: splitNonEmptyLines(sections.get(supportedPath)),
       settings,
-      isDefault: isIt(variableIn(settings.file, "LANG") ?? ""),
+      isDefault: isIt(readShellVariable(settings.file, "LANG") ?? ""),
     };
   },
 });

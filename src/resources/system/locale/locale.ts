@@ -15,21 +15,21 @@ import {
   type DeleteRequest,
   defineStep,
   didYouMean,
-  lastingIfMisspelled,
+  errorAt,
+  markPersistentIfMisspelled,
   matching,
   nameImport,
   type Operation,
-  obstacle,
   onRemove,
   type Problems,
   reportReadFailure,
   script,
   slowScript,
+  splitWords,
   string,
   systemFile,
   withEntry,
-  withVariable,
-  wordsOf,
+  withShellVariable,
   writeText,
 } from "../../framework/index.ts";
 import { type LocaleFacts, listPath, localeFacts } from "./facts.ts";
@@ -85,7 +85,7 @@ export const localeKind = defineStep({
 /** The name and the character map that generate it; undefined if neither the host's list nor the name has a character map. */
 function recipe(name: string, { supported }: LocaleFacts): readonly string[] | undefined {
   const line = supported.find((one) => generates(one, name));
-  if (line !== undefined) return wordsOf(line);
+  if (line !== undefined) return splitWords(line);
   const codeset = /\.([^@]+)/.exec(name)?.[1];
   return codeset === undefined ? undefined : [name, codeset.toUpperCase().replace(/^UTF8$/, "UTF-8")];
 }
@@ -94,16 +94,16 @@ function checkCanGenerate(name: string, facts: LocaleFacts): Problems {
   if ((facts.available && !facts.unlisted) || (facts.hasDefinition && recipe(name, facts))) return undefined;
   const hint = didYouMean(
     name,
-    facts.supported.flatMap((line) => wordsOf(line).slice(0, 1)),
+    facts.supported.flatMap((line) => splitWords(line).slice(0, 1)),
   );
   const advice =
     facts.supported.length === 0
       ? " Install the locales package (Debian) or the matching glibc-langpack package (Fedora) in an earlier step."
       : hint || " See /usr/share/i18n/SUPPORTED on the host for the supported locales.";
   return [
-    lastingIfMisspelled(
+    markPersistentIfMisspelled(
       hint !== "",
-      obstacle(
+      errorAt(
         "name",
         "unknown-locale",
         "Unknown locale",
@@ -142,7 +142,7 @@ const writeList = (name: string, line: string, { list }: LocaleFacts): readonly 
 const writeDefault = (
   name: string | undefined,
   { settings: { path, file } }: LocaleFacts,
-): readonly Operation[] => writeText(file, withVariable(file, "LANG", name), systemFile(path));
+): readonly Operation[] => writeText(file, withShellVariable(file, "LANG", name), systemFile(path));
 
 function removeLocale({
   prior,

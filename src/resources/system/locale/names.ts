@@ -1,7 +1,7 @@
 /**
  * @module Names of locales, `language_TERRITORY.codeset@modifier`: setlocale(3), locale.gen(5).
  */
-import { wordsOf } from "../../framework/index.ts";
+import { splitWords } from "../../framework/index.ts";
 
 /** As `locale -a` prints it: `de_DE.UTF-8` is `de_DE.utf8`. */
 export const normalLocale = (name: string): string =>
@@ -15,7 +15,7 @@ export const isBuiltIn = (name: string): boolean => ["C", "POSIX", "C.utf8"].inc
 
 /** Whether a line of `locale.gen` or `SUPPORTED` generates the locale: `en_IN UTF-8` is also `en_IN.UTF-8`. */
 export function generates(line: string, name: string): boolean {
-  const [listed = "", charmap, ...more] = wordsOf(line);
+  const [listed = "", charmap, ...more] = splitWords(line);
   if (charmap === undefined || more.length > 0) return false;
   const withCodeset = definitionOf(listed).replace(/@|$/, (end) => `.${charmap}${end}`);
   return [listed, withCodeset].map(normalLocale).includes(normalLocale(name));

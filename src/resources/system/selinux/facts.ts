@@ -4,15 +4,15 @@
  */
 
 import {
-  AnswerError,
-  definite,
+  defineSystemQuery,
+  definiteValue,
   type Planned,
-  rowsOf,
+  ResponseError,
+  readShellVariable,
   script,
-  systemFacts,
+  splitNonEmptyLines,
+  splitWords,
   type TextFile,
-  variableIn,
-  wordsOf,
 } from "../../framework/index.ts";
 import type { SelinuxSettings } from "./schema.ts";
 
@@ -38,10 +38,13 @@ export type SelinuxSubject = readonly [boolean: string, rule: string];
 
 const kernel = "/sys/fs/selinux";
 
-export const selinuxFacts = systemFacts<SelinuxFacts, SelinuxSubject, Planned<SelinuxSettings>>({
-  subject: ({ boolean, files, port }) => [definite(boolean) ?? "", definite(files) ?? definite(port) ?? ""],
+export const selinuxFacts = defineSystemQuery<SelinuxFacts, SelinuxSubject, Planned<SelinuxSettings>>({
+  subject: ({ boolean, files, port }) => [
+    definiteValue(boolean) ?? "",
+    definiteValue(files) ?? definiteValue(port) ?? "",
+  ],
   files: () => [configPath],
-  ask: (subjects) => script`c3x_programs semanage
+  buildScript: (subjects) => script`c3x_programs semanage
 c3x_show ${kernel}/enforce /var/lib/selinux/*/active/*.local /etc/selinux/*/active/*.local
 for store in /var/lib/selinux/* /var/lib/selinux/*/active /etc/selinux/*/active; do
   if [ -d "$store" ] && ! [ -r "$store" ]; then c3x_section denied; fi
@@ -53,10 +56,10 @@ for name in ${subjects.flatMap(([name]) => name || [])}; do
 done`,
   facts([config], sections, [boolean, rule]) {
     if (sections.has("denied") && (boolean || rule))
-      throw new AnswerError("is in a policy store that only root can read. Set become = true");
-    const policy = variableIn(config!, "SELINUXTYPE") ?? "targeted";
+      throw new ResponseError("is in a policy store that only root can read. Set become = true");
+    const policy = readShellVariable(config!, "SELINUXTYPE") ?? "targeted";
     const local = (name: string) =>
-      rowsOf(
+      splitNonEmptyLines(
         sections.get(`/var/lib/selinux/${policy}/active/${name}.local`) ??
           sections.get(`/etc/selinux/${policy}/active/${name}.local`),
       );
@@ -64,13 +67,13 @@ done`,
     const liveMode = enforces ? "enforcing" : "permissive";
     return {
       config: config!,
-      storedMode: variableIn(config!, "SELINUX")?.toLowerCase() ?? "disabled",
+      storedMode: readShellVariable(config!, "SELINUX")?.toLowerCase() ?? "disabled",
       liveMode: enforces === undefined ? "disabled" : liveMode,
       storedBoolean: local("booleans")
         .find((row) => row.startsWith(`${boolean}=`))
         ?.endsWith("=1"),
       liveBoolean: sections.get(`${kernel}/booleans/${boolean}`)?.startsWith("1"),
-      booleans: rowsOf(sections.get("booleans")),
+      booleans: splitNonEmptyLines(sections.get("booleans")),
       type: typeIn(local(rule.startsWith("/") ? "file_contexts" : "ports"), rule),
       hasSemanage: sections.hasProgram("semanage"),
     };
@@ -84,7 +87,7 @@ function typeIn(rows: readonly string[], rule: string): string | undefined {
     return protocol === undefined ? first : undefined;
   };
   const context = rows
-    .map(wordsOf)
+    .map(splitWords)
     .find((words) => keyOf(words.slice(0, -1)) === rule)
     ?.at(-1);
   return context?.split(":")[2] ?? context;

@@ -10,7 +10,7 @@ import {
   script,
   slowScript,
   systemFile,
-  withVariable,
+  withShellVariable,
   writeText,
 } from "../../framework/index.ts";
 import { configPath, type SelinuxFacts } from "./facts.ts";
@@ -70,7 +70,7 @@ function setMode(mode: string, facts: SelinuxFacts): readonly Operation[] {
     );
   return [
     ...operations,
-    ...writeText(facts.config, withVariable(facts.config, "SELINUX", mode), systemFile(configPath)),
+    ...writeText(facts.config, withShellVariable(facts.config, "SELINUX", mode), systemFile(configPath)),
   ];
 }
 

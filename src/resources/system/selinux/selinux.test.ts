@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
-import { commandsIn, present, testObject } from "../../framework/testing/test-object.ts";
+import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import type { SelinuxFacts } from "./facts.ts";
 import { selinuxKind as kind } from "./selinux.ts";
@@ -51,12 +51,12 @@ test.each<[string, PlainObject, Partial<SelinuxFacts>, string[]]>([
   ["leaves a rule that exists", { port: "8080/tcp", type: "http_port_t" }, { type: "http_port_t" }, []],
 ])("%s", (_, settings, facts, expected) => {
   const operations = kind.operate(testObject(kind, settings), present({ ...enforcing, ...facts }));
-  expect(commandsIn(operations)).toEqual(expected.map((text) => expect.stringContaining(text)));
+  expect(describeOperations(operations)).toEqual(expected.map((text) => expect.stringContaining(text)));
 });
 
 test("deletes a port rule, but keeps the mode", () => {
   const rule = testObject(kind, { port: "8080/tcp", type: "http_port_t" });
-  expect(commandsIn(kind.remove(rule, present({ ...enforcing, type: "http_port_t" })))).toEqual([
+  expect(describeOperations(kind.remove(rule, present({ ...enforcing, type: "http_port_t" })))).toEqual([
     "semanage port -d -p tcp 8080",
   ]);
   expect(kind.remove(testObject(kind, { mode: "enforcing" }), present(enforcing))).toEqual([]);

@@ -16,14 +16,14 @@ import {
   defineStep,
   didYouMean,
   driftedValues,
-  lastingIfMisspelled,
-  missingProgram,
-  obstacle,
+  errorAt,
+  markPersistentIfMisspelled,
+  missingProgramError,
+  type PartialValues,
   type Problems,
   type ReadRequest,
   reportReadFailure,
   type Settings,
-  type SomeValues,
   Unknown,
   type ValidateRequest,
   warningAt,
@@ -79,7 +79,7 @@ step "content" {
   delete: ({ prior, facts }) => removeSelinux(prior, facts),
   import: {
     format: "mode, BOOLEAN, PORT/PROTOCOL or PATH_REGEXP",
-    parse({ id }): SomeValues<SelinuxSettings> {
+    parse({ id }): PartialValues<SelinuxSettings> {
       const name = id.slice(1);
       if (name === "mode") return {};
       if (/^[\d-]+\/\w+$/.test(name)) return { port: name };
@@ -93,7 +93,7 @@ function validateCombination({ config }: ValidateRequest<SelinuxSettings>): Prob
   const { mode, boolean, enabled, files, port, type } = config;
   if ([mode, boolean, enabled, files, port, type].some((value) => value instanceof Unknown)) return [];
   const incomplete = (setting: string, detail: string) => [
-    obstacle(setting, "conflicting-settings", "Invalid combination of settings", detail),
+    errorAt(setting, "conflicting-settings", "Invalid combination of settings", detail),
   ];
   if (mode === null && boolean === null && !isRule(config))
     return incomplete("mode", 'Set exactly one of "mode", "boolean", "files" and "port".');
@@ -110,7 +110,7 @@ function validateCombination({ config }: ValidateRequest<SelinuxSettings>): Prob
 function readValues({
   settings,
   facts,
-}: ReadRequest<SelinuxSettings, SelinuxFacts>): SomeValues<SelinuxSettings> {
+}: ReadRequest<SelinuxSettings, SelinuxFacts>): PartialValues<SelinuxSettings> {
   if (isRule(settings)) return { type: facts.type ?? null };
   if (settings.boolean !== null)
     return driftedValues(
@@ -136,7 +136,7 @@ function findObstacle(desired: Desired<SelinuxSettings>, facts: SelinuxFacts): D
   const { mode, boolean } = desired;
   const subject = (["boolean", "files", "port"] as const).find((name) => desired[name] !== null) ?? "mode";
   if (facts.config.content === undefined && mode !== "disabled")
-    return obstacle(
+    return errorAt(
       subject,
       "selinux-not-found",
       "SELinux is not installed",
@@ -145,13 +145,13 @@ function findObstacle(desired: Desired<SelinuxSettings>, facts: SelinuxFacts): D
   if (facts.liveMode === "disabled" && (mode === "enforcing" || boolean !== null)) {
     const detail =
       'This step requires SELinux to be enabled. First apply mode = "permissive" and reboot the host, which relabels all files. Make sure that the kernel command line does not contain selinux=0.';
-    return obstacle(subject, "selinux-disabled", "SELinux is disabled", detail);
+    return errorAt(subject, "selinux-disabled", "SELinux is disabled", detail);
   }
   if (typeof boolean === "string" && facts.liveBoolean === undefined) {
     const hint = didYouMean(boolean, facts.booleans);
-    return lastingIfMisspelled(
+    return markPersistentIfMisspelled(
       hint !== "",
-      obstacle(
+      errorAt(
         subject,
         "unknown-selinux-boolean",
         "Unknown SELinux boolean",
@@ -160,7 +160,7 @@ function findObstacle(desired: Desired<SelinuxSettings>, facts: SelinuxFacts): D
     );
   }
   return isRule(desired) && !facts.hasSemanage
-    ? missingProgram(subject, "semanage", "policycoreutils-python-utils")
+    ? missingProgramError(subject, "semanage", "policycoreutils-python-utils")
     : undefined;
 }
 

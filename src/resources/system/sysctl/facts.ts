@@ -4,14 +4,14 @@
 
 import { posix } from "node:path";
 import {
+  defineSystemQuery,
   groupBy,
+  memoizeParser,
   nearest,
   type Planned,
-  parsedOnce,
-  rowsOf,
   type Sections,
   script,
-  systemFacts,
+  splitNonEmptyLines,
   type TextFile,
 } from "../../framework/index.ts";
 import { configPath, type SysctlSettings } from "./schema.ts";
@@ -38,11 +38,11 @@ export type SysctlSubject = readonly [name: string, file: string];
 /** By rising precedence among files of one name. */
 const directories = ["/usr/lib/sysctl.d", "/usr/local/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d"];
 
-export const sysctlFacts = systemFacts<SysctlFacts, SysctlSubject, Planned<SysctlSettings>>({
+export const sysctlFacts = defineSystemQuery<SysctlFacts, SysctlSubject, Planned<SysctlSettings>>({
   subject: (settings) => [dottedName(settings.name), configPath(settings)],
   files: ([, file]) => [file],
   // Not the shell's `read`: it reads single bytes, and a numeric parameter ends after the first read.
-  ask: (subjects) => script`for d in ${directories}; do c3x_show "$d"/*.conf; done
+  buildScript: (subjects) => script`for d in ${directories}; do c3x_show "$d"/*.conf; done
 c3x_show /etc/sysctl.conf
 set -- ${subjects.map(([name]) => procPath(name))}
 for p do
@@ -63,7 +63,7 @@ grep -s '' /dev/null "$@"`,
       stored: files.find((one) => one.path === path)?.values.get(name),
       exists: siblings === undefined,
       live: liveValues(sections).get(procPath(name)),
-      similar: corrected(procPath(name), rowsOf(siblings)),
+      similar: corrected(procPath(name), splitNonEmptyLines(siblings)),
       override: last && { path: last.path, value: last.values.get(name)! },
     };
   },
@@ -72,15 +72,15 @@ grep -s '' /dev/null "$@"`,
 /** Files are read in the order of their names, and by sysctl(8) `/etc/sysctl.conf` after all of them. */
 const rank = (path: string): string => (path === "/etc/sysctl.conf" ? "~" : posix.basename(path));
 
-const bootFiles = parsedOnce((sections: Sections) => {
+const bootFiles = memoizeParser((sections: Sections) => {
   const paths = sections.names.filter((name) => name.startsWith("/"));
   return [...new Map(paths.map((path) => [rank(path), path]))]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([, path]) => ({ path, values: parseAssignments(sections.get(path)!) }));
 });
 
-const liveValues = parsedOnce((sections: Sections) => {
-  const byPath = groupBy(rowsOf(sections.get("live")), (row) => row.slice(0, row.indexOf(":")));
+const liveValues = memoizeParser((sections: Sections) => {
+  const byPath = groupBy(splitNonEmptyLines(sections.get("live")), (row) => row.slice(0, row.indexOf(":")));
   return new Map(
     [...byPath].map(([path, rows]) => [
       path,

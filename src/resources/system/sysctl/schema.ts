@@ -2,14 +2,14 @@
  * @module Settings of `conn3x_sysctl`.
  */
 
-import { bool, definite, matching, onRemove, type Planned, string } from "../../framework/index.ts";
+import { bool, definiteValue, matching, onRemove, type Planned, string } from "../../framework/index.ts";
 import { dottedName, normalValue } from "./syntax.ts";
 
 const defaultFile = "zz-conn3x.conf";
 
 /** Returns the path of the file that holds the parameter. The default file stands in for one that is not known yet. */
 export const configPath = ({ file }: Pick<Planned<SysctlSettings>, "file">): string =>
-  `/etc/sysctl.d/${definite(file) ?? defaultFile}`;
+  `/etc/sysctl.d/${definiteValue(file) ?? defaultFile}`;
 
 const parameterName = matching(
   /^\w+(?:[./][\w@+-]+)+$/,

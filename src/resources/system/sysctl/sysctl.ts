@@ -16,21 +16,21 @@ import {
   type Desired,
   defineStep,
   driftedValues,
-  type Found,
-  fileAfter,
+  errorAt,
   ignored,
-  lastingIfMisspelled,
   type ModifyRequest,
+  markPersistentIfMisspelled,
   type Operation,
-  obstacle,
+  type PartialValues,
   type Problems,
+  predictFile,
   quickScript,
   type ReadRequest,
+  type ReadResult,
   type ResultRequest,
   reportReadFailure,
   type Script,
   type Settings,
-  type SomeValues,
   script,
   sharedFile,
   suggestName,
@@ -104,7 +104,7 @@ function planEffectiveValue({ diff }: ModifyRequest<SysctlSettings>): void {
 function readValues({
   settings,
   facts: { stored, live },
-}: ReadRequest<SysctlSettings, SysctlFacts>): SomeValues<SysctlSettings> {
+}: ReadRequest<SysctlSettings, SysctlFacts>): PartialValues<SysctlSettings> {
   const { value, effective } = settings;
   // An import takes the value from the file.
   if (value === null && effective === null) return { value: stored, effective: stored };
@@ -122,12 +122,12 @@ function predictFacts({
   step,
   earlier,
   earlierOfKind,
-}: BatchPredictRequest<SysctlSettings, SysctlFacts>): Found<SysctlFacts> | undefined {
+}: BatchPredictRequest<SysctlSettings, SysctlFacts>): ReadResult<SysctlFacts> | undefined {
   const { want, found } = step;
   const isRepeated = earlierOfKind.some((other) => dottedName(other.want.name) === dottedName(want.name));
   if (found.state !== "present" || isRepeated) return undefined;
   const writing = earlier.filter(({ operations }) => operations.at(-1)!.do === "put");
-  const file = fileAfter(found.facts.file, step, writing);
+  const file = predictFile(found.facts.file, step, writing);
   return file && { ...found, facts: { ...found.facts, file, isStale: earlier.length > 0 } };
 }
 
@@ -141,8 +141,8 @@ function checkParameterExists(
       ? "Load its module in an earlier step, or set ignore_missing = true."
       : suggestName(similar);
   const detail = `The host's kernel does not support the parameter ${name}. ${advice}`;
-  const error = obstacle("name", "unknown-kernel-parameter", "Unknown kernel parameter", detail);
-  return [lastingIfMisspelled(similar !== undefined, error)];
+  const error = errorAt("name", "unknown-kernel-parameter", "Unknown kernel parameter", detail);
+  return [markPersistentIfMisspelled(similar !== undefined, error)];
 }
 
 function warnOfOverride({ name, value }: Settings<SysctlSettings>, { override }: SysctlFacts): Problems {

@@ -3,13 +3,13 @@
  */
 
 import {
-  askSections,
-  definite,
+  buildSectionsScript,
+  definiteValue,
   type FactQuery,
   type MaybeUnknown,
   parseSections,
-  rowsOf,
   script,
+  splitNonEmptyLines,
 } from "../../framework/index.ts";
 
 export const zoneDirectory = "/usr/share/zoneinfo";
@@ -26,9 +26,9 @@ export interface TimezoneFacts {
 
 export const timezoneFacts: FactQuery<TimezoneFacts, string, { readonly name: MaybeUnknown<string | null> }> =
   {
-    subject: ({ name }) => definite(name) ?? "",
-    ask: (names) =>
-      askSections(script`zones=${zoneDirectory}
+    subject: ({ name }) => definiteValue(name) ?? "",
+    buildScript: (names) =>
+      buildSectionsScript(script`zones=${zoneDirectory}
 for name in ${names}; do
   c3x_section "zone $name"
   # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
@@ -58,7 +58,9 @@ done`),
         facts: {
           zone: (sections.get(`zone ${name}`) ?? "").trim().replace(/^.*\/zoneinfo\//, ""),
           recorded: sections.get(`recorded ${name}`),
-          choices: sections.has(`choices ${name}`) ? rowsOf(sections.get(`choices ${name}`)) : undefined,
+          choices: sections.has(`choices ${name}`)
+            ? splitNonEmptyLines(sections.get(`choices ${name}`))
+            : undefined,
         },
       }));
     },

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { answerOf } from "../../framework/sections.test-helper.ts";
+import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { timezoneKind as kind } from "./timezone.ts";
 
 const name = "Europe/Berlin";
 const berlin = testObject(kind, { name });
 const read = (sections: Record<string, string | string[]>) =>
-  kind.facts.parse(answerOf(sections), [name])[0]!;
+  kind.facts.parse(encodeResponse(sections), [name])[0]!;
 const inTokyo = read({
   [`zone ${name}`]: "../usr/share/zoneinfo/Asia/Tokyo\n",
   [`recorded ${name}`]: "Asia/Tokyo",

@@ -12,15 +12,15 @@
 import { posix } from "node:path";
 import {
   defineStep,
-  definite,
+  definiteValue,
   driftedValues,
+  errorAt,
   ignored,
-  lastingIfMisspelled,
   makeLink,
+  markPersistentIfMisspelled,
   matching,
   nearest,
   type Operation,
-  obstacle,
   type Problems,
   putContent,
   reportReadFailure,
@@ -59,7 +59,7 @@ export const timezoneKind = defineStep({
       driftedValues(timezoneSettings, settings, { name: facts.zone }, { name: facts.recorded }),
     onFailure: reportReadFailure("time zone"),
   },
-  preconditions: ({ known, facts }) => checkZoneExists(definite(known?.name), facts),
+  preconditions: ({ known, facts }) => checkZoneExists(definiteValue(known?.name), facts),
   apply: ({ desired, facts }) => (desired.name === ignored ? [] : setZone(desired.name, facts)),
   import: { parse: () => ({}) },
   display: { title: () => "" },
@@ -75,13 +75,13 @@ function checkZoneExists(name: string | undefined, { zone, choices }: TimezoneFa
       ? "Install tzdata in an earlier step."
       : "Run `timedatectl list-timezones` on the host to list the available time zones.";
   const advice = near === undefined ? listing : suggestName(near);
-  const error = obstacle(
+  const error = errorAt(
     "name",
     "unknown-time-zone",
     "Unknown time zone",
     `The time zone ${name} does not exist on the host. ${advice}`,
   );
-  return [lastingIfMisspelled(near !== undefined, error)];
+  return [markPersistentIfMisspelled(near !== undefined, error)];
 }
 
 function setZone(name: string, { zone, recorded }: TimezoneFacts): readonly Operation[] {

@@ -4,20 +4,20 @@
  */
 
 import {
+  type AccountDatabase,
   cloneFile,
-  type Database,
-  goToHolder,
-  groupWithId,
-  into,
+  enterEntryFunction,
+  enterParentDirectory,
+  findGroupById,
+  findUsersByPrimaryGroup,
+  forEachPinnedEntry,
   lines,
   raw,
   removeWithContents,
   type Script,
   script,
   temporaryNamePattern,
-  toEachHeld,
   type User,
-  usersWithGroup,
 } from "../../../framework/index.ts";
 import accountFilesLibrary from "./account-files.sh";
 import type { AccountTools, NewUser, UserFields } from "./tools.ts";
@@ -54,7 +54,7 @@ const addGroup = (name: string, gid: number): Script =>
   lines([add("gshadow", name, "!::"), add("group", name, `x:${gid}:`)]);
 
 /** The lowest number that is neither a uid nor a gid, from where BusyBox's adduser starts. */
-function freeId({ users, groups }: Database, isSystem: boolean): number {
+function freeId({ users, groups }: AccountDatabase, isSystem: boolean): number {
   const taken = new Set([
     ...[...users.values()].map(({ uid }) => uid),
     ...[...groups.values()].map(({ gid }) => gid),
@@ -65,7 +65,7 @@ function freeId({ users, groups }: Database, isSystem: boolean): number {
 }
 
 /** The line in passwd comes last: with it the user exists. */
-function addUser(user: NewUser, database: Database): Script {
+function addUser(user: NewUser, database: AccountDatabase): Script {
   const {
     name,
     isSystem,
@@ -74,7 +74,7 @@ function addUser(user: NewUser, database: Database): Script {
     home = `/home/${name}`,
     shell = "/bin/sh",
   } = user;
-  const gid = user.gid ?? (groupWithId(database, uid) ? freeId(database, isSystem) : uid);
+  const gid = user.gid ?? (findGroupById(database, uid) ? freeId(database, isSystem) : uid);
   return lines([
     ...(user.createsHome ? [createHome(home, `${uid}:${gid}`)] : []),
     ...(user.gid === undefined ? [addGroup(name, gid)] : []),
@@ -85,8 +85,8 @@ function addUser(user: NewUser, database: Database): Script {
 
 /** Runs in the directory that holds a home, which is `./$c3x_name` there and which nobody else can exchange. */
 const besideHome = (home: string, parents: boolean, work: Script): Script => script`( set +e
-${goToHolder(home, false, parents)}
-${into}
+${enterParentDirectory(home, false, parents)}
+${enterEntryFunction}
 [ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that users other than root can change'
 ${work}
 )`;
@@ -124,7 +124,7 @@ const requireSameFileSystem = (
 function changeFileOwners({ home, uid }: User, newUid: number): Script {
   const action = script`c3x_act() { find "$@" -prune -user ${uid} -exec chown -h ${newUid} {} +; }`;
   return script`c3x_cd_entry
-find . -mindepth 1 -xdev -depth ! -path ${`*/${temporaryNamePattern}/*`} -user ${uid} -print0 | ${toEachHeld(home, action, "touch")} &&
+find . -mindepth 1 -xdev -depth ! -path ${`*/${temporaryNamePattern}/*`} -user ${uid} -print0 | ${forEachPinnedEntry(home, action, "touch")} &&
 chown ${newUid} .`;
 }
 
@@ -151,13 +151,13 @@ mv ${user.home} "./$c3x_name"`;
   ]);
 }
 
-function deleteUser(user: User, removesHome: boolean, database: Database): Script {
+function deleteUser(user: User, removesHome: boolean, database: AccountDatabase): Script {
   const { name, gid } = user;
   const own = database.groups.get(name);
   const isOnlyMember =
     own?.gid === gid &&
     own.members.every((member) => member === name) &&
-    usersWithGroup(database, gid).length === 1;
+    findUsersByPrimaryGroup(database, gid).length === 1;
   return lines([
     ...(removesHome ? [ifOwnHome(user, script`( set +e; ${removeWithContents(user.home)} )`)] : []),
     ...database.groupsOf(name).map((group) => setMember(group, name, false)),
@@ -181,7 +181,7 @@ export const accountFiles: AccountTools = {
   addGroup: (name, gid, isSystem, database) => addGroup(name, gid ?? freeId(database, isSystem)),
   changeGroupId: (group, gid, database) =>
     lines([
-      ...usersWithGroup(database, group.gid).map(({ name }) => set("passwd", name, 4, gid)),
+      ...findUsersByPrimaryGroup(database, group.gid).map(({ name }) => set("passwd", name, 4, gid)),
       set("group", group.name, 3, gid),
     ]),
   deleteGroup,

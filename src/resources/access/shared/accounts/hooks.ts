@@ -3,12 +3,12 @@
  */
 
 import {
-  cannotRead,
-  type Database,
+  type AccountDatabase,
+  isDesiredAbsent,
   type Plain,
   type ReadFailureRequest,
   type Refusal,
-  wantsAbsent,
+  readFailureRefusal,
 } from "../../../framework/index.ts";
 import { accountFiles } from "./account-files.ts";
 import { shadowUtils } from "./shadow-utils.ts";
@@ -40,17 +40,17 @@ export function planHostChoices<N extends string>(diff: NoInfer<AccountDiff<N>>,
 }
 
 type FailureRequest = Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & {
-  readonly settings: Parameters<typeof wantsAbsent>[0] & { readonly name: string };
+  readonly settings: Parameters<typeof isDesiredAbsent>[0] & { readonly name: string };
 };
 
 /** Returns a `read.onFailure` hook. It reports nothing in a plan, or when the step of an absent account is removed. */
 export const refuseUnreadableAccount =
   (noun: "user" | "group") =>
   ({ settings, failure, phase }: FailureRequest): readonly Refusal[] =>
-    phase === "plan" || (phase === "delete" && wantsAbsent(settings))
+    phase === "plan" || (phase === "delete" && isDesiredAbsent(settings))
       ? []
-      : [cannotRead(`The ${noun} ${settings.name}`, failure)];
+      : [readFailureRefusal(`The ${noun} ${settings.name}`, failure)];
 
 /** Returns the tools that change the accounts of a host. */
-export const toolsFor = ({ hasShadowUtils }: Database): AccountTools =>
+export const toolsFor = ({ hasShadowUtils }: AccountDatabase): AccountTools =>
   hasShadowUtils ? shadowUtils : accountFiles;

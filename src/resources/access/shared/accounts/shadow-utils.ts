@@ -4,7 +4,7 @@
 import { posix } from "node:path";
 import {
   lines,
-  mounts,
+  printMountsFunction,
   requireTrustedLocation,
   type Script,
   script,
@@ -35,7 +35,7 @@ ${requireTrustedLocation(home, "is in a directory that other users can change, s
 const requireNoMounts = (
   home: string,
 ): Script => script`( cd -P -- ${home} 2>/dev/null && [ -r /proc/self/mountinfo ] || exit 0
-${mounts}
+${printMountsFunction}
 found=$(c3x_print_mounts "$PWD")
 [ -n "$found" ] || exit 0
 printf '%s\n' ${`The home directory ${home} cannot be moved or deleted, because it contains these mount points:`} "$found" 'Unmount them first.' >&2

@@ -3,7 +3,7 @@
  */
 
 import {
-  type Database,
+  type AccountDatabase,
   type Group,
   lines,
   type Script,
@@ -35,17 +35,17 @@ export interface AccountTools {
   /** A shell word: the directory that holds the homes of new users by default. */
   readonly homeBase: Script;
   /** Without a `gid` it gets a group of its own name. Its password is `*`: none, and not locked. */
-  addUser(user: NewUser, database: Database): Script;
+  addUser(user: NewUser, database: AccountDatabase): Script;
   changeUser(user: User, fields: UserFields, movesHome: boolean): Script;
-  deleteUser(user: User, removesHome: boolean, database: Database): Script;
+  deleteUser(user: User, removesHome: boolean, database: AccountDatabase): Script;
   /** @param field the second field of shadow(5); it gets into no process's arguments */
   setPassword(name: string, field: string): Script;
   setLocked(name: string, isLocked: boolean): Script;
   /** @param day since 1970-01-01; null: never */
   setExpiry(name: string, day: number | null): Script;
   setMember(group: string, user: string, isMember: boolean): Script;
-  addGroup(name: string, gid: number | undefined, isSystem: boolean, database: Database): Script;
-  changeGroupId(group: Group, gid: number, database: Database): Script;
+  addGroup(name: string, gid: number | undefined, isSystem: boolean, database: AccountDatabase): Script;
+  changeGroupId(group: Group, gid: number, database: AccountDatabase): Script;
   deleteGroup(name: string): Script;
 }
 

@@ -4,26 +4,27 @@
  */
 
 import {
-  askRecords,
   asRefusal,
-  badAccountName,
+  buildRecordsScript,
+  checkAccountName,
   conventionalHome,
-  definite,
+  definiteValue,
+  enterParentDirectory,
   type FactQuery,
-  type Found,
   fileUnlessAbsent,
-  goToHolder,
   insertLine,
   joinLines,
   lines,
   type MaybeUnknown,
-  mostOfContents,
+  maxContentsResponseBytes,
   newLine,
   type Operation,
   parseRecords,
   parseTextFile,
   plainPath,
   printablePath,
+  printTextFileFunction,
+  type ReadResult,
   raw,
   type Script,
   type Sections,
@@ -32,7 +33,6 @@ import {
   string,
   type TextFile,
   type TextLine,
-  textFunction,
   writeRemainder,
   writeText,
 } from "../../../framework/index.ts";
@@ -61,7 +61,7 @@ export type Locate = (settings: SshLocation) => string;
 export const locator =
   (name: string, system = ""): Locate =>
   ({ user, path }) =>
-    definite(path) ?? (typeof user === "string" ? `~${user}/.ssh/${name}` : system);
+    definiteValue(path) ?? (typeof user === "string" ? `~${user}/.ssh/${name}` : system);
 
 /** `user` and `path` of a kind that has a file of the system by default. */
 export const locationSettings = (name: string, system: string) => ({
@@ -70,7 +70,7 @@ export const locationSettings = (name: string, system: string) => ({
     identity: true,
     oneOf: "file",
     description: `The user whose \`~/.ssh/${name}\` file is edited. If neither \`user\` nor \`path\` is set, the system-wide file \`${system}\` is edited.`,
-    check: badAccountName,
+    check: checkAccountName,
   }),
   path: string({
     optional: true,
@@ -94,7 +94,7 @@ export const expandHome = (id: string): string =>
   id.replace(/^~([^/]*)/, (_, user: string) => conventionalHome(user));
 
 /** The definitions that {@link askSshFile} needs. */
-export const sshFileFunctions: Script = lines([textFunction, raw(homeFileLibrary)]);
+export const sshFileFunctions: Script = lines([printTextFileFunction, raw(homeFileLibrary)]);
 
 /** Prints the sections for {@link parseSshFile}. */
 export function askSshFile(location: string): Script {
@@ -102,19 +102,19 @@ export function askSshFile(location: string): Script {
   return parts ? script`c3x_print_home_file ${parts}` : script`c3x_print_text_file ${plainPath(location)} y`;
 }
 
-export const parseSshFile = (record: Sections, location: string): Found<SshFile> =>
+export const parseSshFile = (record: Sections, location: string): ReadResult<SshFile> =>
   inHome(location) ? parseInHome(record) : parseFile(record, plainPath(location));
 
 export const sshFileFacts = (locate: Locate): FactQuery<SshFile, string, SshLocation> => ({
   subject: locate,
-  hidesAnswer: true,
-  most: mostOfContents,
-  ask: (locations) => askRecords(locations.map(askSshFile), sshFileFunctions),
+  hidesResponse: true,
+  maxResponseBytes: maxContentsResponseBytes,
+  buildScript: (locations) => buildRecordsScript(locations.map(askSshFile), sshFileFunctions),
   parse: (stdout, locations) =>
     parseRecords(stdout, locations.length).map((record, i) => parseSshFile(record, locations[i]!)),
 });
 
-function parseInHome(record: Sections): Found<SshFile> {
+function parseInHome(record: Sections): ReadResult<SshFile> {
   if (record.has("failed"))
     return { state: "unreadable", why: "cannot be located: getent failed to look up the user" };
   const [owner = "", group = "", path] = record.get("located")?.split(":") ?? [];
@@ -131,7 +131,7 @@ export function parseFile(
   record: Sections,
   path: string,
   { account, section }: Pick<SshFile, "account"> & { readonly section?: string } = {},
-): Found<SshFile> {
+): ReadResult<SshFile> {
   const found = parseTextFile(record, path, section);
   if (found.state !== "present") return found;
   const { content = Buffer.alloc(0) } = found.facts;
@@ -180,7 +180,7 @@ export function editSshFile(
 /** In a home that is root's, as for a chroot, the directory stays root's and readable: sshd reads it as the user. */
 const createDirectory = (file: string, owner: string): Operation => ({
   do: "script",
-  script: script`${goToHolder(file, false, true)}
+  script: script`${enterParentDirectory(file, false, true)}
 if [ "$c3x_created" -gt 0 ] && [ "$c3x_owner" = ${owner} ]; then chmod 0700 .; fi`,
   purpose: `create the parent directory of ${file}`,
   own: false,

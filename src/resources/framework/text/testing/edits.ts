@@ -4,9 +4,9 @@ import type { Plain, PlainObject } from "../../../../values/plain.ts";
 import type { StepKind } from "../../kind.ts";
 import { textFile } from "./files.ts";
 
-export function editsOf(kind: StepKind<unknown, Plain>, standard: PlainObject = {}) {
+export function createEditTester(kind: StepKind<unknown, Plain>, defaults: PlainObject = {}) {
   const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
-  const want = (settings: PlainObject) => ({ ...unset, id: "id", path: "/f", ...standard, ...settings });
+  const desired = (settings: PlainObject) => ({ ...unset, id: "id", path: "/f", ...defaults, ...settings });
   const found = (text: string) => ({ state: "present", facts: textFile(text) }) as const;
   return {
     /**
@@ -14,14 +14,14 @@ export function editsOf(kind: StepKind<unknown, Plain>, standard: PlainObject = 
      * idempotent.
      */
     edit(text: string, settings: PlainObject = {}): string {
-      const [operation] = kind.operate(want(settings), found(text));
+      const [operation] = kind.operate(desired(settings), found(text));
       if (operation?.do !== "put") return operation?.do === "refuse" ? operation.detail : "unchanged";
-      expect(kind.operate(want(settings), found(String(operation.content)))).toEqual([]);
+      expect(kind.operate(desired(settings), found(String(operation.content)))).toEqual([]);
       return String(operation.content);
     },
     /** Returns the summaries of the diagnostics from the plan check. */
     planned: (text: string, settings: PlainObject = {}) =>
-      kind.planCheck!(want(settings), found(text)).map(({ summary }) => summary),
+      kind.planCheck!(desired(settings), found(text)).map(({ summary }) => summary),
     imported: (text: string, identity: string) =>
       kind.observe(textFile(text), { ...unset, ...kind.imported!(identity) }),
   };

@@ -2,7 +2,7 @@
  * @module Packages of Alpine: apk(8), apk-world(5), and its database, whose lines start with a letter each.
  */
 
-import { AnswerError, lines, raw, type Script, script } from "../../../framework/index.ts";
+import { lines, ResponseError, raw, type Script, script } from "../../../framework/index.ts";
 import {
   absent,
   type Change,
@@ -97,7 +97,7 @@ function letGo(wanted: readonly Wanted[]): Script {
 
 function parseInstalled(answer: string, names: readonly string[]): Inventory {
   const parts = /^installed\n([\s\S]*?)^world\n([\s\S]*?)^end$/m.exec(answer);
-  if (parts === null) throw new AnswerError("apk did not list the installed packages");
+  if (parts === null) throw new ResponseError("apk did not list the installed packages");
   const stanzas = parts[1]!.split("\n\n").map(stanzaOf);
   const world = parts[2]!.split(/\s+/);
   return {
@@ -141,7 +141,7 @@ const isWanted = (name: string, world: readonly string[]): boolean =>
 
 /** `nginx policy:`, then each version indented by two and with a colon, then where it is from, indented by four. */
 function parseMore(answer: string, inventory: Inventory): Inventory {
-  if (!/^end$/m.test(answer)) throw new AnswerError("apk did not list the available packages");
+  if (!/^end$/m.test(answer)) throw new ResponseError("apk did not list the available packages");
   if (!/^listed$/m.test(answer)) return inventory;
   const known = new Map<string, string[]>();
   let version = "";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { AnswerError } from "../../../framework/reading.ts";
+import { ResponseError } from "../../../framework/reading.ts";
 import { parseInstalled, parseMore } from "./query.ts";
 
 /** Captured on Debian 12. */
@@ -63,7 +63,7 @@ describe("parseInstalled", () => {
     ["another form", "amd64\nwhole\nlibc6 2.36\nstatus 0\n"],
     ["no word on integrity", "amd64\nstatus 0\n"],
   ])("refuses %s", (_, answer) => {
-    expect(() => parseInstalled(answer, ["libc6"])).toThrow(AnswerError);
+    expect(() => parseInstalled(answer, ["libc6"])).toThrow(ResponseError);
   });
 });
 
@@ -91,7 +91,7 @@ describe("parseMore", () => {
 
   test("refuses another answer", () => {
     const inventory = parseInstalled("amd64\nwhole\nstatus 1\n", ["a"]);
-    expect(() => parseMore("providers\n", inventory)).toThrow(AnswerError);
+    expect(() => parseMore("providers\n", inventory)).toThrow(ResponseError);
   });
 
   test("a name that is in no list is not available; without lists nobody knows", () => {

@@ -2,7 +2,7 @@
  * @module What is asked of dpkg and apt, and the reading of it: dpkg-query(1), apt-cache(8).
  */
 
-import { AnswerError, lines, raw, type Script, script } from "../../../framework/index.ts";
+import { lines, ResponseError, raw, type Script, script } from "../../../framework/index.ts";
 import { absent, type Inventory, type PackageState, plainName } from "../manager.ts";
 import readOnlyLibrary from "./read-only.sh";
 
@@ -51,10 +51,10 @@ export function parseInstalled(answer: string, names: readonly string[]): Invent
   const end = rest.findLastIndex((line) => line.startsWith("status "));
   const rows = rest.slice(0, end).map(parseRow);
   if (native === undefined || !/^(whole|interrupted)$/.test(integrity ?? "") || end < 0) {
-    throw new AnswerError("dpkg did not list the installed packages");
+    throw new ResponseError("dpkg did not list the installed packages");
   }
   const automatic = automaticIn(rest.slice(end).join("\n"));
-  if (!["status 0", "status 1"].includes(rest[end]!)) throw new AnswerError("dpkg-query failed");
+  if (!["status 0", "status 1"].includes(rest[end]!)) throw new ResponseError("dpkg-query failed");
   return {
     interrupted: integrity === "interrupted",
     packages: new Map(names.map((name) => [name, stateOf(name, native, rows, automatic)])),
@@ -64,7 +64,7 @@ export function parseInstalled(answer: string, names: readonly string[]): Invent
 function parseRow(line: string): Row {
   const [name, architecture, want, status, version, ...more] = line.split("\t");
   if (version === undefined || more.length > 0)
-    throw new AnswerError(`dpkg-query printed the unexpected line "${line}"`);
+    throw new ResponseError(`dpkg-query printed the unexpected line "${line}"`);
   return { name: name!, architecture: architecture!, want: want!, status: status!, version };
 }
 
@@ -114,7 +114,7 @@ done`;
 
 export function parseMore(answer: string, inventory: Inventory): Inventory {
   const parts = /^providers\n([\s\S]*?)^available\n([\s\S]*?)^end\n$/m.exec(answer);
-  if (parts === null) throw new AnswerError("apt did not list the available packages");
+  if (parts === null) throw new ResponseError("apt did not list the available packages");
   const providers = parseProviders(parts[1]!);
   const automatic = new Set([...automaticIn(parts[1]!)].map(plainName));
   const known = parts[2]!.startsWith("lists\n") ? parsePolicy(parts[2]!) : undefined;

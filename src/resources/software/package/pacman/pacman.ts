@@ -2,7 +2,7 @@
  * @module Packages of Arch Linux: pacman(8), pacman.conf(5).
  */
 
-import { AnswerError, lines, raw, script } from "../../../framework/index.ts";
+import { lines, ResponseError, raw, script } from "../../../framework/index.ts";
 import {
   absent,
   type Change,
@@ -92,7 +92,7 @@ const cannotHold = raw(
 
 function parseInstalled(answer: string, names: readonly string[]): Inventory {
   const parts = /^installed\n([\s\S]*?)^status 0\n([\s\S]*?)^end$/m.exec(answer);
-  if (parts === null) throw new AnswerError("pacman did not list the installed packages");
+  if (parts === null) throw new ResponseError("pacman did not list the installed packages");
   const versions = new Map(parts[1]!.split("\n").map((line) => line.split(" ") as [string, string]));
   const ignored = new Set(
     parts[2]!
@@ -119,7 +119,7 @@ function parseInstalled(answer: string, names: readonly string[]): Inventory {
 /** Fields of `-Si` are `Name            : nginx`, a paragraph for each package. */
 function parseMore(answer: string, inventory: Inventory): Inventory {
   const parts = /^missing\n([\s\S]*?)^available\n([\s\S]*?)^end$/m.exec(answer);
-  if (parts === null) throw new AnswerError("pacman did not list the available packages");
+  if (parts === null) throw new ResponseError("pacman did not list the available packages");
   const missing = new Set(parts[1]!.split("\n"));
   const known = new Map<string, string[]>();
   for (const paragraph of parts[2]!.split("\n\n")) {
