@@ -23,7 +23,7 @@ export type {
 } from "./provider.ts";
 export { version } from "./version.ts";
 
-export type { RealNames } from "../resources/framework/reading.ts";
+export type { RealNames } from "../resources/framework/fact-query.ts";
 
 // State that several providers share in one run.
 export { createPlannedChanges } from "./plan/planned-changes.ts";

@@ -8,7 +8,7 @@
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Differences } from "../resources/framework/differences.ts";
-import type { RealNames } from "../resources/framework/reading.ts";
+import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { Decision, DependencyChange, PropertyChange } from "../revision/decision.ts";
 import type { Path } from "../values/path.ts";
 import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";

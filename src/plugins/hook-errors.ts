@@ -4,8 +4,8 @@
 import { ForeignFault, unexpectedLocation } from "../diagnostics/defect.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
+import { isResponseError } from "../resources/framework/fact-query.ts";
 import type { Kind } from "../resources/framework/kind.ts";
-import { isResponseError } from "../resources/framework/reading.ts";
 
 /**
  * Returns a copy of the kind whose hooks throw a `ForeignFault` that names the plug-in. The error gives the location of the

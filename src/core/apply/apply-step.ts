@@ -3,7 +3,7 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf, isElsewhere } from "../../host/login/index.ts";
-import type { ReadResult } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { ownershipOf, settingsOfOthers } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";

@@ -4,9 +4,9 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { OperationOutcome } from "../../resources/framework/kind.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
-import type { ReadResult } from "../../resources/framework/reading.ts";
 import { settingsOfOthers } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";

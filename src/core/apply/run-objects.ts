@@ -2,7 +2,7 @@
  * @module Objects that this process has written on hosts: an instance does not delete what another one has written.
  */
 
-import type { RealNames } from "../../resources/framework/reading.ts";
+import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { realId } from "../objects/same-object.ts";
 import { createKnownNames, type KnownNames } from "../read/known-names.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { ReadResult } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
 import { hideValues, showValues } from "../../values/schema/schema.ts";
 import { diagnosticOf } from "../context.ts";

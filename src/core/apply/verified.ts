@@ -8,7 +8,7 @@ import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { visible } from "../../diagnostics/visible.ts";
 import { type Difference, describeDifferences, displayName } from "../../resources/framework/differences.ts";
-import type { ReadResult } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { attributesOf, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
 import { Failure } from "../context.ts";

@@ -6,8 +6,8 @@
  */
 import { hostOf } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import type { ReadResult } from "../../resources/framework/reading.ts";
 import { isSameSet } from "../../resources/framework/string-sets.ts";
 import { kinds } from "../../resources/index.ts";
 import { fieldsOf } from "../../revision/proposal.ts";

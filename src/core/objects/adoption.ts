@@ -4,7 +4,7 @@
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { jumpPathOf } from "../../host/login/index.ts";
-import type { ReadResult } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Decision } from "../../revision/decision.ts";
 import { at } from "../../values/path.ts";

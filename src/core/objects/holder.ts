@@ -3,7 +3,7 @@
  */
 
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { RealNames } from "../../resources/framework/reading.ts";
+import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { ownershipOf } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import type { MarkedPath } from "../../values/marks.ts";

@@ -4,7 +4,7 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { endpointOf, endpointText, jumpPathOf } from "../../host/login/index.ts";
-import type { RealNames } from "../../resources/framework/reading.ts";
+import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { fieldsOf, sameMeaning } from "../../revision/proposal.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { plainPath } from "../../values/host-path.ts";

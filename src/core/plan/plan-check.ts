@@ -11,11 +11,14 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
 import { raw } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { HostCheck, Kind, LocalFiles, Requirement } from "../../resources/framework/kind.ts";
+import { reportUnmetRequirement } from "../../resources/framework/needs/check-requirement.ts";
 import { type RequirementFacts, requirementsQuery } from "../../resources/framework/needs/facts.ts";
-import { reportUnmetRequirement } from "../../resources/framework/needs/need.ts";
-import { ensureUnsafePathReported, selectPlanDiagnostics } from "../../resources/framework/obstacles.ts";
-import type { ReadResult } from "../../resources/framework/reading.ts";
+import {
+  ensureUnsafePathReported,
+  selectPlanDiagnostics,
+} from "../../resources/framework/setting-diagnostics.ts";
 import type { Outcome } from "../../revision/decide.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";

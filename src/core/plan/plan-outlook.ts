@@ -4,8 +4,8 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
 import type { HostCheck, PlanContext, PlannedRemovals, SideEffects } from "../../resources/framework/kind.ts";
-import type { ReadResult, RealNames } from "../../resources/framework/reading.ts";
 import type { Decision } from "../../revision/decision.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";

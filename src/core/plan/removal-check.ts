@@ -5,7 +5,7 @@
 import { hostOf } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { downgradePersistentErrors } from "../../resources/framework/obstacles.ts";
+import { downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
 import type { Decision } from "../../revision/decision.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";

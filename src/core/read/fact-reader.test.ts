@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { raw, script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
+import { type FollowUpQuery, ResponseError } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import { type FollowUpQuery, ResponseError } from "../../resources/framework/reading.ts";
 import { buildHostResourceSchema } from "../../resources/framework/settings.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createFactReader } from "./fact-reader.ts";

@@ -8,8 +8,6 @@
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { hostOf } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
-import type { StepKind } from "../../resources/framework/kind.ts";
-import type { CommandResponse } from "../../resources/framework/operation.ts";
 import {
   isResponseError,
   type Lookup,
@@ -21,7 +19,9 @@ import {
   type SplitQuery,
   unreadable,
   withRealNames,
-} from "../../resources/framework/reading.ts";
+} from "../../resources/framework/fact-query.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
+import type { CommandResponse } from "../../resources/framework/operation.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { askHost, withoutAnswer, writtenUnless } from "../hosts/ask-host.ts";
 import { createKnownNames, type KnownNames, withHostIds } from "./known-names.ts";

@@ -2,9 +2,9 @@
  * @module Remembers the canonical names that hosts have reported for objects, such as `/run/x` for `/var/run/x`.
  */
 
+import type { RealNames } from "../../resources/framework/fact-query.ts";
+import { type ReadResult, withRealNames } from "../../resources/framework/fact-query.ts";
 import type { Identifier } from "../../resources/framework/kind.ts";
-import type { RealNames } from "../../resources/framework/reading.ts";
-import { type ReadResult, withRealNames } from "../../resources/framework/reading.ts";
 import type { PlainObject } from "../../values/plain.ts";
 
 export interface KnownNames {

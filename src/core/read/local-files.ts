@@ -7,7 +7,7 @@ import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/boundary.ts";
 import { readRegular, sizeOfRegular, streamFile } from "../../platform/files/read-regular.ts";
 import type { Kind, LocalFile, LocalFiles } from "../../resources/framework/kind.ts";
-import { maxDiffBytes } from "../../resources/framework/shown.ts";
+import { maxDiffBytes } from "../../resources/framework/plan-display.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import type { Value } from "../../values/value.ts";
 

@@ -8,7 +8,7 @@ import { endpointOf, hostOf } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import { describeDifferences } from "../../resources/framework/differences.ts";
-import type { ReadResult } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { ownershipOf } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";

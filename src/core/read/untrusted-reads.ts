@@ -6,8 +6,8 @@
  */
 import { type Diagnostic, errorDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { SideEffects } from "../../resources/framework/kind.ts";
-import type { ReadResult } from "../../resources/framework/reading.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { Failure } from "../context.ts";
 import type { FactReader, Readable } from "./fact-reader.ts";

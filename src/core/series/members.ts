@@ -1,8 +1,8 @@
 /**
  * @module Decides which steps at the head of a series go to the host together, and their operations.
  */
-import type { ReadResult } from "../../resources/framework/reading.ts";
-import type { PreparedBatchStep } from "../../resources/framework/series.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { hasMoved, workOn } from "../apply/apply-step.ts";

@@ -5,7 +5,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { createRequestPipeline, HostError, PipelineAbortedError } from "../../host/ssh/index.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
-import { resolveLockKey } from "../../resources/framework/series.ts";
+import { resolveLockKey } from "../../resources/framework/step-batch.ts";
 import { type After, afterOperations, asFound, readAgain } from "../apply/converge.ts";
 import { performAtOnce } from "../apply/perform.ts";
 import { settled } from "../concurrency.ts";

@@ -3,7 +3,7 @@
  * not as wanted afterwards are applied one by one, up to the first that fails.
  */
 
-import type { ReadResult } from "../../resources/framework/reading.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import {
   type After,
   afterOperations,

@@ -2,8 +2,8 @@
  * @module What a kind's functions are given, as parts of requests. All of it is passed on but the login's secrets (X12).
  */
 import { secretSettings } from "../../host/login/index.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PlanContext } from "../../resources/framework/kind.ts";
-import type { ReadResult } from "../../resources/framework/reading.ts";
 import { kinds } from "../../resources/index.ts";
 import { topName } from "../../revision/comparison.ts";
 import type { Changing } from "../../revision/decide.ts";

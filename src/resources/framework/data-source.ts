@@ -8,8 +8,8 @@ import { sshBlock } from "../../host/login/index.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { definedMembers, RequestBuilder, withoutUndefined } from "./definition-members.ts";
+import type { FactQuery } from "./fact-query.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
-import type { FactQuery } from "./reading.ts";
 import type { CommonDefinition, IsSetAccessor, ReturnedValues } from "./step-definition.ts";
 import type { SettingDeclarations, Settings } from "./typed-settings.ts";
 

@@ -3,10 +3,10 @@ import { raw } from "../../host/shell/script.ts";
 import { bool, number, oneOf, type SettingReader, string, stringList } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import { defineStep } from "./define-step.ts";
-import { errorAt, notKnownYet, warningAt } from "./obstacles.ts";
+import type { FactQuery } from "./fact-query.ts";
 import type { Operation } from "./operation.ts";
 import { absolutePath } from "./paths/settings.ts";
-import type { FactQuery } from "./reading.ts";
+import { errorAt, notKnownYet, warningAt } from "./setting-diagnostics.ts";
 import type { StepDefinition } from "./step-definition.ts";
 import { present, testObject } from "./testing/test-object.ts";
 import {

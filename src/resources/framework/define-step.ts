@@ -16,13 +16,13 @@ import {
   withoutUndefined,
 } from "./definition-members.ts";
 import type { DifferenceHooks } from "./differences.ts";
+import type { ReadResult } from "./fact-query.ts";
 import type { StepKind } from "./kind.ts";
-import { asRefusal, notKnownYet, readFailureRefusal } from "./obstacles.ts";
 import type { Refusal } from "./operation.ts";
 import type { PlanContext } from "./plan-context.ts";
-import type { ReadResult } from "./reading.ts";
-import type { BatchStep, PreparedBatchStep, StepBatching } from "./series.ts";
+import { asRefusal, notKnownYet, readFailureRefusal } from "./setting-diagnostics.ts";
 import { buildHostResourceSchema } from "./settings.ts";
+import type { BatchStep, PreparedBatchStep, StepBatching } from "./step-batch.ts";
 import type { BatchHooks, ReadFailureRequest, ReadHooks, StepDefinition } from "./step-definition.ts";
 import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } from "./typed-settings.ts";
 

@@ -7,8 +7,8 @@ import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { Unknown } from "../../values/value.ts";
 import type { Identifier, Kind } from "./kind.ts";
+import type { PlanDisplay } from "./plan-display.ts";
 import { reservedSettingNames } from "./settings.ts";
-import type { PlanDisplay } from "./shown.ts";
 import type {
   CommonDefinition,
   DisplayHooks,

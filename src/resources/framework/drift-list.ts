@@ -4,7 +4,7 @@
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { stringList } from "../../values/schema/schema.ts";
 import { knownStrings } from "./plain-settings.ts";
-import type { PlanDetail } from "./shown.ts";
+import type { PlanDetail } from "./plan-display.ts";
 
 /**
  * Declares a computed attribute that lists the drifted parts of an object. Its desired value is the empty list. The

@@ -24,7 +24,7 @@ export {
 } from "./kind.ts";
 export { createExcludeMatcher, type LocalEntry, type LocalTree } from "./local-tree.ts";
 export type { PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
-export { type PlanDetail, isPrivateMode, maxDiffBytes } from "./shown.ts";
+export { type PlanDetail, isPrivateMode, maxDiffBytes } from "./plan-display.ts";
 export type {
   ApplyRequest,
   ApplyResult,
@@ -170,7 +170,7 @@ export {
   emptyQuery,
   type RealNames,
   useSharedQuery,
-} from "./reading.ts";
+} from "./fact-query.ts";
 export {
   buildRecordsScript,
   buildSectionsScript,
@@ -200,6 +200,6 @@ export {
   errorAt,
   reportUnknownNames,
   warningAt,
-} from "./obstacles.ts";
+} from "./setting-diagnostics.ts";
 
 export * from "./toolkit.ts";

@@ -13,12 +13,12 @@ import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { Members } from "../../values/schema/members.ts";
 import type { ResourceSchema, Show } from "../../values/schema/schema.ts";
 import type { DifferenceHooks } from "./differences.ts";
+import type { FactQuery, FollowUpQuery, ReadResult } from "./fact-query.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandResponse, Operation } from "./operation.ts";
 import type { DataLoss, PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
-import type { FactQuery, FollowUpQuery, ReadResult } from "./reading.ts";
-import type { StepBatching } from "./series.ts";
-import type { PlanDisplay } from "./shown.ts";
+import type { PlanDisplay } from "./plan-display.ts";
+import type { StepBatching } from "./step-batch.ts";
 
 /** Computes the `id` of an instance, which identifies its object on the host and names it in messages. */
 export interface Identifier {

@@ -2,8 +2,8 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { raw, type Script } from "../../host/shell/script.ts";
-import { errorAt } from "./obstacles.ts";
 import programsLibrary from "./programs.sh";
+import { errorAt } from "./setting-diagnostics.ts";
 
 /**
  * Returns an error that a required program is not installed on the host.

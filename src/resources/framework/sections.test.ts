@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { type Script, script } from "../../host/shell/script.ts";
-import { ResponseError } from "./reading.ts";
+import { ResponseError } from "./fact-query.ts";
 import { buildRecordsScript, buildSectionsScript, parseRecords, parseSections } from "./sections.ts";
 
 const root = mkdtempSync(join(tmpdir(), "conn3x-sections-"));

@@ -14,8 +14,8 @@
 
 import { randomBytes } from "node:crypto";
 import { lines, raw, type Script, script } from "../../host/shell/script.ts";
+import { ResponseError } from "./fact-query.ts";
 import { programCheckFunctions } from "./programs.ts";
-import { ResponseError } from "./reading.ts";
 import sectionsLibrary from "./sections.sh";
 
 /** The sections of one record in a response. Several sections may have the same name. Strings are decoded as UTF-8. */

@@ -16,13 +16,13 @@ import type { JsonObject } from "../../values/json/json-tree.ts";
 import type { Plain } from "../../values/plain.ts";
 import type { DerivedPath, Show } from "../../values/schema/schema.ts";
 import type { Difference } from "./differences.ts";
+import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./fact-query.ts";
 import type { HostCheck, LocalFiles, Requirement, ServiceStart } from "./kind.ts";
 import type { LocalTree, LocalTreeRequest } from "./local-tree.ts";
 import type { CommandResponse, Operation, Probe, Refusal } from "./operation.ts";
 import type { PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
-import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./reading.ts";
-import type { BatchStep, PreparedBatchStep } from "./series.ts";
-import type { PlanDetail } from "./shown.ts";
+import type { PlanDetail } from "./plan-display.ts";
+import type { BatchStep, PreparedBatchStep } from "./step-batch.ts";
 import type {
   Config,
   Desired,

@@ -6,8 +6,8 @@
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { script } from "../../host/shell/script.ts";
+import type { FactQuery } from "./fact-query.ts";
 import { defineHostCheck, type HostCheck } from "./kind.ts";
-import type { FactQuery } from "./reading.ts";
 
 /** The properties of a systemd unit, keyed by property name. */
 export type UnitProperties = ReadonlyMap<string, string>;

@@ -12,18 +12,18 @@ export {
   squattedTest,
 } from "../../host/shell/walk/squatted-test.ts";
 export { enterDirectory, enterParentDirectory, enterEntryFunction } from "./directories/enter.ts";
-export { temporaryNamePattern, forEachEntry, forEachPinnedEntry } from "./directories/one-by-one.ts";
+export { temporaryNamePattern, forEachEntry, forEachPinnedEntry } from "./directories/for-each-entry.ts";
 export {
   printMountsFunction,
   refuseMovedSubdirectories,
   notMovedFunction,
   removeWithContents,
 } from "./directories/remove-tree.ts";
-export { changePinnedPath } from "./paths/change-held.ts";
+export { changePinnedPath } from "./paths/change-pinned-path.ts";
 export { checkAbsolutePath, hostPath, printablePath, checkUnexpandedHome } from "./paths/checks.ts";
 export { buildContentsScript, maxContentsResponseBytes, parseContents } from "./paths/file-contents.ts";
-export { printPinnedFile } from "./paths/held.ts";
-export { pathConflictWarning, describePathConflict } from "./paths/in-the-way.ts";
+export { printPinnedFile } from "./paths/print-pinned-file.ts";
+export { pathConflictWarning, describePathConflict } from "./paths/path-conflict.ts";
 export { makeLink, removeLinkAt } from "./paths/make-link.ts";
 export {
   checkAuthorityFiles,
@@ -44,7 +44,7 @@ export {
 } from "./paths/path-facts.ts";
 export { chunkPaths } from "./paths/path-survey.ts";
 export { removeFileAt } from "./paths/remove-file.ts";
-export { pathBatch } from "./paths/series.ts";
+export { pathBatch } from "./paths/path-batch.ts";
 export {
   absolutePath,
   adjustMetadata,
@@ -70,7 +70,7 @@ export {
   type ResolvedDirectory,
   normalizeSlashes,
 } from "./paths/settings.ts";
-export { requireTrustedCwd } from "./paths/squatted-cwd.ts";
+export { requireTrustedCwd } from "./paths/trusted-cwd.ts";
 export {
   describeUntrustedEntry,
   parseUntrustedOwner,
@@ -78,10 +78,10 @@ export {
   refuseUntrustedFile,
   printUntrustedOwner,
   type EntryOwnership,
-} from "./paths/squatted.ts";
+} from "./paths/untrusted-owner.ts";
 export { shouldFollowLink, type PathSettings, type PathSubject, pathSubject } from "./paths/subject.ts";
 export { requireTrustedParents, requireTrustedTrees, trustChecks } from "./paths/trusted-tree.ts";
-export { requireTrustedContent, requireTrustedLocation } from "./paths/trusted.ts";
+export { requireTrustedContent, requireTrustedLocation } from "./paths/trusted-path.ts";
 export {
   checkWholeFile,
   deleteWholeFile,
@@ -101,7 +101,7 @@ export {
   warnAboutHardLinks,
   unsafeWrite,
   validate,
-} from "./paths/writing.ts";
+} from "./paths/write-settings.ts";
 
 // Small text files.
 export { type Anchors, insertionIndex, findUnmatchedAnchor, unmatchedAnchorWarning } from "./text/anchors.ts";
@@ -134,10 +134,10 @@ export {
   type TextLine,
   normalizeLineEndings,
 } from "./text/lines.ts";
-export { parseTextFile, printTextFileFunction } from "./text/read-located.ts";
+export { parseTextFile, printTextFileFunction } from "./text/read-dynamic-path.ts";
 export { defineTextQuery, defineTextFileQuery } from "./text/read.ts";
 export { planRenderedText, renderedFileHooks, renderedText } from "./text/rendered.ts";
-export { editBatch, predictFile } from "./text/series.ts";
+export { editBatch, predictFile } from "./text/edit-batch.ts";
 export {
   asTextFile,
   tryEdit,
@@ -191,12 +191,12 @@ export {
   requireAccounts,
   isDesiredAbsent,
 } from "./accounts/settings.ts";
-export { runAsUser } from "./as-user.ts";
-export { asOptional, spaceCheckThreshold } from "./needs/need.ts";
+export { runAsUser } from "./run-as-user.ts";
+export { asOptional, spaceCheckThreshold } from "./needs/check-requirement.ts";
 export { programCheckFunctions, missingProgramError } from "./programs.ts";
 
 // Configuration files, systemd and the running system.
-export { buildCaseStatement } from "./dispatch.ts";
+export { buildCaseStatement } from "./case-statement.ts";
 export {
   sharedFile,
   systemFile,

@@ -8,7 +8,7 @@ import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { runAsUser } from "../../../src/resources/framework/as-user.ts";
+import { runAsUser } from "../../../src/resources/framework/run-as-user.ts";
 import { whyNoLab } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { exercise, text } from "./exercise.ts";

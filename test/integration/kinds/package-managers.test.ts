@@ -17,7 +17,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Script } from "../../../src/host/shell/script.ts";
-import { type ReadResult, ResponseError } from "../../../src/resources/framework/reading.ts";
+import { type ReadResult, ResponseError } from "../../../src/resources/framework/fact-query.ts";
 import { managers, type PackageFacts, packageFacts } from "../../../src/resources/software/package/facts.ts";
 import { packageKind } from "../../../src/resources/software/package/package.ts";
 import { carryOut, withTool } from "../../../src/resources/software/package/transaction.ts";

@@ -30,15 +30,15 @@ import { walk } from "../../../src/host/shell/walk/go.ts";
 import { createPutJob, putError } from "../../../src/host/ssh/files/put-file.ts";
 import type { Session } from "../../../src/host/ssh/index.ts";
 import { enterDirectory } from "../../../src/resources/framework/directories/enter.ts";
-import {
-  ensureUnsafePathReported,
-  selectPlanDiagnostics,
-} from "../../../src/resources/framework/obstacles.ts";
 import type { Operation } from "../../../src/resources/framework/operation.ts";
 import { makeLink, removeLinkAt } from "../../../src/resources/framework/paths/make-link.ts";
 import { removeFileAt } from "../../../src/resources/framework/paths/remove-file.ts";
-import { requireTrustedLocation } from "../../../src/resources/framework/paths/trusted.ts";
+import { requireTrustedLocation } from "../../../src/resources/framework/paths/trusted-path.ts";
 import { requireTrustedTrees } from "../../../src/resources/framework/paths/trusted-tree.ts";
+import {
+  ensureUnsafePathReported,
+  selectPlanDiagnostics,
+} from "../../../src/resources/framework/setting-diagnostics.ts";
 import { testObject } from "../../../src/resources/framework/testing/test-object.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
+import { ResponseError } from "../../framework/fact-query.ts";
 import type { WaitOperation } from "../../framework/operation.ts";
-import { ResponseError } from "../../framework/reading.ts";
 import { rebootKind } from "./reboot.ts";
 
 const id = "3c0b3a5e-6a0f-4f0c-9a55-0d6f5a1f9b11";

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { ResponseError } from "../../framework/reading.ts";
+import { ResponseError } from "../../framework/fact-query.ts";
 import { factsKind } from "./facts.ts";
 import { parseFacts } from "./parse.ts";
 

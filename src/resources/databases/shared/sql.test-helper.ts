@@ -2,9 +2,9 @@
  * @module Builds the output of a database client, and extracts the SQL from operations, for the tests of the database kinds.
  */
 import type { Plain, PlainObject } from "../../../values/plain.ts";
+import type { ReadResult } from "../../framework/fact-query.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import type { Operation } from "../../framework/operation.ts";
-import type { ReadResult } from "../../framework/reading.ts";
 
 /**
  * Parses the rows that a client would print for one object.

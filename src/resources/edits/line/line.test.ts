@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { type Show, showValues } from "../../../values/schema/schema.ts";
+import { ResponseError } from "../../framework/fact-query.ts";
 import { maxContentBytes } from "../../framework/paths/file-contents.ts";
 import type { PathSubject } from "../../framework/paths/subject.ts";
-import { ResponseError } from "../../framework/reading.ts";
 import { regularFile } from "../../framework/text/testing/files.ts";
 import { lineKind } from "./line.ts";
 

@@ -13,9 +13,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
+import type { ReadResult } from "../../framework/fact-query.ts";
 import { keptResponse, type Operation } from "../../framework/operation.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
-import type { ReadResult } from "../../framework/reading.ts";
 import { directoryKind } from "./directory.ts";
 
 let root: string;

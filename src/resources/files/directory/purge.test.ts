@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { quote } from "../../../host/shell/script.ts";
-import { ResponseError } from "../../framework/reading.ts";
+import { ResponseError } from "../../framework/fact-query.ts";
 import { parseNames, willBeRemoved } from "./contents.ts";
 import type { SearchSettings } from "./inside.ts";
 import { findExtra, removeExtra } from "./purge.ts";

@@ -6,10 +6,10 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { showValues } from "../../../values/schema/schema.ts";
+import type { ReadResult } from "../../framework/fact-query.ts";
 import { keptResponse } from "../../framework/operation.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
 import type { FileFacts } from "../../framework/paths/whole-file.ts";
-import type { ReadResult } from "../../framework/reading.ts";
 import { fileKind } from "./file.ts";
 
 /** `printf 'hello\n' | sha256sum` */

@@ -12,8 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
+import { type ReadResult, ResponseError } from "../../framework/fact-query.ts";
 import { keptResponse, type ScriptOperation } from "../../framework/operation.ts";
-import { type ReadResult, ResponseError } from "../../framework/reading.ts";
 import { type LinkFacts, type LinkSubject, linkFacts } from "./facts.ts";
 import { linkKind } from "./link.ts";
 

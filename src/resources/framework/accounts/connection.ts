@@ -6,8 +6,8 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { abortLeftTrial, isOnTrial, trialDirectory } from "../../../host/shell/trial.ts";
-import { warningAt } from "../obstacles.ts";
 import type { Sections } from "../sections.ts";
+import { warningAt } from "../setting-diagnostics.ts";
 import connectionQuery from "./connection.sh";
 
 /** The client address and server port of the current SSH connection, as seen by the host. */

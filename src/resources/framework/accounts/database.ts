@@ -5,7 +5,7 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { ResponseError } from "../reading.ts";
+import { ResponseError } from "../fact-query.ts";
 import type { Sections } from "../sections.ts";
 import databaseLibrary from "./database.sh";
 

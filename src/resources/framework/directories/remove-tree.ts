@@ -2,9 +2,9 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { enterParentDirectory } from "./enter.ts";
+import { forEachEntry } from "./for-each-entry.ts";
 import mountsLibrary from "./mounts.sh";
 import notMovedLibrary from "./not-moved.sh";
-import { forEachEntry } from "./one-by-one.ts";
 import refuseMovable from "./refuse-movable.sh";
 
 /** Defines `c3x_print_mounts DIR`, which prints the mount points at or below a directory. */

@@ -2,7 +2,7 @@
 
 import { nearest } from "../../../diagnostics/nearest.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { type FactQuery, type ReadResult, ResponseError } from "../reading.ts";
+import { type FactQuery, type ReadResult, ResponseError } from "../fact-query.ts";
 import needsLibrary from "./facts.sh";
 
 export type RequirementFacts =

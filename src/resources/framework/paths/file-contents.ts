@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
-import { type ReadResult, ResponseError } from "../reading.ts";
+import { type ReadResult, ResponseError } from "../fact-query.ts";
 import contentsLibrary from "./file-contents.sh";
 import {
   buildPathsScript,

@@ -3,7 +3,7 @@
  */
 
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { ResponseError } from "../reading.ts";
+import { ResponseError } from "../fact-query.ts";
 import { definiteValue } from "../typed-settings.ts";
 import type { PathFacts } from "./path-facts.ts";
 import type { MetadataSettings } from "./settings.ts";

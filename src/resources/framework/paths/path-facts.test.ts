@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ResponseError } from "../reading.ts";
+import { ResponseError } from "../fact-query.ts";
 import { buildPathsScript, parsePaths } from "./path-facts.ts";
 import type { PathSubject } from "./subject.ts";
 

@@ -19,7 +19,7 @@ import {
   ResponseError,
   unreadable,
   withRealNames,
-} from "../reading.ts";
+} from "../fact-query.ts";
 import pathFactsLibrary from "./path-facts.sh";
 import { buildSurveyScript, encodeSubject, inspectPathFunction, maxPathsPerProcess } from "./path-survey.ts";
 import { getSubjectPath, type PathSubject } from "./subject.ts";

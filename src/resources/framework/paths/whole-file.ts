@@ -10,13 +10,13 @@ import { sweepBeside } from "../../../host/shell/temporary-files.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
 import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
+import type { FactQuery } from "../fact-query.ts";
+import { useSharedQuery } from "../fact-query.ts";
 import type { PlanContext } from "../kind.ts";
 import { type Operation, type Refusal, reportKept } from "../operation.ts";
-import type { FactQuery } from "../reading.ts";
-import { useSharedQuery } from "../reading.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue } from "../typed-settings.ts";
-import { pathConflictWarning } from "./in-the-way.ts";
+import { pathConflictWarning } from "./path-conflict.ts";
 import { buildPathsScript, type DanglingLink, type PathFacts, parsePaths, pathsQuery } from "./path-facts.ts";
 import { removeFileAt } from "./remove-file.ts";
 import { exactPrincipals, type MetadataSettings } from "./settings.ts";
@@ -27,7 +27,7 @@ import {
   pathSubject,
   shouldFollowLink,
 } from "./subject.ts";
-import { checkInPlaceWrite, warnAboutHardLinks } from "./writing.ts";
+import { checkInPlaceWrite, warnAboutHardLinks } from "./write-settings.ts";
 
 /** The settings of a kind that manages a whole file, in a plan or in the state. */
 type WholeFileSettings = {

@@ -2,7 +2,7 @@
 
 import { type Script, tidy } from "../../../host/shell/script.ts";
 import type { Plain } from "../../../values/plain.ts";
-import type { FactQuery } from "../reading.ts";
+import type { FactQuery } from "../fact-query.ts";
 import { buildSectionsScript, parseSections, type Sections } from "../sections.ts";
 import { defineTextQuery } from "../text/read.ts";
 import type { TextFile } from "../text/text-file.ts";

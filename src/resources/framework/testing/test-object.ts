@@ -1,8 +1,8 @@
 /** @module Builds the arguments that the core passes to a kind, for use in the kinds' unit tests. */
 import type { PlainObject } from "../../../values/plain.ts";
+import type { ReadResult } from "../fact-query.ts";
 import type { Kind } from "../kind.ts";
 import type { Operation } from "../operation.ts";
-import type { ReadResult } from "../reading.ts";
 
 /**
  * Returns an object of a kind with the given values, and null for all other attributes.

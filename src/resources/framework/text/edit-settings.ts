@@ -4,10 +4,10 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
 import { type AttributeSchema, bool, type Show, string } from "../../../values/schema/schema.ts";
 import { hasLineBreak } from "../checks.ts";
-import { errorAt } from "../obstacles.ts";
 import { fileMode, group, normalizeSlashes, owner } from "../paths/settings.ts";
-import { backup, follow, unsafeWrite, validate } from "../paths/writing.ts";
+import { backup, follow, unsafeWrite, validate } from "../paths/write-settings.ts";
 import { checkRegexp } from "../regexp.ts";
+import { errorAt } from "../setting-diagnostics.ts";
 import { presence } from "../settings.ts";
 
 /**

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { type Script, script } from "../../../host/shell/script.ts";
 import { buildRecordsScript, parseRecords } from "../sections.ts";
 import { defineTextQuery } from "./read.ts";
-import { parseTextFile, printTextFileFunction } from "./read-located.ts";
+import { parseTextFile, printTextFileFunction } from "./read-dynamic-path.ts";
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), "conn3x-text-")));
 writeFileSync(join(root, "text"), "a\n\0b");

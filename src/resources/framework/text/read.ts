@@ -16,8 +16,6 @@
 import { lines, raw, type Script } from "../../../host/shell/script.ts";
 import { sweepBeside } from "../../../host/shell/temporary-files.ts";
 import type { Plain } from "../../../values/plain.ts";
-import { buildContentsScript, maxContentsResponseBytes, parseContents } from "../paths/file-contents.ts";
-import { getSubjectPath, type PathSubject } from "../paths/subject.ts";
 import {
   type FactQuery,
   lookup,
@@ -27,7 +25,9 @@ import {
   unreadable,
   useSharedQuery,
   withRealNames,
-} from "../reading.ts";
+} from "../fact-query.ts";
+import { buildContentsScript, maxContentsResponseBytes, parseContents } from "../paths/file-contents.ts";
+import { getSubjectPath, type PathSubject } from "../paths/subject.ts";
 import { buildSectionsScript, takeRecords } from "../sections.ts";
 import { asTextFile, type TextFile } from "./text-file.ts";
 

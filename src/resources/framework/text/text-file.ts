@@ -16,10 +16,10 @@
 import { isUtf8 } from "node:buffer";
 import { standInFor } from "../../../revision/other-content.ts";
 import type { Plain } from "../../../values/plain.ts";
+import { type ReadResult, unreadable, withRealNames } from "../fact-query.ts";
 import { type ContentFacts, maxContentBytes } from "../paths/file-contents.ts";
 import { hiddenContentReason, type PathFacts } from "../paths/path-facts.ts";
-import { type ReadResult, unreadable, withRealNames } from "../reading.ts";
-import { isPrivateMode } from "../shown.ts";
+import { isPrivateMode } from "../plan-display.ts";
 
 /**
  * A small file on a host. A missing file is represented by undefined content rather than as an absent object, because a

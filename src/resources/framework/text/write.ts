@@ -5,10 +5,10 @@
 
 import type { PutRequest } from "../../../host/shell/put-request.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
+import type { ReadResult } from "../fact-query.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
 import { adjustMetadata, parseMode } from "../paths/settings.ts";
-import type { ReadResult } from "../reading.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue, type Ignored } from "../typed-settings.ts";
 import type { TextFile } from "./text-file.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { Lookup, ReadResult } from "../../framework/fact-query.ts";
 import type { Operation } from "../../framework/operation.ts";
-import type { Lookup, ReadResult } from "../../framework/reading.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { ResponseError } from "../../../framework/reading.ts";
+import { ResponseError } from "../../../framework/fact-query.ts";
 import { parseInstalled, parseMore } from "./query.ts";
 
 /** Captured on Debian 12. */

@@ -1,8 +1,8 @@
 /** @module Batches several steps that edit the same file. Each step edits the content that the previous step writes. */
 
-import { affectsLaterStep, pathBatch } from "../paths/series.ts";
-import type { ReadResult } from "../reading.ts";
-import { type BatchStep, type PreparedBatchStep, resolveLockKey } from "../series.ts";
+import type { ReadResult } from "../fact-query.ts";
+import { affectsLaterStep, pathBatch } from "../paths/path-batch.ts";
+import { type BatchStep, type PreparedBatchStep, resolveLockKey } from "../step-batch.ts";
 import type { TextFile } from "./text-file.ts";
 
 /** The `execution.batch` hooks for kinds that edit a file and keep its mode and owner. */

@@ -7,10 +7,10 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { at } from "../../../values/path.ts";
+import type { ReadResult } from "../fact-query.ts";
 import type { AccountRequirement, Requirement } from "../kind.ts";
-import type { ReadResult } from "../reading.ts";
+import { asOptional, reportUnmetRequirement } from "./check-requirement.ts";
 import { type RequirementSubject, requirementsQuery } from "./facts.ts";
-import { asOptional, reportUnmetRequirement } from "./need.ts";
 
 let folder: string;
 beforeAll(() => {

@@ -12,8 +12,8 @@ import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { at } from "../../values/path.ts";
+import type { ReadResult } from "./fact-query.ts";
 import type { Refusal } from "./operation.ts";
-import type { ReadResult } from "./reading.ts";
 
 /**
  * The read result for an object that cannot be queried because its settings are still unknown. Plans do not report it

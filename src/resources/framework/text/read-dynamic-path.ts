@@ -9,10 +9,10 @@
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { walk } from "../../../host/shell/walk/go.ts";
 import { held } from "../../../host/shell/walk/held.ts";
+import { type ReadResult, ResponseError } from "../fact-query.ts";
 import { maxContentBytes } from "../paths/file-contents.ts";
 import { takePaths } from "../paths/path-facts.ts";
 import { inspectPathFunction } from "../paths/path-survey.ts";
-import { type ReadResult, ResponseError } from "../reading.ts";
 import type { Sections } from "../sections.ts";
 import printTextFileLibrary from "./print-text-file.sh";
 import { asTextFile, type TextFile } from "./text-file.ts";

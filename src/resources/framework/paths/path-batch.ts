@@ -3,8 +3,8 @@
  * path.
  */
 
-import type { ReadResult } from "../reading.ts";
-import { type BatchStep, type PreparedBatchStep, resolveLockKey } from "../series.ts";
+import type { ReadResult } from "../fact-query.ts";
+import { type BatchStep, type PreparedBatchStep, resolveLockKey } from "../step-batch.ts";
 import type { OptionalSetting } from "./subject.ts";
 
 /** The settings that exclude a step from a batch. A kind need not have any of them. */

@@ -4,8 +4,8 @@
  */
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
+import type { ReadResult } from "./fact-query.ts";
 import type { Operation } from "./operation.ts";
-import type { ReadResult } from "./reading.ts";
 
 /** The untyped hooks that let a kind's steps take part in a step batch. */
 export interface StepBatching<F> {

@@ -6,8 +6,8 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../di
 import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { at } from "../../../values/path.ts";
+import type { ReadResult } from "../fact-query.ts";
 import type { AccountRequirement, PlanContext, Requirement } from "../kind.ts";
-import type { ReadResult } from "../reading.ts";
 import type { RequirementFacts } from "./facts.ts";
 
 /** The content size in bytes below which checking for free disk space is not worth a query. */
