@@ -202,7 +202,7 @@ test("a plug-in's copy of the API exchanges unknown values, scripts and errors w
   writeFileSync(join(project, "conn3x.json"), '{ "plugins": ["./probe.cjs"] }');
   writeFileSync(
     join(project, "probe.cjs"),
-    `const { AnswerError, defineStep, definite, notKnownYet, script, string, Unknown, warningDiagnostic } = require("conn3x/kind");
+    `const { ResponseError, defineStep, definiteValue, notKnownYet, script, string, Unknown, warningDiagnostic } = require("conn3x/kind");
 exports.kinds = [defineStep({
   name: "probe",
   description: "Reports how it receives its settings.",
@@ -215,10 +215,10 @@ exports.kinds = [defineStep({
   read: {
     query: {
       subject: ({ name }) => name,
-      ask: () => script\`echo asked\`,
+      buildScript: () => script\`echo asked\`,
       parse: (stdout, names) =>
         names.map((name) => {
-          if (name === "garbled") throw new AnswerError("has a garbled response");
+          if (name === "garbled") throw new ResponseError("has a garbled response");
           if (name === "broken") throw new Error("hush-hush");
           return name === "later" ? notKnownYet : { state: "present", facts: String(stdout).trim() };
         }),
@@ -229,7 +229,7 @@ exports.kinds = [defineStep({
   plan: {
     modify: ({ diff }) => diff.setNew("copy", new Unknown()),
     check: ({ planned, known, facts }) => [
-      warningDiagnostic("probe", "Probe", [facts, planned.value instanceof Unknown, typeof definite(planned.value), typeof known].join(" ")),
+      warningDiagnostic("probe", "Probe", [facts, planned.value instanceof Unknown, typeof definiteValue(planned.value), typeof known].join(" ")),
     ],
   },
   apply: () => [],

@@ -12,7 +12,7 @@ const root = join(import.meta.dirname, "../..");
 const forTests = [
   "openOutput",
   "foldWarnings",
-  "sameTriggers",
+  "areTriggersEquivalent",
   "temporaryFamily",
   "planMoves",
   "formatUrn",

@@ -80,7 +80,7 @@ describe("createFactReader", () => {
     const kind = kindOf();
     const silent = {
       ...kind,
-      facts: { ...kind.facts, ask: () => raw(""), parse: () => [{ state: "absent" } as const] },
+      facts: { ...kind.facts, buildScript: () => raw(""), parse: () => [{ state: "absent" } as const] },
     };
     expect(await read(session, silent, "a")).toEqual([{ state: "absent" }]);
     expect(session.log).toEqual([]);

@@ -41,7 +41,7 @@ export interface FactReader {
 }
 
 /** The part of a kind that takes part in reading. */
-export type Readable<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "closer"> &
+export type Readable<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "followUp"> &
   Partial<Pick<StepKind<F, S>, "id">>;
 
 type AnyFacts = Query<unknown, Plain>;

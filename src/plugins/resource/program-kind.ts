@@ -33,7 +33,7 @@ export function programKind(program: string, send: Send): Kind {
     ...(exclusive && { exclusive }),
     ...reading,
     ...decidingParts(call, declaration),
-    ...actingParts(call, declaration, reading.isOurs),
+    ...actingParts(call, declaration, reading.exists),
   };
   return kind as unknown as Kind;
 }

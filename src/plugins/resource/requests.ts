@@ -74,7 +74,7 @@ function wireChange({ path, before, after, sensitive }: Changing["changes"][numb
   return [{ path: steps.map(pointerStep).join(""), before: side(before), after: side(after), sensitive }];
 }
 
-/** Without `going`, which holds only what the kind itself has reported by `takesAway` and `besides`. */
+/** Without `removals`, which holds only what the kind itself has reported by `removedNames` and `sideEffects`. */
 export function wireAround(
   schema: BlockSchema,
   { prior, hasOtherChanges: others = false, login, provided }: Partial<PlanContext> = {},

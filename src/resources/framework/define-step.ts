@@ -38,7 +38,7 @@ import { type Desired, ignoredSettings, type SettingDeclarations, type Stored } 
  *   description: "The message of the day.",
  *   settings: { text: string({ required: true, observed: true, description: "The message." }) },
  *   occupies: { id: { from: [], format: () => "motd" } },
- *   read: { query: defineTextFileQuery(() => ["/etc/motd", true]), values: ({ facts }) => ({ text: textOf(facts) }) },
+ *   read: { query: defineTextFileQuery(() => ["/etc/motd", true]), values: ({ facts }) => ({ text: getFileText(facts) }) },
  *   apply: ({ desired, facts }) => (desired.text === ignored ? [] : writeText(facts, desired.text, systemFile("/etc/motd"))),
  * });
  */

@@ -138,7 +138,7 @@ export interface FollowUpQuery<F> {
  * message.
  */
 export class ResponseError extends Error {
-  override readonly name = "AnswerError";
+  override readonly name = "ResponseError";
   /**
    * The machine-readable cause, which becomes the `cause` of the read result. `Error.cause` remains the underlying
    * error.
@@ -159,7 +159,7 @@ export class ResponseError extends Error {
  * class.
  */
 export const isResponseError = (error: unknown): error is ResponseError =>
-  error instanceof Error && error.name === "AnswerError";
+  error instanceof Error && error.name === "ResponseError";
 
 /** A query for kinds that read nothing from the host. Every object is reported as present with null facts. */
 export const emptyQuery: FactQuery<null, null, unknown> = {

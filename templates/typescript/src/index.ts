@@ -1,19 +1,19 @@
 /** A step kind that manages one part of the message of the day, which pam_motd(8) shows. Replace it with your own kind. */
 import {
   defineStep,
-  definite,
+  defineTextFileQuery,
+  definiteValue,
+  getFileText,
   ignored,
   matching,
   number,
   onRemove,
   type Planned,
   printablePath,
+  redactPrivateText,
   removeText,
   string,
-  textFileFacts,
-  textOf,
   wholeFile,
-  withheldText,
   writeText,
 } from "conn3x/kind";
 
@@ -39,7 +39,7 @@ const settings = {
 type Location = Pick<Planned<typeof settings>, "directory" | "name">;
 
 /** Conn3x reads an object only after the settings of its id are known, so `directory` is never unknown here. */
-const filePath = ({ directory, name }: Location): string => `${definite(directory)}/${name}`;
+const filePath = ({ directory, name }: Location): string => `${definiteValue(directory)}/${name}`;
 
 const kind = defineStep({
   name: "KIND_NAME",
@@ -53,16 +53,18 @@ const kind = defineStep({
   read: {
     // This query reads a file, and `true` makes it follow a symbolic link that only trusted users can change.
     // For an object that is not a file, write your own query with `subject`, `ask` and `parse`.
-    query: textFileFacts((settings: Location) => [filePath(settings), true]),
+    query: defineTextFileQuery((settings: Location) => [filePath(settings), true]),
     exists: ({ facts }) => facts.content !== undefined,
     // The content of a file that only its owner may read must not appear in a plan.
-    values: ({ facts, settings }) => ({ text: withheldText(facts, settings.text) ?? textOf(facts) }),
+    values: ({ facts, settings }) => ({
+      text: redactPrivateText(facts, settings.text) ?? getFileText(facts),
+    }),
   },
   plan: {
     modify({ diff }) {
       // A new value would plan an update and run the handlers, although an externally managed text is never written.
       if (diff.isIgnored("text")) return;
-      const text = definite(diff.get("text"));
+      const text = definiteValue(diff.get("text"));
       if (text === undefined) diff.setNewComputed("lines");
       else diff.setNew("lines", text.match(/[^\n]*\n|[^\n]+/g)?.length ?? 0);
     },

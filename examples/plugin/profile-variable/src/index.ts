@@ -7,14 +7,14 @@
  *     }
  */
 import {
-  AnswerError,
   defineStep,
-  definite,
-  type Found,
+  definiteValue,
   ignored,
   onRemove,
   type Planned,
   quote,
+  type ReadResult,
+  ResponseError,
   script,
   string,
   wholeFile,
@@ -50,28 +50,28 @@ interface VariableFile {
 
 /** Conn3x reads an object only after the settings of its id are known, so `directory` is never unknown here. */
 const filePath = ({ directory, name }: Pick<Planned<typeof settings>, "directory" | "name">): string =>
-  `${definite(directory)}/conn3x-${name}.sh`;
+  `${definiteValue(directory)}/conn3x-${name}.sh`;
 
 const exportLine = (name: string, value: string): string => `export ${name}=${quote(value)}\n`;
 
 /** For each path, the script prints a line with the size in bytes and then the content, or "-" if there is no file. */
-const ask = (paths: readonly string[]) => script`for p in ${paths}; do
+const buildScript = (paths: readonly string[]) => script`for p in ${paths}; do
   if [ -f "$p" ]; then wc -c <"$p"; cat <"$p"; else echo -; fi
 done`;
 
-function parse(answer: Buffer, paths: readonly string[]): readonly Found<VariableFile>[] {
-  let rest = answer;
-  const found = paths.map((): Found<VariableFile> => {
+function parse(response: Buffer, paths: readonly string[]): readonly ReadResult<VariableFile>[] {
+  let rest = response;
+  const found = paths.map((): ReadResult<VariableFile> => {
     const end = rest.indexOf("\n");
     const line = rest.toString("utf8", 0, Math.max(end, 0)).trim();
     rest = rest.subarray(end + 1);
     if (line === "-") return { state: "absent" };
-    if (!/^\d+$/.test(line)) throw new AnswerError("the answer does not say how long a file is");
+    if (!/^\d+$/.test(line)) throw new ResponseError("could not be read: the response has no file length");
     const text = rest.toString("utf8", 0, Number(line));
     rest = rest.subarray(Number(line));
     return { state: "present", facts: { text } };
   });
-  if (rest.length > 0) throw new AnswerError("the answer has something left over");
+  if (rest.length > 0) throw new ResponseError("could not be read: the response has unexpected extra output");
   return found;
 }
 
@@ -84,7 +84,7 @@ const profileVariable = defineStep({
     paths: [{ pattern: "{directory}/conn3x-{name}.sh", occupies: wholeFile }],
   },
   read: {
-    query: { subject: filePath, ask, parse },
+    query: { subject: filePath, buildScript, parse },
     absent: null,
     // A file with the same name but unrelated content is not adopted.
     exists: ({ facts, settings }) => facts.text.startsWith(`export ${settings.name}=`),

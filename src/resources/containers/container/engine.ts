@@ -124,7 +124,7 @@ const errorsFollow = "\x1e";
 export function inspections<S extends EngineSubject>(inspect: (subjects: readonly S[]) => Script) {
   const byEngine = (subjects: readonly S[]) => [...groupBy(subjects, ({ engine }) => engine)];
   return {
-    ask: (subjects: readonly S[]): Script =>
+    buildScript: (subjects: readonly S[]): Script =>
       buildRecordsScript(
         byEngine(subjects).map(([engine, group]) => script`c3x_choose_engine ${engine}; ${inspect(group)}`),
         raw(engineLibrary),

@@ -137,7 +137,7 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
     read: {
       query: buildQuery(kind),
       followUp: {
-        ask: queryObjections,
+        buildProbe: queryObjections,
         parse: ({ response, facts }: { response: CommandResponse; facts: Facts }): Facts => ({
           ...facts,
           objections: listed(response),
@@ -180,14 +180,14 @@ function comparedValues<S>(
 function buildQuery<S, I>(
   kind: RecreatedKind<S, I>,
 ): FactQuery<RecreatedFacts<S>, EngineSubject, Planned<typeof engineSettings>> {
-  const { ask, parse } = inspections(
+  const { buildScript, parse } = inspections(
     (subjects) => script`c3x_inspect ${kind.noun} ${subjects.map(({ name }) => name)}`,
   );
   return {
     subject: engineSubject,
     // Options of a mount may hold a password.
     hidesResponse: true,
-    buildScript: ask,
+    buildScript,
     parse: (stdout, subjects) =>
       parse(stdout, subjects).map(({ engine, byName }, i) => {
         const inspected = byName.get(subjects[i]!.name) as I | undefined;

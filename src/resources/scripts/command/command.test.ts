@@ -76,7 +76,7 @@ test.each([
   expect(commandKind.explainMismatch?.(want({}), found(facts), showValues)).toContain(cause);
 });
 
-describe("isOurs", () => {
+describe("exists", () => {
   test.each<[string, GuardFacts, PlainObject, boolean]>([
     ["without guards it has run", {}, { ran: true }, true],
     ["its work is there", { created: true }, { ran: true }, true],

@@ -158,7 +158,7 @@ describe("what would happen besides", () => {
   });
   const checked = (settings: PlainObject, named: readonly string[] = [], others = false) => {
     const there = { ...facts({ p: states.installed }), simulation: { of: ["p"], effects } };
-    const around = { going: { named: new Set(named) }, others };
+    const around = { removals: { named: new Set(named) }, hasOtherChanges: others };
     const object = want({ name: "p", state: "absent", ...settings });
     return packageKind.planCheck!(object, { state: "present", facts: there }, around);
   };

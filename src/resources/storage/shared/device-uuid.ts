@@ -41,7 +41,7 @@ found=$(blkid -c /dev/null -o device -t ${tag}) && { [ -n "$found" ] && echo "$f
 
 /** Returns a follow-up query that searches all devices for the object's `uuid`. It is sent only if the configured one lacks it. */
 export const searchForUuid = <F extends DeviceFacts>() => ({
-  ask: ({
+  buildProbe: ({
     facts,
     settings: { uuid },
   }: {
