@@ -5,7 +5,7 @@ import { compileFiles } from "../compiler/testing/compile-files.ts";
 import { diagnosticJson } from "../diagnostics/json.ts";
 import { SourceFile } from "../diagnostics/source.ts";
 import type { Plan, PlannedChange } from "../engine/index.ts";
-import { declarationsOf } from "../engine/json/declarations.ts";
+import { collectDeclarations } from "../engine/json/declarations.ts";
 import { kinds } from "../resources/index.ts";
 import { openAnalyzers } from "./analyze.ts";
 import { AnalyzerInput } from "./input/deployment.ts";
@@ -26,7 +26,7 @@ test("what another engine fetches or provides is located as near as the text lea
     `module "m" {\nsource = "example/m/x"\n${allow}\n}`,
     'resource "other_thing" "a" {\nsize = 12\n}',
   );
-  const declarations = declarationsOf(sourceOf(text).configuration);
+  const declarations = collectDeclarations(sourceOf(text).configuration);
   const fetched = declarations.of('module.web__m.module.inner[0].conn3x_file.m__a["a"]')!;
   const ranges = [fetched.rangeOf(["mode"]), declarations.of("other_thing.a[1]")!.rangeOf(["size"])];
   expect(ranges.map(({ start, end }) => text.slice(start, end))).toEqual(['module "m"', "12"]);

@@ -5,9 +5,9 @@ import { hasErrors } from "../diagnostics/diagnostic.ts";
 import {
   type Connect,
   type Project,
-  patternsIn,
   type SelectionNames,
   type StateCommandResult,
+  splitPatterns,
 } from "../engine/index.ts";
 import type { Context, ExitCode } from "./command.ts";
 import { type Options, parseDuration } from "./command-line/option.ts";
@@ -38,12 +38,12 @@ export function selectionOf(options: Options<never>): SelectionNames {
   return {
     target: names("target"),
     circuit: names("circuit"),
-    step: patternsIn(names("step")),
-    tags: patternsIn(names("tags")),
-    skipTags: patternsIn(names("skip-tags")),
-    exclude: patternsIn(names("exclude")),
+    step: splitPatterns(names("step")),
+    tags: splitPatterns(names("tags")),
+    skipTags: splitPatterns(names("skip-tags")),
+    exclude: splitPatterns(names("exclude")),
     withEarlier: options.declaring<SelectionOption>("with-earlier")?.flag("with-earlier") ?? false,
-    limit: patternsIn(names("limit")),
+    limit: splitPatterns(names("limit")),
   };
 }
 

@@ -17,7 +17,7 @@ export interface ApplyOutcome {
   /** The addresses of instances that were skipped because an earlier instance failed or the run was stopped. */
   readonly notDone: readonly string[];
   /** The handlers that had been notified but had not yet run when a step failed on their host, if any. */
-  readonly dueHandlers?: readonly DueHandler[];
+  readonly pendingHandlers?: readonly PendingHandler[];
   /**
    * The addresses of instances that were unreadable during planning, but matched the state when read after the apply.
    */
@@ -40,7 +40,7 @@ export interface FailedInstance {
 }
 
 /** The instance addresses of a failed step and of a handler that is still pending on the same host. */
-export interface DueHandler {
+export interface PendingHandler {
   readonly step: string;
   readonly handler: string;
 }

@@ -26,7 +26,7 @@ import {
   validateConfiguration,
 } from "./validate.ts";
 
-const creation: Decision = {
+const createDecision: Decision = {
   action: "create",
   reasons: [{ kind: "create" }],
   edits: [],
@@ -39,7 +39,7 @@ const creation: Decision = {
  * that depend on hosts or on unset variables are unknown. A resource with unknown keys is represented by one instance
  * without a key.
  */
-export function configuredPlan(options: ValidateOptions): {
+export function buildStaticPlan(options: ValidateOptions): {
   readonly plan: Plan;
   readonly diagnostics: readonly Diagnostic[];
 } {
@@ -54,7 +54,7 @@ export function configuredPlan(options: ValidateOptions): {
         type: type.name,
         name: resource.name,
         key,
-        decision: creation,
+        decision: createDecision,
         before: nullValue(config.type),
         after,
       });
@@ -78,14 +78,14 @@ export type EvaluateInRoot = (expression: Expression) => {
  *
  * @param plan a plan whose variables take precedence over `options.variables`, because a saved plan has its own values
  */
-export function rootEvaluator(options: HostsOptions, plan: Pick<Plan, "variables">): EvaluateInRoot {
+export function createRootEvaluator(options: HostsOptions, plan: Pick<Plan, "variables">): EvaluateInRoot {
   const { surroundings } = loadTolerantly(options, new Problems());
   const variables = new Map(surroundings.variables);
-  for (const [name, given] of plan.variables ?? []) {
+  for (const [name, value] of plan.variables ?? []) {
     const declared = options.configuration.variables.get(name);
     const constraint = declared && surroundings.constraints.get(declared);
     if (constraint === undefined) continue;
-    const converted = convert(constraint.withDefaults(given), constraint.type);
+    const converted = convert(constraint.withDefaults(value), constraint.type);
     if (!isConversionError(converted)) variables.set(name, converted.value);
   }
   const problems: Diagnostic[] = [];
@@ -99,7 +99,7 @@ export function rootEvaluator(options: HostsOptions, plan: Pick<Plan, "variables
 }
 
 /** Returns the strings in the values of the root module's sensitive and ephemeral variables. */
-export function secretVariableStrings(
+export function listSecretVariableStrings(
   configuration: Configuration,
   inputs: readonly VariableInput[],
 ): readonly string[] {

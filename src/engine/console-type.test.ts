@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { parseTestExpression } from "../lang/eval/testing.ts";
-import { typeQuestion } from "./console-type.ts";
+import { unwrapTypeCalls } from "./console-type.ts";
 
-const asked = (text: string) => {
-  const { asked: expression, depth, problems } = typeQuestion(parseTestExpression(text));
+const unwrap = (text: string) => {
+  const { operand: expression, depth, problems } = unwrapTypeCalls(parseTestExpression(text));
   const { file, start, end } = expression;
   return { text: file.text.slice(start, end), depth, problems: problems.map(({ summary }) => summary) };
 };
@@ -16,8 +16,8 @@ describe("the console's type function", () => {
     ["(type([1]))", "[1]", 1],
     [`"\${type(1)}"`, "1", 1],
     ["type(type(1))", "1", 2],
-  ])("unwraps %s to %s", (text, about, depth) => {
-    expect(asked(text)).toEqual({ text: about, depth, problems: [] });
+  ])("unwraps %s to %s", (text, operand, depth) => {
+    expect(unwrap(text)).toEqual({ text: operand, depth, problems: [] });
   });
 
   it.each([
@@ -27,10 +27,10 @@ describe("the console's type function", () => {
     ["upper(type(1))"],
     ["type([type(1)])"],
   ])("rejects the nested call in %s", (text) =>
-    expect(asked(text).problems).toEqual(["Invalid use of type function"]),
+    expect(unwrap(text).problems).toEqual(["Invalid use of type function"]),
   );
 
   it.each([["type()"], ["type(1, 2)"]])("rejects the wrong number of arguments in %s", (text) =>
-    expect(asked(text).problems).toEqual(["Invalid number of arguments for type function"]),
+    expect(unwrap(text).problems).toEqual(["Invalid number of arguments for type function"]),
   );
 });

@@ -6,40 +6,40 @@ import { visitExpression } from "../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import type { Expression, FunctionCall } from "../lang/hcl/tree.ts";
 
-export interface TypeQuestion {
+export interface UnwrappedTypeCalls {
   /** The expression to evaluate, without the enclosing `type` calls. */
-  readonly asked: Expression;
+  readonly operand: Expression;
   /** The number of `type` calls that enclose the expression, which may be 0. */
   readonly depth: number;
   readonly problems: readonly Diagnostic[];
 }
 
 /** Removes the outer `type` calls from a console expression, and reports any other call of `type` as an error. */
-export function typeQuestion(expression: Expression): TypeQuestion {
-  let asked = bare(expression);
+export function unwrapTypeCalls(expression: Expression): UnwrappedTypeCalls {
+  let operand = stripWrappers(expression);
   let depth = 0;
-  while (isTypeCall(asked) && asked.args.length === 1 && !asked.expandFinal) {
-    asked = bare(asked.args[0]!);
+  while (isTypeCall(operand) && operand.args.length === 1 && !operand.expandFinal) {
+    operand = stripWrappers(operand.args[0]!);
     depth++;
   }
   const problems: Diagnostic[] = [];
-  visitExpression(asked, (node) => {
-    if (isTypeCall(node)) problems.push(misplaced(node));
+  visitExpression(operand, (node) => {
+    if (isTypeCall(node)) problems.push(invalidTypeCallError(node));
   });
-  return { asked: depth === 0 ? expression : asked, depth, problems };
+  return { operand: depth === 0 ? expression : operand, depth, problems };
 }
 
 /** Removes enclosing parentheses, and unwraps templates that consist of a single interpolation. */
-function bare(expression: Expression): Expression {
-  if (expression.kind === "parentheses") return bare(expression.inner);
+function stripWrappers(expression: Expression): Expression {
+  if (expression.kind === "parentheses") return stripWrappers(expression.inner);
   const [part, more] = expression.kind === "template" ? expression.parts : [];
-  return part?.kind === "interpolation" && more === undefined ? bare(part.expression) : expression;
+  return part?.kind === "interpolation" && more === undefined ? stripWrappers(part.expression) : expression;
 }
 
 const isTypeCall = (expression: Expression): expression is FunctionCall =>
   expression.kind === "call" && expression.name === "type";
 
-const misplaced = ({ args, nameRange }: FunctionCall): Diagnostic =>
+const invalidTypeCallError = ({ args, nameRange }: FunctionCall): Diagnostic =>
   args.length === 1
     ? errorDiagnostic(
         "invalid-type-function-use",

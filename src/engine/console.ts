@@ -13,7 +13,7 @@ import { markPaths } from "../values/marks.ts";
 import { sensitiveIn, withFollowing } from "../values/schema/sensitive-parts.ts";
 import { showType } from "../values/show.ts";
 import { nullValue, type Value } from "../values/value.ts";
-import { typeQuestion } from "./console-type.ts";
+import { unwrapTypeCalls } from "./console-type.ts";
 import { type LoadedType, load } from "./evaluate/load.ts";
 import { functionsFor } from "./evaluate/names/functions.ts";
 import { PhaseValues } from "./evaluate/names/phase-values.ts";
@@ -56,7 +56,7 @@ export function openConsole(options: ConsoleOptions): {
     problems,
   );
   if (problems.failed) return { console: undefined, diagnostics: problems.all };
-  const values = storedValues(state, loaded.types);
+  const values = loadStateValues(state, loaded.types);
   let reported: Diagnostic[] = [];
   const world = createWorld({ ...loaded.surroundings, fixed: new Map() }, values, (one) =>
     reported.push(one),
@@ -65,9 +65,9 @@ export function openConsole(options: ConsoleOptions): {
     reported = [];
     const parsed = parseExpression(new SourceFile("<console>", text));
     if (hasErrors(parsed.diagnostics)) return { value: undefined, diagnostics: parsed.diagnostics };
-    const { asked, depth, problems } = typeQuestion(parsed.expression);
+    const { operand, depth, problems } = unwrapTypeCalls(parsed.expression);
     if (problems.length > 0) return { value: undefined, diagnostics: problems };
-    const { value, diagnostics } = evaluate(asked, world.scope({}));
+    const { value, diagnostics } = evaluate(operand, world.scope({}));
     const all = [...reported, ...diagnostics];
     if (hasErrors(all)) return { value: undefined, diagnostics: all };
     // The type of a type is "type".
@@ -77,12 +77,12 @@ export function openConsole(options: ConsoleOptions): {
   return { console: { evaluate: evaluateText }, diagnostics: problems.all };
 }
 
-function storedValues({ resources }: StateFile, types: ReadonlyMap<string, LoadedType>): PhaseValues {
+function loadStateValues({ resources }: StateFile, types: ReadonlyMap<string, LoadedType>): PhaseValues {
   const values = new PhaseValues();
   for (const [address, resource] of resources) {
     const type = types.get(resource.type);
     if (type === undefined) continue;
-    values.declare(address, expansionOf(resource), type.objectType);
+    values.declare(address, inferExpansion(resource), type.objectType);
     for (const { key, attributes, sensitivePaths } of resource.instances.values()) {
       const read = fromJson(parseJson(attributes), type.objectType);
       if (isConversionError(read)) continue;
@@ -94,11 +94,11 @@ function storedValues({ resources }: StateFile, types: ReadonlyMap<string, Loade
 }
 
 /** Infers from the instance keys in the state whether a resource uses `count`, `for_each` or neither. */
-function expansionOf({ instances }: StateResource): Expansion {
+function inferExpansion({ instances }: StateResource): Expansion {
   const keys = [...instances.keys()];
   const numbers = keys.filter((key): key is number => typeof key === "number");
   if (numbers.length > 0) return { kind: "count", count: Math.max(...numbers) + 1 };
-  const texts = keys.filter((key: InstanceKey): key is string => typeof key === "string");
-  if (texts.length === 0) return { kind: "single" };
-  return { kind: "each", entries: new Map(texts.map((key) => [key, nullValue({ kind: "dynamic" })])) };
+  const stringKeys = keys.filter((key: InstanceKey): key is string => typeof key === "string");
+  if (stringKeys.length === 0) return { kind: "single" };
+  return { kind: "each", entries: new Map(stringKeys.map((key) => [key, nullValue({ kind: "dynamic" })])) };
 }

@@ -28,11 +28,11 @@ import { configurationsOf } from "./evaluate/modules/module-tree.ts";
 import { withoutReads } from "./event.ts";
 import { skipUnreachableHosts } from "./hosts.ts";
 import { importInstance } from "./import-instance.ts";
-import { look } from "./look.ts";
+import { detectDrift } from "./look.ts";
 import { type Run, startRun } from "./run.ts";
 import { defaultParallelism } from "./run-options.ts";
 import { readSavedPlan, type SavedPlan } from "./saved/saved-plan.ts";
-import { selectionNames } from "./select/names.ts";
+import { normalizeSelection } from "./select/names.ts";
 import { initBackend } from "./state/backend/init-backend.ts";
 import { usableBackend } from "./state/backend/usable-backend.ts";
 import { editState, pushState } from "./state/edit.ts";
@@ -52,7 +52,7 @@ export const embeddedEngine: Engine = {
   workspace: () => defaultWorkspace,
 
   async projectId(project) {
-    const { name, isRemote } = await projectBackend(project);
+    const { name, isRemote } = await openProjectBackend(project);
     return isRemote ? name : resolve(name);
   },
 
@@ -77,12 +77,12 @@ export const embeddedEngine: Engine = {
 
   async detectDrift({ project, connections, selection }) {
     const reachable = await skipUnreachableHosts(project, selection, connections);
-    return look({
+    return detectDrift({
       ...reachable,
       configuration: project.configuration,
       variables: project.variables,
       provider: connections.provider,
-      statePath: await projectBackend(project),
+      statePath: await openProjectBackend(project),
       events: () => {},
     });
   },
@@ -92,7 +92,7 @@ export const embeddedEngine: Engine = {
       configuration: project.configuration,
       variables: project.variables,
       provider: connections.provider,
-      statePath: await projectBackend(project),
+      statePath: await openProjectBackend(project),
       lockTimeout,
       address,
       id,
@@ -101,7 +101,7 @@ export const embeddedEngine: Engine = {
 
   runConsole,
 
-  readState: async (source) => peekState(await sourceBackend(source)),
+  readState: async (source) => peekState(await openSourceBackend(source)),
 
   removeInstances: (request, addresses) =>
     editInstances(request, "state rm", (instances) => prepareRemoval(instances, addresses)),
@@ -110,7 +110,7 @@ export const embeddedEngine: Engine = {
     editInstances(request, "state mv", (instances) => prepareMove(instances, source, destination)),
 
   async pushState(request, text, force) {
-    const path = await sourceBackend(request);
+    const path = await openSourceBackend(request);
     const options = { path, operation: "state push", lockTimeout: request.lockTimeout };
     return { diagnostics: await pushState(options, text, force) };
   },
@@ -118,10 +118,10 @@ export const embeddedEngine: Engine = {
   forceUnlock,
 };
 
-const projectBackend = ({ configuration, statePath }: Project): Promise<StateBackend> =>
+const openProjectBackend = ({ configuration, statePath }: Project): Promise<StateBackend> =>
   usableBackend(configuration, process.env, statePath);
 
-const sourceBackend = async ({ loadConfiguration, statePath }: StateSource): Promise<StateBackend> =>
+const openSourceBackend = async ({ loadConfiguration, statePath }: StateSource): Promise<StateBackend> =>
   usableBackend(await loadConfiguration(), process.env, statePath);
 
 /** Checks the configuration and prepares the backend. The provider is built in, so nothing is downloaded. */
@@ -151,9 +151,11 @@ function unsupportedBlockErrors(configuration: Configuration): readonly Diagnost
 }
 
 /** Checks the values of the configuration, and warns about blocks that this engine does not support. */
-function validate({ configuration, variables: given }: ValidateRequest): readonly Diagnostic[] {
+function validate({ configuration, variables: supplied }: ValidateRequest): readonly Diagnostic[] {
   if (configuration.incomplete) return [];
-  const variables = given.incomplete ? withUnreadVariables(given.inputs, configuration) : given.inputs;
+  const variables = supplied.incomplete
+    ? withUnreadVariables(supplied.inputs, configuration)
+    : supplied.inputs;
   // Validation sends no requests, so this pool never opens a connection.
   const provider = createProvider({ sessions: createSessionPool() });
   const found = validateConfiguration({ configuration, provider, variables });
@@ -181,10 +183,10 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
   return startRun({
     ...(readsHosts
       ? await skipUnreachableHosts(project, selection, connections)
-      : { ...selectionNames(selection), skipped: [] }),
+      : { ...normalizeSelection(selection), skipped: [] }),
     configuration: project.configuration,
     variables: project.variables,
-    statePath: await projectBackend(project),
+    statePath: await openProjectBackend(project),
     provider,
     mode,
     refresh,
@@ -202,7 +204,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
 async function runConsole({ project, diagnostics, report, prompt }: ConsoleRequest): Promise<boolean> {
   // Expressions can be evaluated without a configuration.
   const found = diagnostics.filter(({ code }) => code !== "no-configuration");
-  const { file: state, problem } = await peekState(await projectBackend(project));
+  const { file: state, problem } = await peekState(await openProjectBackend(project));
   report(problem === undefined ? found : [...found, problem]);
   if (hasErrors(found) || state === undefined) return false;
   const opened = openConsole({
@@ -225,7 +227,7 @@ async function editInstances(
   operation: string,
   prepare: (instances: readonly StoredInstance[]) => InstanceEdit,
 ): Promise<StateEditResult> {
-  const backend = await sourceBackend(request);
+  const backend = await openSourceBackend(request);
   let edit: InstanceEdit | undefined;
   const check = (state: Pick<StateFile, "resources">): readonly Diagnostic[] => {
     edit = prepare(storedInstances(state));
@@ -246,7 +248,7 @@ async function editInstances(
 }
 
 async function forceUnlock(request: UnlockRequest): Promise<UnlockResult | undefined> {
-  const backend = await sourceBackend(request);
+  const backend = await openSourceBackend(request);
   if (!(await request.confirm(backend.name))) return undefined;
   try {
     const problem = await backend.forceUnlock(request.lockId);

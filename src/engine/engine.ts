@@ -10,7 +10,7 @@ import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import type { Plan, PlanPart } from "./plan.ts";
 import type { Run } from "./run.ts";
-import type { InputsOfPlan } from "./saved/ephemeral-inputs.ts";
+import type { SavedInputs } from "./saved/ephemeral-inputs.ts";
 import type { SelectionNames } from "./select/names.ts";
 import type { Peeked } from "./state/peek.ts";
 
@@ -173,7 +173,7 @@ export interface PlanFile {
   /** The mode of the plan. It is `normal` if the engine does not read the file until the run starts. */
   readonly mode: Plan["mode"];
   /** The variables of the plan. They are absent if the engine itself rejects conflicting values. */
-  readonly inputs?: InputsOfPlan;
+  readonly inputs?: SavedInputs;
   /** Starts a run with the mode, variables and selection of the saved plan. No host is read. */
   startRun(request: RunRequest): Promise<Run>;
 }

@@ -11,7 +11,7 @@ import type { LoadedType } from "./evaluate/load.ts";
  * Returns the `id` attribute of an object, or undefined if the ID is missing, unknown or derived from a sensitive
  * value.
  */
-export function eventId(
+export function getEventId(
   { schema }: Pick<LoadedType, "schema">,
   object: Value | undefined,
   marks: readonly MarkedPath[],

@@ -32,9 +32,9 @@ import { circuitNames, subjectOf } from "./evaluate/resources/subject.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { hostWindow } from "./plan/host-window.ts";
 import { configuredLogins } from "./plan/logins.ts";
-import { patternsIn, type SelectionNames, selectionNames } from "./select/names.ts";
-import { selectionOf } from "./select/selection.ts";
-import { limitProblems } from "./select/unknown-names.ts";
+import { normalizeSelection, type SelectionNames, splitPatterns } from "./select/names.ts";
+import { createSelection } from "./select/selection.ts";
+import { checkLimitPatterns } from "./select/unknown-names.ts";
 
 /** A login in the form that the session pool accepts. */
 type Login = Exclude<ReturnType<typeof configuredLogin>, NoLogin>;
@@ -67,7 +67,7 @@ export interface HostsOptions {
  * @param names restricts the result to the selected hosts. If it is set, blocks that require an external engine are
  *   tolerated.
  */
-function circuitHosts(
+function listCircuitHosts(
   options: HostsOptions,
   names?: SelectionNames,
 ): {
@@ -93,7 +93,7 @@ function circuitHosts(
     problems,
   );
   let configured: ProviderLogins = { sshDefaults: undefined, circuitLogins: undefined };
-  const keeping: Provider = {
+  const capturingProvider: Provider = {
     ...provider,
     configure: (config) => {
       const settings = isEntries(config.data) ? config.data : undefined;
@@ -101,15 +101,15 @@ function circuitHosts(
       return provider.configure(config);
     },
   };
-  if (!problems.failed) configureProvider(configuration, loaded.surroundings, keeping, problems);
+  if (!problems.failed) configureProvider(configuration, loaded.surroundings, capturingProvider, problems);
   if (problems.failed)
     return { hosts: [], withoutLogin: [], inventory: new Inventory(new Map()), diagnostics: problems.all };
   const world = createWorld(loaded.surroundings, nothingKnown, (problem) => problems.report(problem));
   const logins = configuredLogins(loaded);
-  const selection = selectionOf(names ?? {}, loaded, { resources: new Map() }, "normal");
+  const selection = createSelection(names ?? {}, loaded, { resources: new Map() }, "normal");
   const found = new Map<string, CircuitHost>();
   const unknown = new Map<string, HostName>();
-  for (const { resource, module } of ownLoginsFirst(inSourceOrder(loaded))) {
+  for (const { resource, module } of sortDelegatedLast(listResourcesInSourceOrder(loaded))) {
     const scope = world.scope({}, undefined, module);
     const { expansion, diagnostics } = expandResource(resource, scope);
     problems.reportAll(diagnostics);
@@ -142,7 +142,7 @@ export function selectHosts(
   options: HostsOptions,
   { circuits, limits }: { readonly circuits: readonly string[]; readonly limits: readonly string[] },
 ): { readonly hosts: readonly TargetHost[]; readonly diagnostics: readonly Diagnostic[] } {
-  const { hosts, withoutLogin, inventory, diagnostics } = circuitHosts(options);
+  const { hosts, withoutLogin, inventory, diagnostics } = listCircuitHosts(options);
   // After an error the list may be incomplete, so a name that matches no host is not reported.
   if (hasErrors(diagnostics)) return { hosts: [], diagnostics };
   const { hosts: selected, problem } = filterHosts([...hosts, ...withoutLogin], inventory, circuits, limits);
@@ -162,19 +162,19 @@ function filterHosts(
     const detail = `The configuration has no circuit named "${unknown}".${didYouMean(unknown, names)}`;
     return { hosts: [], problem: errorDiagnostic("unknown-circuit", "Unknown circuit", detail) };
   }
-  const patterns = patternsIn(limits);
+  const patterns = splitPatterns(limits);
   const all = [...new Set(hosts.map(({ host }) => host))];
-  const [problem] = limitProblems(patterns, all, inventory);
+  const [problem] = checkLimitPatterns(patterns, all, inventory);
   if (hosts.length > 0 && problem !== undefined) return { hosts: [], problem };
   const chosen = hosts.filter(
     ({ circuit, host }) =>
       (circuits.length === 0 || circuitNames(circuit).some((name) => circuits.includes(name))) &&
       isLeft(patterns, host, inventory.groupsOf(host)),
   );
-  const once = new Map(chosen.map((one) => [targetKey(one), one]));
+  const unique = new Map(chosen.map((one) => [targetKey(one), one]));
   // A host may only be skipped if all its circuits allow that.
-  for (const one of chosen) if ("login" in one && !one.isOptional) once.set(targetKey(one), one);
-  if (once.size > 0) return { hosts: [...once.values()] };
+  for (const one of chosen) if ("login" in one && !one.isOptional) unique.set(targetKey(one), one);
+  if (unique.size > 0) return { hosts: [...unique.values()] };
   const detail =
     hosts.length === 0
       ? "The configuration has no circuit with hosts and steps."
@@ -194,7 +194,7 @@ const targetKey = (target: TargetHost): string =>
 export function createHostNameLookup(options: HostsOptions): (endpoint: Endpoint) => string | undefined {
   // Blocks that only an external engine supports must not prevent the evaluation of the hosts.
   const configuration = { ...options.configuration, foreign: [], backend: undefined, diagnostics: [] };
-  const { hosts } = circuitHosts({ ...options, configuration });
+  const { hosts } = listCircuitHosts({ ...options, configuration });
   const names = new Map(hosts.toReversed().map(({ host, login }) => [endpointKey(login), host]));
   return (endpoint) => names.get(endpointKey(endpoint));
 }
@@ -209,15 +209,18 @@ export async function skipUnreachableHosts(
   selection: SelectionNames,
   { provider, sessions }: { readonly provider: Provider; readonly sessions: SessionPool },
 ): Promise<SelectionNames> {
-  const names = selectionNames(selection);
-  return { ...names, skipped: await skippedHosts({ configuration, variables, provider }, names, sessions) };
+  const names = normalizeSelection(selection);
+  return {
+    ...names,
+    skipped: await findSkippedHosts({ configuration, variables, provider }, names, sessions),
+  };
 }
 
 /**
  * Returns the unreachable hosts for which every selected circuit sets `on_unreachable = "skip"`. No host is contacted
  * if no circuit has that setting. Configuration errors are ignored here, because the run reports them.
  */
-async function skippedHosts(
+async function findSkippedHosts(
   options: HostsOptions,
   names: SelectionNames,
   sessions: SessionPool,
@@ -227,25 +230,25 @@ async function skippedHosts(
   );
   if (!circuits.some(({ skipsUnreachable }) => skipsUnreachable)) return [];
   const window = hostWindow();
-  const byName = groupBy(circuitHosts(options, names).hosts, ({ host }) => host);
+  const byName = groupBy(listCircuitHosts(options, names).hosts, ({ host }) => host);
   const skipped = [...byName].map(async ([host, entries]) => {
     if (!entries.every(({ isOptional }) => isOptional)) return [];
-    const away = await window.run(host, () =>
+    const unreachable = await window.run(host, () =>
       Promise.all(entries.map(({ login }) => isUnreachable(sessions, login))),
     );
-    return away.includes(false) ? [] : [host];
+    return unreachable.includes(false) ? [] : [host];
   });
   return (await Promise.all(skipped)).flat();
 }
 
 /** Sorts steps with `run_on` last, because they use the login of a different host. */
-const ownLoginsFirst = (all: readonly LoadedResource[]): readonly LoadedResource[] =>
+const sortDelegatedLast = (all: readonly LoadedResource[]): readonly LoadedResource[] =>
   all.toSorted((a, b) => Number(isDelegated(a)) - Number(isDelegated(b)));
 
 const isDelegated = ({ resource }: LoadedResource): boolean => resource.origin?.runOn !== undefined;
 
 /** Returns the resources in configuration order, grouped by module. */
-const inSourceOrder = ({ modules, resources }: Loaded): readonly LoadedResource[] =>
+const listResourcesInSourceOrder = ({ modules, resources }: Loaded): readonly LoadedResource[] =>
   modules.flatMap(({ address, configuration }) =>
     configuration.resources.flatMap((resource) => resources.get(inModule(address, resource.address)) ?? []),
   );

@@ -45,7 +45,7 @@ export interface ImportOptions {
 export async function importInstance(options: ImportOptions): Promise<readonly Diagnostic[]> {
   const { configuration, provider, variables, statePath, lockTimeout } = options;
   const problems = new Problems();
-  const target = importTarget(options, problems);
+  const target = parseImportTarget(options, problems);
   const planTime = new Date();
   const functions = functionsFor(configuration.directory, { planTime });
   const loaded = load({ configuration, schema: provider.schema, variables, functions, planTime }, problems);
@@ -55,7 +55,7 @@ export async function importInstance(options: ImportOptions): Promise<readonly D
   return editState({ path: statePath, operation: "import", lockTimeout }, async (store) => {
     const { resource, key } = target;
     if (store.state.get(resource, key) !== undefined)
-      problems.report(isThere(instanceAddress(resource, key)));
+      problems.report(addressInUseError(instanceAddress(resource, key)));
     const instance = problems.failed ? undefined : await readImported(target, loaded, options, problems);
     if (problems.failed || instance === undefined) return problems.all;
     const { module, type, name } = resourceNameOf(resource);
@@ -65,7 +65,7 @@ export async function importInstance(options: ImportOptions): Promise<readonly D
 }
 
 /** Parses the address to import to. Reports an error and returns undefined if the address is invalid. */
-export function importTarget(
+export function parseImportTarget(
   { address, id }: Pick<ImportOptions, "address" | "id">,
   problems: Problems,
 ): ImportTarget | undefined {
@@ -124,7 +124,7 @@ async function readImported(
   return read === undefined ? undefined : storedRefreshed(read, loaded);
 }
 
-const isThere = (address: string): Diagnostic =>
+const addressInUseError = (address: string): Diagnostic =>
   errorDiagnostic(
     "address-in-use",
     "Address already in use",

@@ -27,18 +27,18 @@ export {
 } from "./plan.ts";
 
 // The selection of hosts and steps.
-export { patternsIn, type SelectionNames, wrongLimit } from "./select/names.ts";
-export { stepPath } from "./select/step-pattern.ts";
+export { splitPatterns, type SelectionNames, validateLimit } from "./select/names.ts";
+export { parseStepPath } from "./select/step-pattern.ts";
 
 // Evaluation of a configuration without a state and without connections.
 export {
-  configuredPlan,
+  buildStaticPlan,
   type EvaluateInRoot,
-  rootEvaluator,
-  secretVariableStrings,
+  createRootEvaluator,
+  listSecretVariableStrings,
 } from "./configured-plan.ts";
 export { createHostNameLookup, selectHosts, type TargetHost } from "./hosts.ts";
-export { type GraphNode, resourceGraph } from "./resource-graph.ts";
+export { type GraphNode, buildResourceGraph } from "./resource-graph.ts";
 export { validateHosts } from "./validate.ts";
 
 // The contents of a state.

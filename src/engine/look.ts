@@ -23,13 +23,13 @@ import { type Refreshed, type RefreshedInstances, refresh } from "./plan/stored/
 import { refreshOnlyPlan } from "./plan/stored/refresh-only.ts";
 import type { Plan } from "./plan.ts";
 import type { SelectionNames } from "./select/names.ts";
-import { offerConfigured, type Selection, selectionOf } from "./select/selection.ts";
+import { createSelection, registerConfiguredInstances, type Selection } from "./select/selection.ts";
 import { peekState } from "./state/peek.ts";
 import { State, type StateResource } from "./state/state.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 
 /** The options for drift detection. A selection limits it to the selected instances and their dependencies. */
-export interface LookOptions extends SelectionNames {
+export interface DriftOptions extends SelectionNames {
   readonly configuration: Configuration;
   readonly provider: Provider;
   /** The values of input variables, lowest precedence first. */
@@ -42,35 +42,35 @@ export interface LookOptions extends SelectionNames {
  * Reads the hosts and returns a `refresh-only` plan whose changes contain the drift. The plan is undefined after an
  * error.
  */
-export async function look(
-  options: LookOptions,
+export async function detectDrift(
+  options: DriftOptions,
 ): Promise<{ readonly plan: Plan | undefined; readonly diagnostics: Plan["diagnostics"] }> {
   const { configuration, provider, variables, events } = options;
   const problems = new Problems();
-  const ended = () => ({ plan: undefined, diagnostics: problems.all });
+  const failure = () => ({ plan: undefined, diagnostics: problems.all });
   const planTime = new Date();
   const functions = functionsFor(configuration.directory, { planTime });
   const loaded = load({ configuration, schema: provider.schema, variables, functions, planTime }, problems);
   if (!problems.failed) configureProvider(configuration, loaded.surroundings, provider, problems);
   const { file, problem } = await peekState(options.statePath);
   if (problem !== undefined) problems.report(problem);
-  if (problems.failed || file === undefined) return ended();
+  if (problems.failed || file === undefined) return failure();
   const state = new State(file);
-  const selection = selectionOf(options, loaded, state, "refresh-only");
-  const chosen = chosenFrom(state.resources, loaded, selection);
+  const selection = createSelection(options, loaded, state, "refresh-only");
+  const chosen = selectStoredResources(state.resources, loaded, selection);
   problems.reportAll(selection.unknownNames());
-  if (problems.failed) return ended();
+  if (problems.failed) return failure();
   const logins = configuredLogins(loaded);
   const refreshed = await refresh(
     { loaded, provider, resources: chosen, reads: () => true, logins, events },
     problems,
   );
-  if (problems.failed) return ended();
-  const stored = storedAddresses(state, loaded);
+  if (problems.failed) return failure();
+  const stored = listStoredAddresses(state, loaded);
   const isMissing: IsMissing = (resource, subject) =>
     !stored.has(subject.address) && selection.includes(resource, subject);
   return {
-    plan: selection.narrow(await driftPlan(refreshed, loaded, isMissing, problems.all)),
+    plan: selection.narrow(await buildDriftPlan(refreshed, loaded, isMissing, problems.all)),
     diagnostics: problems.all,
   };
 }
@@ -79,7 +79,7 @@ export async function look(
  * Returns the addresses of all instances in the state after applying `moved` blocks. Errors in those blocks are
  * ignored, because a plan reports them.
  */
-function storedAddresses(stored: State, loaded: Loaded): ReadonlySet<string> {
+function listStoredAddresses(stored: State, loaded: Loaded): ReadonlySet<string> {
   const { state } = followCounts(followMoves(stored, movesOf(loaded.configuration), new Problems()), loaded);
   return new Set(
     [...state.resources].flatMap(([resource, { instances }]) =>
@@ -92,7 +92,7 @@ function storedAddresses(stored: State, loaded: Loaded): ReadonlySet<string> {
  * Returns the selected part of the state. The selection may also name configured instances that are not in the state
  * yet.
  */
-function chosenFrom(
+function selectStoredResources(
   stored: State["resources"],
   loaded: Loaded,
   selection: Selection,
@@ -100,7 +100,7 @@ function chosenFrom(
   if (!selection.isPartial) return stored;
   const includes = (address: string, key: InstanceKey): boolean =>
     selection.includes(address, subjectOf(loaded.resources.get(address)?.resource, address, key));
-  offerConfigured(selection, loaded);
+  registerConfiguredInstances(selection, loaded);
   return new Map(
     [...stored].map(([address, resource]) => [
       address,
@@ -110,14 +110,17 @@ function chosenFrom(
 }
 
 /** Converts refresh results into a `refresh-only` plan whose changes contain the differences from the last apply. */
-export async function driftPlan(
+export async function buildDriftPlan(
   refreshed: RefreshedInstances,
   loaded: Loaded,
   isMissing: IsMissing,
   diagnostics: Plan["diagnostics"],
 ): Promise<Plan> {
-  const plan = refreshOnlyPlan(sinceLastApply(refreshed), loaded, diagnostics);
-  const drift = await withConfiguredDrift({ ...plan, changes: plan.changes.map(withoutTheirs) }, loaded);
+  const plan = refreshOnlyPlan(withLastAppliedBaseline(refreshed), loaded, diagnostics);
+  const drift = await withConfiguredDrift(
+    { ...plan, changes: plan.changes.map(withoutIgnoredDrift) },
+    loaded,
+  );
   return withMissing(drift, loaded, isMissing);
 }
 
@@ -125,20 +128,25 @@ export async function driftPlan(
  * Uses the last applied objects as the baseline, so that drift which an earlier refresh saved is reported until it is
  * reverted.
  */
-const sinceLastApply = (refreshed: RefreshedInstances): RefreshedInstances =>
+const withLastAppliedBaseline = (refreshed: RefreshedInstances): RefreshedInstances =>
   new Map(
     [...refreshed].map(([address, instances]) => [
       address,
-      new Map([...instances].map(([key, instance]) => [key, { ...instance, before: asApplied(instance) }])),
+      new Map(
+        [...instances].map(([key, instance]) => [
+          key,
+          { ...instance, before: getLastAppliedObject(instance) },
+        ]),
+      ),
     ]),
   );
 
-function asApplied({ before, stored, type }: Refreshed): Value {
+function getLastAppliedObject({ before, stored, type }: Refreshed): Value {
   return lastApplied(before, decodePrivate(type.schema, stored.private));
 }
 
 /** Removes drift in externally managed settings (`drift.ignore`) from a change. */
-function withoutTheirs(change: Plan["changes"][number]): Plan["changes"][number] {
+function withoutIgnoredDrift(change: Plan["changes"][number]): Plan["changes"][number] {
   const fields = change.before.data;
   if (!(fields instanceof Map)) return change;
   const { ignore } = ownershipOf(fields as ReadonlyMap<string, Value>);

@@ -141,7 +141,7 @@ export const planHasChanges = (plan: Plan): boolean =>
  *
  * @param coverage the extent of the selection, or undefined to return the plan unchanged
  */
-export function narrowedPlan(
+export function narrowPlan(
   plan: Plan,
   coverage: Coverage | undefined,
   isChosen: (address: string) => boolean,

@@ -1,9 +1,9 @@
 /** @module Checks that can reject a run even though its configuration is valid. */
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { workOrder } from "./apply/work-order.ts";
+import { buildTaskGroups } from "./apply/work-order.ts";
 import type { Loaded } from "./evaluate/load.ts";
 import type { Problems } from "./evaluate/problems.ts";
-import { dependencyOrder } from "./graph/order.ts";
+import { sortTopologically } from "./graph/order.ts";
 import type { Decided } from "./plan/decided.ts";
 import type { StateFile } from "./state/state.ts";
 
@@ -11,10 +11,10 @@ import type { StateFile } from "./state/state.ts";
  * Reports an error if a rollout or `order = "host"` would deadlock. This happens when a step depends on a resource that
  * waits for an earlier step on all hosts.
  */
-export function refuseEndlessWaiting(loaded: Loaded, decided: Decided, problems: Problems): void {
+export function checkForDeadlock(loaded: Loaded, decided: Decided, problems: Problems): void {
   if (decided.fleets.size === 0) return;
-  const groups = workOrder({ ...decided, loaded });
-  const { cycle } = dependencyOrder(new Map(groups.map(({ name, after }) => [name, after])));
+  const groups = buildTaskGroups({ ...decided, loaded });
+  const { cycle } = sortTopologically(new Map(groups.map(({ name, after }) => [name, after])));
   if (cycle === undefined) return;
   const resources = [...new Set(cycle.map((name) => name.split(" ")[1]!))];
   problems.report(
@@ -30,7 +30,7 @@ export function refuseEndlessWaiting(loaded: Loaded, decided: Decided, problems:
  * Reports an error if the state contains resources of other providers, which the embedded engine can neither update nor
  * destroy.
  */
-export function refuseForeign({ foreign }: StateFile, problems: Problems): void {
+export function checkForForeignResources({ foreign }: StateFile, problems: Problems): void {
   const managed = foreign.filter(({ mode }) => mode === "managed").map(({ address }) => address);
   if (managed.length === 0) return;
   problems.report(

@@ -8,7 +8,7 @@ import { load } from "./evaluate/load.ts";
 import { functionsFor } from "./evaluate/names/functions.ts";
 import { Problems } from "./evaluate/problems.ts";
 import { type Subject, subjectOf } from "./evaluate/resources/subject.ts";
-import { transitive } from "./graph/order.ts";
+import { computeTransitiveClosure } from "./graph/order.ts";
 
 export interface GraphNode {
   readonly subject: Subject;
@@ -17,7 +17,7 @@ export interface GraphNode {
 }
 
 /** Builds the resource graph. The nodes are keyed by address, with dependencies first. */
-export function resourceGraph(
+export function buildResourceGraph(
   configuration: Configuration,
   schema: ProviderSchema,
 ): {
@@ -31,12 +31,14 @@ export function resourceGraph(
     { configuration, schema, variables: [], functions, planTime, unset: "unknown" },
     problems,
   );
-  const all = transitive(new Map([...resources].map(([address, { after }]) => [address, after])));
+  const all = computeTransitiveClosure(
+    new Map([...resources].map(([address, { after }]) => [address, after])),
+  );
   const graph = new Map(
     [...resources].map(([address, { resource, after }]) => {
-      const others = (one: string) => after.some((other) => other !== one && all.get(other)?.has(one));
+      const isImplied = (one: string) => after.some((other) => other !== one && all.get(other)?.has(one));
       const subject = subjectOf(resource, address, undefined);
-      return [address, { subject, after: after.filter((one) => !others(one)) }] as const;
+      return [address, { subject, after: after.filter((one) => !isImplied(one)) }] as const;
     }),
   );
   return { graph, diagnostics: problems.all };

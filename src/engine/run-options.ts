@@ -5,9 +5,9 @@ import type { Problems } from "./evaluate/problems.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import type { Plan, PlanPart } from "./plan.ts";
-import { inputsAgain, inputsToShow, storedInputs } from "./saved/ephemeral-inputs.ts";
+import { getInputsForDisplay, getInputsToSave, mergeEphemeralInputs } from "./saved/ephemeral-inputs.ts";
 import type { PlannedOptions, SavedPlan } from "./saved/saved-plan.ts";
-import { type SelectionNames, selectionNames } from "./select/names.ts";
+import { normalizeSelection, type SelectionNames } from "./select/names.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 
 /** The default maximum number of instances that are applied concurrently. */
@@ -46,23 +46,27 @@ export interface RunOptions extends SelectionNames {
 }
 
 /** Overrides the options of a run with the options from a saved plan. */
-export function asPlanned(given: RunOptions, { options }: SavedPlan, problems: Problems): RunOptions {
+export function withSavedOptions(
+  current: RunOptions,
+  { options }: SavedPlan,
+  problems: Problems,
+): RunOptions {
   // Each option is named, because a forged file could otherwise set any other one, such as `statePath`.
   const { mode, refresh, replace } = options;
-  const planned = { mode, refresh, replace, ...selectionNames(options) };
+  const planned = { mode, refresh, replace, ...normalizeSelection(options) };
   // The caller only displays the plan, so the values of ephemeral variables are not required.
-  if (given.operation === "OperationTypePlan")
-    return { ...given, ...planned, variables: inputsToShow(options) };
-  const again = inputsAgain(options, given.variables, given.configuration);
-  problems.reportAll(again.problems);
-  return { ...given, ...planned, variables: again.inputs };
+  if (current.operation === "OperationTypePlan")
+    return { ...current, ...planned, variables: getInputsForDisplay(options) };
+  const merged = mergeEphemeralInputs(options, current.variables, current.configuration);
+  problems.reportAll(merged.problems);
+  return { ...current, ...planned, variables: merged.inputs };
 }
 
 /** Returns the options of a run that are stored in a saved plan. */
-export const askedFor = (options: RunOptions): PlannedOptions => ({
+export const getOptionsToSave = (options: RunOptions): PlannedOptions => ({
   mode: options.mode,
   refresh: options.refresh,
   replace: options.replace ?? [],
-  ...storedInputs(options.variables, options.configuration),
-  ...selectionNames(options),
+  ...getInputsToSave(options.variables, options.configuration),
+  ...normalizeSelection(options),
 });

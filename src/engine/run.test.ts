@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { RunOptions } from "./run-options.ts";
 import { lockPath } from "./state/lock.ts";
 import { journalPath } from "./state/store.ts";
-import { actionsOf as actions, type TestEngine, testEngine } from "./testing/engine.ts";
+import { summarizeActions as actions, type TestEngine, testEngine } from "./testing/engine.ts";
 import type { FakeHosts } from "./testing/fake-provider.ts";
 
 let engine: TestEngine;
@@ -309,8 +309,8 @@ describe("failure handling", () => {
 
   test("starts no further instances after an interrupt", async () => {
     const stop = new AbortController();
-    hosts.beforeApply = (what) => {
-      if (what === "h1:/b") stop.abort();
+    hosts.beforeApply = (target) => {
+      if (target === "h1:/b") stop.abort();
     };
     const outcome = await apply(circuit(), { signal: stop.signal, parallelism: 1 });
     expect(hosts.log).toEqual(["write h1:/a", "write h2:/a", "write h1:/b"]);
@@ -329,7 +329,7 @@ test("plans only the remaining changes after a run was killed", async () => {
   await apply(circuit());
   const run = await engine.start(circuit("two"));
   hosts.log.length = 0;
-  hosts.beforeApply = (what) => (what === "h2:/b" ? new Promise<void>(() => undefined) : undefined);
+  hosts.beforeApply = (target) => (target === "h2:/b" ? new Promise<void>(() => undefined) : undefined);
   void run.apply();
   while (!hosts.log.includes("write h1:/b")) await new Promise((resolve) => setImmediate(resolve));
   await new Promise((resolve) => setImmediate(resolve));

@@ -1,7 +1,7 @@
 /** @module Creates and applies plans in the embedded engine. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { resourceAddress } from "../values/address.ts";
-import { act } from "./apply/act.ts";
+import { applyPlan } from "./apply/act.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
 import { type Loaded, load } from "./evaluate/load.ts";
 import { functionsFor } from "./evaluate/names/functions.ts";
@@ -21,19 +21,23 @@ import {
   onlyMoves,
 } from "./plan/stored/moves.ts";
 import type { Plan } from "./plan.ts";
-import { refuseEndlessWaiting, refuseForeign } from "./refusals.ts";
-import { askedFor, asPlanned, type RunOptions } from "./run-options.ts";
-import { type RecordingProvider, recording, replaying } from "./saved/recording.ts";
-import { configurationDigest, staleness, writeSavedPlan } from "./saved/saved-plan.ts";
+import { checkForDeadlock, checkForForeignResources } from "./refusals.ts";
+import { getOptionsToSave, type RunOptions, withSavedOptions } from "./run-options.ts";
+import {
+  createRecordingProvider,
+  createReplayingProvider,
+  type RecordingProvider,
+} from "./saved/recording.ts";
+import { checkStaleness, configurationDigest, writeSavedPlan } from "./saved/saved-plan.ts";
 import { runOnceWarnings } from "./select/run-once.ts";
-import { type Selection, selectionOf } from "./select/selection.ts";
+import { createSelection, type Selection } from "./select/selection.ts";
 import { backendAt } from "./state/file-backend.ts";
 import type { Lock, Locked } from "./state/lock.ts";
 import { openStore } from "./state/open-store.ts";
 import type { State } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
 import type { StateStore } from "./state/store.ts";
-import { type IsMeant, validateFirst } from "./validate.ts";
+import { type InstanceFilter, validateSample } from "./validate.ts";
 
 /** A planned run. It holds the state lock from planning until {@link close} is called. */
 export interface Run {
@@ -62,21 +66,21 @@ export interface Run {
  * before {@link Run.apply}, except that the journal of a killed run is merged into the state. Problems with the
  * configuration, the state or a host are returned as diagnostics and never reject the promise.
  */
-export async function startRun(given: RunOptions): Promise<Run> {
-  const { saved } = given;
+export async function startRun(requested: RunOptions): Promise<Run> {
+  const { saved } = requested;
   const problems = new Problems();
-  const options = saved === undefined ? given : asPlanned(given, saved, problems);
+  const options = saved === undefined ? requested : withSavedOptions(requested, saved, problems);
   const { configuration, provider, variables } = options;
   const planTime = saved?.planTime ?? new Date();
   const functions = functionsFor(configuration.directory, { planTime });
   const loaded = load({ configuration, schema: provider.schema, variables, functions, planTime }, problems);
   if (!problems.failed) configureProvider(configuration, loaded.surroundings, provider, problems);
-  if (problems.failed) return endedRun(problems.all);
+  if (problems.failed) return createFailedRun(problems.all);
   const backend = backendAt(options.statePath);
-  const locked = await lockIn(backend, options);
-  if (locked.lock === undefined) return endedRun([...problems.all, locked.problem]);
+  const locked = await lockState(backend, options);
+  if (locked.lock === undefined) return createFailedRun([...problems.all, locked.problem]);
   try {
-    return await lockedRun(options, loaded, { ...locked, backend }, problems);
+    return await planUnderLock(options, loaded, { ...locked, backend }, problems);
   } catch (error) {
     await locked.lock.release();
     throw error;
@@ -84,7 +88,7 @@ export async function startRun(given: RunOptions): Promise<Run> {
 }
 
 /** Locks the state in a backend. Releasing the lock also closes the backend. */
-async function lockIn(
+async function lockState(
   backend: StateBackend,
   { operation = "OperationTypeApply", lockTimeout }: RunOptions,
 ): Promise<Locked> {
@@ -98,7 +102,7 @@ async function lockIn(
   return { lock: { ...lock, release } };
 }
 
-async function lockedRun(
+async function planUnderLock(
   options: RunOptions,
   loaded: Loaded,
   { lock, backend }: { readonly lock: Lock; readonly backend: StateBackend },
@@ -107,16 +111,16 @@ async function lockedRun(
   const { saved, mode } = options;
   const { store, problem, warnings = [] } = await openStore(backend);
   problems.reportAll(problem === undefined ? warnings : [problem]);
-  if (store !== undefined) refuseForeign(store.file, problems);
+  if (store !== undefined) checkForForeignResources(store.file, problems);
   if (store !== undefined && saved !== undefined)
-    problems.reportAll(staleness(saved, store.identity, options.configuration));
-  if (store === undefined || problems.failed) return endedRun(problems.all, lock);
-  const recorded = options.saves ? recording(options.provider) : undefined;
+    problems.reportAll(checkStaleness(saved, store.identity, options.configuration));
+  if (store === undefined || problems.failed) return createFailedRun(problems.all, lock);
+  const recorded = options.saves ? createRecordingProvider(options.provider) : undefined;
   const provider =
     recorded?.provider ??
-    (saved === undefined ? options.provider : replaying(options.provider, saved.answers));
-  const start = await startingState({ ...options, provider }, loaded, store, problems);
-  if (problems.failed) return endedRun(problems.all, lock);
+    (saved === undefined ? options.provider : createReplayingProvider(options.provider, saved.answers));
+  const start = await prepareState({ ...options, provider }, loaded, store, problems);
+  if (problems.failed) return createFailedRun(problems.all, lock);
   const decided = await decide(
     {
       loaded,
@@ -128,71 +132,73 @@ async function lockedRun(
       begun: store.begun.resources,
       isUnsettled: (resource, key) => store.begun.isUpdating(resource, key),
       refresh: options.refresh,
-      selection: selectionOf(options, loaded, start.state, mode),
+      selection: createSelection(options, loaded, start.state, mode),
       replace: new Set(options.replace),
     },
     problems,
   );
-  if (decided !== undefined) refuseEndlessWaiting(loaded, decided, problems);
-  if (decided === undefined || problems.failed) return endedRun(problems.all, lock);
+  if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
+  if (decided === undefined || problems.failed) return createFailedRun(problems.all, lock);
   const diagnostics = [...decided.plan.diagnostics, ...runOnceWarnings(decided.plan, loaded, options)];
-  const run = plannedRun(options, loaded, lock, store, {
+  const run = createPlannedRun(options, loaded, lock, store, {
     ...decided,
     plan: { ...decided.plan, diagnostics },
   });
-  return recorded === undefined ? run : { ...run, save: saving(options, loaded, store, recorded) };
+  return recorded === undefined ? run : { ...run, save: createPlanSaver(options, loaded, store, recorded) };
 }
 
 /** Returns the state to plan from, after moves and imports have been applied. */
-async function startingState(
+async function prepareState(
   options: RunOptions,
   loaded: Loaded,
   store: StateStore,
   problems: Problems,
 ): Promise<MovedState & StateWithImports & Pick<DecideOptions, "validated">> {
   const { mode, provider } = options;
-  const moved = movedState(options, loaded, store, problems);
-  const isMeant = isSelected(options, loaded, moved.state);
+  const moved = applyMoves(options, loaded, store, problems);
+  const isMeant = createInstanceFilter(options, loaded, moved.state);
   const targets = mode === "normal" ? importTargets(loaded, problems) : [];
-  const validated = mode === "normal" ? validateFirst(loaded, provider, isMeant, problems) : new Map();
+  const validated = mode === "normal" ? validateSample(loaded, provider, isMeant, problems) : new Map();
   if (problems.failed) return { ...moved, validated, imports: new Map() };
   const chosen = targets.filter(({ resource, key }) => isMeant(resource, key));
-  const taken = await takeInImports(moved.state, chosen, loaded, provider, problems);
-  return { ...moved, ...taken, validated };
+  const imported = await takeInImports(moved.state, chosen, loaded, provider, problems);
+  return { ...moved, ...imported, validated };
 }
 
 /**
  * Applies `moved` blocks and `count` changes to the state. A partial run applies only the moves of selected instances.
  */
-function movedState(
+function applyMoves(
   options: RunOptions,
   loaded: Loaded,
   { state }: StateStore,
   problems: Problems,
 ): MovedState {
   const everywhere = followCounts(followMoves(state, movesOf(options.configuration), problems), loaded);
-  const selection = selectionOf(options, loaded, everywhere.state, options.mode);
-  return selection.isPartial ? onlyMoves(state, everywhere.moves, isMoveOf(selection, loaded)) : everywhere;
+  const selection = createSelection(options, loaded, everywhere.state, options.mode);
+  return selection.isPartial
+    ? onlyMoves(state, everywhere.moves, createMoveFilter(selection, loaded))
+    : everywhere;
 }
 
-const saving =
+const createPlanSaver =
   (
     options: RunOptions,
     { planTime }: Loaded,
     { identity }: StateStore,
-    { answers }: RecordingProvider,
+    { responses: answers }: RecordingProvider,
   ): NonNullable<Run["save"]> =>
   (path) =>
     writeSavedPlan(path, {
       state: identity,
       configuration: configurationDigest(options.configuration),
-      options: askedFor(options),
+      options: getOptionsToSave(options),
       planTime,
       answers: answers(),
     });
 
 /** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */
-const isMoveOf =
+const createMoveFilter =
   (selection: Selection, { resources }: Loaded) =>
   ({ from, to }: MovedInstance): boolean =>
     [from, { resource: resourceAddress(to), key: to.key }].some(({ resource, key }) =>
@@ -200,8 +206,8 @@ const isMoveOf =
     );
 
 /** Returns a predicate that checks whether the run's selection includes a configured or imported instance. */
-function isSelected(options: RunOptions, loaded: Loaded, state: State): IsMeant {
-  const selection = selectionOf(options, loaded, state, options.mode);
+function createInstanceFilter(options: RunOptions, loaded: Loaded, state: State): InstanceFilter {
+  const selection = createSelection(options, loaded, state, options.mode);
   return (resource, key, expansion) =>
     selection.includes(
       resource,
@@ -209,7 +215,7 @@ function isSelected(options: RunOptions, loaded: Loaded, state: State): IsMeant 
     );
 }
 
-function plannedRun(
+function createPlannedRun(
   options: RunOptions,
   loaded: Loaded,
   lock: Lock,
@@ -224,14 +230,14 @@ function plannedRun(
     apply() {
       if (applied) throw new Error("A plan can be applied only once");
       applied = true;
-      return act({ loaded, decided, provider, store, events, parallelism, signal });
+      return applyPlan({ loaded, decided, provider, store, events, parallelism, signal });
     },
     close: () => lock.release(),
   };
 }
 
 /** Returns a run without a plan, for use when planning has failed. */
-const endedRun = (diagnostics: readonly Diagnostic[], lock?: Lock): Run => ({
+const createFailedRun = (diagnostics: readonly Diagnostic[], lock?: Lock): Run => ({
   plan: undefined,
   diagnostics,
   apply: () => Promise.reject(new Error("Cannot apply because planning did not produce a plan")),

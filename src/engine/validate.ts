@@ -9,7 +9,7 @@ import { evaluate } from "../lang/eval/evaluate.ts";
 import type { InstanceKey } from "../values/address.ts";
 import { isUnknown } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
-import { attemptsOf } from "./apply/attempts.ts";
+import { evaluateRetryPolicy } from "./apply/attempts.ts";
 import { namingHosts } from "./evaluate/failing-hosts.ts";
 import { checkCircuitHosts, type UsableHosts, usableHosts } from "./evaluate/hosts/circuit-hosts.ts";
 import { checkRollout } from "./evaluate/hosts/fleet.ts";
@@ -54,13 +54,16 @@ export interface ValidateOptions {
  *
  * @returns the diagnostics that are not already covered by `configuration.diagnostics`
  */
-export function validateConfiguration(options: ValidateOptions, visit?: Visit): readonly Diagnostic[] {
+export function validateConfiguration(
+  options: ValidateOptions,
+  visit?: InstanceVisitor,
+): readonly Diagnostic[] {
   const { configuration, provider } = options;
   const problems = new Problems();
   const loaded = loadTolerantly(options, problems);
-  const ofProvider = new Problems();
-  configureProvider(configuration, loaded.surroundings, provider, ofProvider);
-  problems.reportAll(ofProvider.all);
+  const providerProblems = new Problems();
+  configureProvider(configuration, loaded.surroundings, provider, providerProblems);
+  problems.reportAll(providerProblems.all);
   checkRootVariables(loaded.surroundings, options.variables, problems);
   const values = new PhaseValues();
   const world = createWorld(loaded.surroundings, values, (problem) => problems.report(problem));
@@ -70,7 +73,7 @@ export function validateConfiguration(options: ValidateOptions, visit?: Visit): 
   problems.reportAll(contradictions(holders));
   evaluateNamedValues(world, loaded);
   evaluateOutputs(world, loaded, problems);
-  const isReported = alreadyReported(configuration.diagnostics);
+  const isReported = createDuplicateFilter(configuration.diagnostics);
   const isNearGap = touching(configuration.gaps ?? []);
   return problems.all.filter(
     (problem) =>
@@ -85,8 +88,8 @@ export function withUnreadVariables(
   inputs: readonly VariableInput[],
   { variables }: Configuration,
 ): readonly VariableInput[] {
-  const given = new Set(inputs.map(({ name }) => name));
-  const unread = [...variables.keys()].filter((name) => !given.has(name));
+  const supplied = new Set(inputs.map(({ name }) => name));
+  const unread = [...variables.keys()].filter((name) => !supplied.has(name));
   return [
     ...inputs,
     ...unread.map((name): VariableInput => ({ name, text: "", form: "broken", source: "" })),
@@ -94,17 +97,22 @@ export function withUnreadVariables(
 }
 
 /** A callback that receives each instance that could be evaluated. */
-type Visit = (loaded: LoadedResource, subject: Subject, key: InstanceKey, object: ConfiguredObject) => void;
+type InstanceVisitor = (
+  loaded: LoadedResource,
+  subject: Subject,
+  key: InstanceKey,
+  object: ConfiguredObject,
+) => void;
 
 /** A predicate that checks whether an instance is selected, given its resource address and key. */
-export type IsMeant = (resource: string, key: InstanceKey, expansion?: Expansion) => boolean;
+export type InstanceFilter = (resource: string, key: InstanceKey, expansion?: Expansion) => boolean;
 
 /**
  * The number of instances to validate before contacting hosts: the overall budget, and the minimum per resource. A
  * sample is enough because an invalid setting almost always affects every instance. The remaining instances are
  * validated when they are planned.
  */
-const lookedAtFirst = { inAll: 100, ofEach: 2 };
+const sampleSize = { inAll: 100, ofEach: 2 };
 
 /**
  * Validates a sample of the selected instances before any host is contacted (U4).
@@ -112,18 +120,18 @@ const lookedAtFirst = { inAll: 100, ofEach: 2 };
  * @param found receives the diagnostics if at least one of them is an error
  * @returns the objects that planning does not need to evaluate and validate again, keyed by instance address
  */
-export function validateFirst(
+export function validateSample(
   loaded: Loaded,
   provider: Provider,
-  isMeant: IsMeant,
+  isSelected: InstanceFilter,
   found: Problems,
 ): ReadonlyMap<string, ConfiguredObject> {
-  const { inAll, ofEach } = lookedAtFirst;
+  const { inAll, ofEach } = sampleSize;
   const most = Math.max(ofEach, Math.floor(inAll / Math.max(1, loaded.resources.size)));
   const seen = new Map<string, number>();
-  const { problems: sample, validated } = validateSome(loaded, provider, (resource, key, expansion) => {
+  const { problems: sample, validated } = validateSelected(loaded, provider, (resource, key, expansion) => {
     const count = seen.get(resource) ?? 0;
-    if (count >= most || !isMeant(resource, key, expansion)) return false;
+    if (count >= most || !isSelected(resource, key, expansion)) return false;
     seen.set(resource, count + 1);
     return true;
   });
@@ -131,18 +139,18 @@ export function validateFirst(
   // Validate all instances, so that the error lists every affected host instead of only the sampled ones.
   const isSample = [...seen.values()].includes(most);
   const again = { ...loaded, surroundings: { ...loaded.surroundings, fixed: new Map() } };
-  const whole = isSample ? validateSome(again, provider, isMeant).problems : sample;
+  const whole = isSample ? validateSelected(again, provider, isSelected).problems : sample;
   found.reportAll((whole.failed ? whole : sample).all);
   return validated;
 }
 
-function validateSome(loaded: Loaded, provider: Provider, isMeant: IsMeant) {
+function validateSelected(loaded: Loaded, provider: Provider, isSelected: InstanceFilter) {
   const problems = new Problems();
   const validated = new Map<string, ConfiguredObject>();
   const values = new PhaseValues();
   const world = createWorld(loaded.surroundings, values, (problem) => problems.report(problem));
   checkRollouts(loaded, world, problems);
-  validateResources(loaded, values, { world, provider, problems, validated }, isMeant);
+  validateResources(loaded, values, { world, provider, problems, validated }, isSelected);
   return { problems, validated };
 }
 
@@ -152,31 +160,31 @@ function checkRollouts(loaded: Loaded, world: World, problems: Problems): void {
       checkRollout(circuit, inventoryOf(loaded), world.scope({}, undefined, module), problems);
 }
 
-interface Validating {
+interface ValidationContext {
   readonly world: World;
   readonly provider: Provider;
   readonly problems: Problems;
   /** Collects the valid objects that depend on neither another resource nor the state, keyed by instance address. */
   readonly validated?: Map<string, ConfiguredObject>;
-  readonly visit?: Visit | undefined;
+  readonly visit?: InstanceVisitor | undefined;
 }
 
 function validateResources(
   loaded: Loaded,
   values: PhaseValues,
-  validating: Validating,
-  isMeant: IsMeant = () => true,
+  context: ValidationContext,
+  isSelected: InstanceFilter = () => true,
 ): readonly Holder[] {
   const holders: Holder[] = [];
   const share = sharedValues();
   for (const resource of loaded.resources.values()) {
-    const expansion = expansionOf(resource, validating.world, validating.problems);
+    const expansion = tryExpandResource(resource, context.world, context.problems);
     // A resource without instances is validated through one stand-in, and references to it stay unknown.
     if (expansion !== "unknown" && keysOf(expansion).length > 0)
       values.declare(resource.resource.address, expansion, resource.type.objectType);
-    for (const instance of instancesOf(expansion))
-      if (isMeant(resource.resource.address, instance.key, instance.expansion))
-        holders.push(...validateInstance(resource, instance, validating, share));
+    for (const instance of listInstancesToValidate(expansion))
+      if (isSelected(resource.resource.address, instance.key, instance.expansion))
+        holders.push(...validateInstance(resource, instance, context, share));
   }
   return holders;
 }
@@ -190,8 +198,8 @@ export type HostsOptions = Omit<ValidateOptions, "provider"> & {
  * engine.
  */
 export function validateHosts(options: HostsOptions): readonly Diagnostic[] {
-  const ofRest = new Problems();
-  const { modules, surroundings } = loadTolerantly(options, ofRest);
+  const ignoredProblems = new Problems();
+  const { modules, surroundings } = loadTolerantly(options, ignoredProblems);
   const problems = new Problems();
   checkCircuitHosts(modules, surroundings, options.provider.schema, problems);
   return problems.all;
@@ -212,22 +220,22 @@ export function loadTolerantly(
     problems,
   );
   const { modules } = loaded;
-  const elsewhere = unknownIn(modules);
+  const elsewhere = createUnknownResolver(modules);
   const surroundings: Surroundings = { ...loaded.surroundings, elsewhere };
   const hosts = usableHosts(modules, surroundings, schema, problems);
   return { ...loaded, surroundings: { ...surroundings, elsewhere: withHosts(hosts, elsewhere) } };
 }
 
-type Elsewhere = NonNullable<Surroundings["elsewhere"]>;
+type FallbackResolver = NonNullable<Surroundings["elsewhere"]>;
 
-function unknownIn(modules: readonly ModuleInstance[]): Elsewhere {
+function createUnknownResolver(modules: readonly ModuleInstance[]): FallbackResolver {
   const unknown = new Map(modules.map(({ configuration }) => [configuration, unknownNames(configuration)]));
   return (root, steps, { configuration }) => unknown.get(configuration)?.(root, steps);
 }
 
 /** Wraps a name resolver so that the locals which hold circuit hosts resolve to the given values. */
 const withHosts =
-  (hosts: UsableHosts, otherwise: Elsewhere): Elsewhere =>
+  (hosts: UsableHosts, otherwise: FallbackResolver): FallbackResolver =>
   (root, steps, module) => {
     const [first] = steps;
     const value =
@@ -236,7 +244,7 @@ const withHosts =
   };
 
 /** Expands a resource's `count` or `for_each`. Returns `unknown` if the expression is invalid or not known yet. */
-function expansionOf(
+function tryExpandResource(
   { resource, module }: LoadedResource,
   world: World,
   problems: Problems,
@@ -264,7 +272,7 @@ interface Instance {
 /**
  * Returns the instances to validate. If none are known, returns one placeholder whose `each` and `count` are unknown.
  */
-function instancesOf(expansion: Expansion | "unknown"): readonly Instance[] {
+function listInstancesToValidate(expansion: Expansion | "unknown"): readonly Instance[] {
   const known = expansion === "unknown" ? [] : keysOf(expansion);
   if (expansion !== "unknown" && known.length > 0)
     return known.map((key) => ({ key, self: selfOf(expansion, key), expansion }));
@@ -275,19 +283,24 @@ function instancesOf(expansion: Expansion | "unknown"): readonly Instance[] {
 function validateInstance(
   loaded: LoadedResource,
   { key, self, expansion }: Instance,
-  { world, provider, problems, validated, visit }: Validating,
+  { world, provider, problems, validated, visit }: ValidationContext,
   share: Share,
 ): readonly Holder[] {
   const { resource, type } = loaded;
   const subject = subjectOf(resource, resource.address, key, expansion);
   const report = reporter(problems, subject, resource.body, resource.range);
   // A setting that fails to evaluate becomes unknown, so validation continues and reports errors in the other settings.
-  const goOn = (found: readonly Diagnostic[]): boolean => report(found) || true;
+  const reportAndContinue = (found: readonly Diagnostic[]): boolean => report(found) || true;
   // An unknown `run_on` host would cause misleading follow-up errors about the login.
   if (!report(unknownRunOn(loaded, world.scope(self, undefined, loaded.module)))) return [];
-  report(attemptsOf({ loaded }, self, world, "passed").problems ?? []);
+  report(evaluateRetryPolicy({ loaded }, self, world, "passed").problems ?? []);
   const accesses: Access[] = [];
-  const configured = configuredObject({ loaded, self, refreshed: undefined }, world, accesses, goOn);
+  const configured = configuredObject(
+    { loaded, self, refreshed: undefined },
+    world,
+    accesses,
+    reportAndContinue,
+  );
   if (configured === undefined) return [];
   visit?.(loaded, subject, key, configured);
   const { marks } = configured;
@@ -312,7 +325,7 @@ function validateInstance(
  *
  * @param found the diagnostics reported so far, of which only errors are considered
  */
-function alreadyReported(found: readonly Diagnostic[]): (problem: Diagnostic) => boolean {
+function createDuplicateFilter(found: readonly Diagnostic[]): (problem: Diagnostic) => boolean {
   const byFile = new Map<SourceFile, SourceRange[]>();
   for (const { severity, range } of found) {
     if (severity !== "error" || range === undefined) continue;

@@ -32,7 +32,7 @@ const secret = "pass word/1";
 async function httpKeeper(): Promise<Keeper> {
   const server = await startHttpStateServer();
   const login = `Basic ${Buffer.from(`keeper:${secret}`).toString("base64")}`;
-  server.answer = ({ headers }) => (headers.authorization === login ? undefined : { status: 401 });
+  server.respond = ({ headers }) => (headers.authorization === login ? undefined : { status: 401 });
   const { address } = server;
   const locks = { lock_address: address, unlock_address: address };
   return {

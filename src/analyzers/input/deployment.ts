@@ -10,24 +10,24 @@ import { createHiddenTexts, type HiddenTexts } from "../../diagnostics/hidden-te
 import { secretForms } from "../../diagnostics/secret-forms.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import {
+  createRootEvaluator,
   type EvaluateInRoot,
   type Plan,
   type PlannedChange,
   type PlanPart,
   planHasChanges,
-  rootEvaluator,
   type VariableInput,
 } from "../../engine/index.ts";
 import {
   changeJson,
+  collectDeclarations,
   type Declarations,
-  declarationsOf,
   exactJson,
-  inOrder,
-  outputChanges,
+  getProviderLogin,
+  outputChangesJson,
   planJson,
-  providerLogin,
   runData,
+  sortInstances,
 } from "../../engine/json/index.ts";
 import { type UrnOf, urnsIn } from "../../values/urn.ts";
 import type { ResourceChange, Snapshot } from "../analyzer.ts";
@@ -69,7 +69,10 @@ export class AnalyzerInput {
   readonly #converted = new Map<string, { readonly change: PlannedChange; readonly json: ResourceChange }>();
 
   constructor({ configuration, variables, urnOf = urnsIn(), mode }: PlanSource, first: PlanPart) {
-    const evaluate = rootEvaluator({ configuration, variables, provider: { schema: providerSchema } }, first);
+    const evaluate = createRootEvaluator(
+      { configuration, variables, provider: { schema: providerSchema } },
+      first,
+    );
     this.mode = mode ?? first.mode;
     this.evaluate = (expression) => {
       const result = evaluate(expression);
@@ -77,17 +80,17 @@ export class AnalyzerInput {
       return result;
     };
     this.#configuration = configuration;
-    this.#context = { urnOf, declarations: declarationsOf(configuration) };
+    this.#context = { urnOf, declarations: collectDeclarations(configuration) };
     // The secrets of logins are in no instance, but may be in variables.
     const { circuitLogins } = configuration;
     if (circuitLogins !== undefined) this.#redactor.named("", evaluate(circuitLogins).value);
-    for (const [name, written] of providerLogin(configuration))
+    for (const [name, written] of getProviderLogin(configuration))
       this.#redactor.named(name, evaluate(written).value);
   }
 
   /** Elements of `resource_changes`. A change that is equal to an earlier one gives the same object. */
   instancesOf(changes: readonly PlannedChange[]): readonly ResourceChange[] {
-    return inOrder(changes).map((change) => {
+    return sortInstances(changes).map((change) => {
       const earlier = this.#converted.get(change.address);
       if (earlier !== undefined && isSameChange(earlier.change, change)) return earlier.json;
       const json = JSON.parse(changeJson(change, this.#context, this.#redactor.change(change)));
@@ -130,7 +133,7 @@ export class AnalyzerInput {
       ...document,
       configuration: maskConstants(document.configuration, this.#redactor.secrets),
       // Two secrets look equal once they are masked.
-      output_changes: JSON.parse(outputChanges(plan.outputs, named.outputs)),
+      output_changes: JSON.parse(outputChangesJson(plan.outputs, named.outputs)),
       applyable: planHasChanges(plan),
     };
   }

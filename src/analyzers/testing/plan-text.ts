@@ -3,7 +3,7 @@
  */
 import { expect } from "vitest";
 import { createProvider } from "../../core/index.ts";
-import { configuredPlan, type Plan } from "../../engine/index.ts";
+import { buildStaticPlan, type Plan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { AnalyzerInput } from "../input/deployment.ts";
 import { sourceOf } from "./lint-text.ts";
@@ -11,7 +11,7 @@ import { sourceOf } from "./lint-text.ts";
 /** A plan that creates everything, unless `edit` makes another of it. */
 export function planOf(text: string, edit = (plan: Plan) => plan) {
   const source = sourceOf(text);
-  const { plan, diagnostics } = configuredPlan({
+  const { plan, diagnostics } = buildStaticPlan({
     ...source,
     provider: createProvider({ sessions: createSessionPool() }),
   });

@@ -9,7 +9,7 @@ import type { Configuration } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { configuredPlan } from "../../engine/index.ts";
+import { buildStaticPlan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import type { ReadConfiguration } from "../configuration/configuration.ts";
 
@@ -17,7 +17,7 @@ import type { ReadConfiguration } from "../configuration/configuration.ts";
 export async function lint(source: ReadConfiguration, selection: AnalyzerSelection): Promise<Analysis> {
   if (hasErrors(source.diagnostics)) return invalid(source.diagnostics);
   // Sessions that nobody asks anything open no connection.
-  const { plan, diagnostics } = configuredPlan({
+  const { plan, diagnostics } = buildStaticPlan({
     ...source,
     provider: createProvider({ sessions: createSessionPool() }),
   });

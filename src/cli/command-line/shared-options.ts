@@ -1,7 +1,7 @@
 /**
  * @module Options that several commands take.
  */
-import { patternsIn, wrongLimit } from "../../engine/index.ts";
+import { splitPatterns, validateLimit } from "../../engine/index.ts";
 import { planFormats } from "../render/plan.ts";
 import { namesInstance } from "../state/instance-name.ts";
 import {
@@ -193,7 +193,7 @@ export const limit: ListSpec<"limit"> = {
   kind: "list",
   name: "limit",
   value: "PATTERN",
-  check: wrongLimit,
+  check: validateLimit,
   description:
     "Select hosts by name or group (web*, db?, web[1-3]). !PATTERN excludes hosts, and &PATTERN intersects the selection. Repeat the option or use commas for several patterns",
 };
@@ -202,7 +202,7 @@ export const limit: ListSpec<"limit"> = {
 const noneEmpty =
   (what: string) =>
   (text: string): string | undefined =>
-    patternsIn([text]).includes("")
+    splitPatterns([text]).includes("")
       ? `must not contain an empty ${what}, but is ${JSON.stringify(text)}`
       : undefined;
 
@@ -252,7 +252,7 @@ export const selectionOptions = [
     check: (text) =>
       namesInstance.check(text) ??
       noneEmpty("name")(text) ??
-      (patternsIn([text]).some((name) => /^[!&]/.test(name))
+      (splitPatterns([text]).some((name) => /^[!&]/.test(name))
         ? "must not start with ! or &. Only -limit supports these prefixes"
         : undefined),
   },

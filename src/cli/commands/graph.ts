@@ -3,14 +3,14 @@
  */
 import { providerSchema } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { type GraphNode, resourceGraph } from "../../engine/index.ts";
+import { buildResourceGraph, type GraphNode } from "../../engine/index.ts";
 import { displayName } from "../../values/step-name.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 
 export async function runGraph({ terminal }: Context): Promise<ExitCode> {
   const { configuration } = await readConfiguration({ lists: [] });
-  const found = resourceGraph(configuration, providerSchema);
+  const found = buildResourceGraph(configuration, providerSchema);
   const diagnostics = hasErrors(configuration.diagnostics) ? configuration.diagnostics : found.diagnostics;
   terminal.report(diagnostics.filter(({ severity }) => severity === "error"));
   if (hasErrors(diagnostics)) return 1;

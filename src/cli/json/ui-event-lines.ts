@@ -2,7 +2,7 @@
  * @module What happens to instances as lines of OpenTofu's machine-readable UI.
  */
 import type { Event, EventSubject } from "../../engine/index.ts";
-import { plainText, type reasonData } from "../../engine/json/index.ts";
+import { plainJson, type reasonData } from "../../engine/json/index.ts";
 import type { UrnOf } from "../../values/urn.ts";
 import { type Line, resourceData } from "./ui-line.ts";
 
@@ -24,7 +24,7 @@ export function eventLines(
   const hook = (event: Event, words: string, more: object, level: "info" | "warn" | "error" = "info") => {
     if (event.kind === "diagnostic") return undefined;
     const { subject } = event;
-    const hook = plainText({ resource: resourceData(subject, urnOf), ...more });
+    const hook = plainJson({ resource: resourceData(subject, urnOf), ...more });
     return line(level, `${subject.address}${words}`, event.kind, { hook });
   };
   return {
@@ -73,7 +73,7 @@ export function eventLines(
     progress(subject, action, elapsed) {
       const elapsed_seconds = secondsOf({ elapsed });
       const message = `${subject.address}: Still ${begins[action].toLowerCase()}... [${elapsed_seconds}s elapsed]`;
-      const hook = plainText({ resource: resourceData(subject, urnOf), action, elapsed_seconds });
+      const hook = plainJson({ resource: resourceData(subject, urnOf), action, elapsed_seconds });
       return line("info", message, "apply_progress", { hook });
     },
   };

@@ -2,7 +2,7 @@
  * @module One line of OpenTofu's machine-readable UI: the frame that all have, and how an instance is named in it.
  */
 import type { EventSubject } from "../../engine/index.ts";
-import { objectText, plainText } from "../../engine/json/index.ts";
+import { objectJson, plainJson } from "../../engine/json/index.ts";
 import { formatAddress, moduleText, parseAddress, withoutDeposedKey } from "../../values/address.ts";
 import type { UrnOf } from "../../values/urn.ts";
 
@@ -19,13 +19,13 @@ export type Line = (
 export const lineAt =
   (now: () => Date): Line =>
   (level, message, type, rest) =>
-    `${objectText({
-      "@level": plainText(level),
-      "@message": plainText(message),
-      "@module": plainText("conn3x.ui"),
-      "@timestamp": plainText(now().toISOString()),
+    `${objectJson({
+      "@level": plainJson(level),
+      "@message": plainJson(message),
+      "@module": plainJson("conn3x.ui"),
+      "@timestamp": plainJson(now().toISOString()),
       ...rest,
-      type: plainText(type),
+      type: plainJson(type),
     })}\n`;
 
 export function resourceData({ address, host, circuit, member }: EventSubject, urnOf: UrnOf) {

@@ -6,7 +6,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson } from "../../diagnostics/json.ts";
 import type { ApplyOutcome, Plan } from "../../engine/index.ts";
-import { plainText, reasonData } from "../../engine/json/index.ts";
+import { plainJson, reasonData } from "../../engine/json/index.ts";
 import type { UrnOf } from "../../values/urn.ts";
 import { type EventLines, eventLines } from "./ui-event-lines.ts";
 import { lineAt } from "./ui-line.ts";
@@ -32,10 +32,10 @@ export function uiLines(urnOf: UrnOf, now: () => Date = () => new Date()): UiLin
   return {
     ...eventLines(line, urnOf, why),
     version: (version) =>
-      line("info", `Conn3x ${version}`, "version", { conn3x: plainText(version), ui: plainText(uiVersion) }),
+      line("info", `Conn3x ${version}`, "version", { conn3x: plainJson(version), ui: plainJson(uiVersion) }),
     diagnostic(diagnostic) {
       const [level, word] = diagnostic.severity === "error" ? (["error", "Error"] as const) : warning;
-      const reported = plainText(diagnosticJson(diagnostic));
+      const reported = plainJson(diagnosticJson(diagnostic));
       return line(level, `${word}: ${diagnostic.summary}`, "diagnostic", { diagnostic: reported });
     },
     plan(plan) {

@@ -2,7 +2,7 @@
  * @module What an apply did as lines of OpenTofu's machine-readable UI: a summary and outputs.
  */
 import { type ApplyOutcome, isComplete, type Plan } from "../../engine/index.ts";
-import { exactJson, objectText, plainText } from "../../engine/json/index.ts";
+import { exactJson, objectJson, plainJson } from "../../engine/json/index.ts";
 import { typeToJson } from "../../values/json/json.ts";
 import { isMarked, type Value } from "../../values/value.ts";
 import type { Line } from "./ui-line.ts";
@@ -37,16 +37,16 @@ function summaryLine(operation: "apply" | "destroy", plan: Plan, outcome: ApplyO
     not_done: notDone,
     ...(plan.coverage?.skipped && { skipped_hosts: plan.coverage.skipped }),
   };
-  return line("info", text, "change_summary", { changes: plainText({ ...counts, operation, conn3x }) });
+  return line("info", text, "change_summary", { changes: plainJson({ ...counts, operation, conn3x }) });
 }
 
 /** A sensitive one has no value here, as in OpenTofu's lines. */
 function storedOutputs(outputs: ReadonlyMap<string, Value>): string {
   const members = [...outputs].map(([name, value]) => {
     const sensitive = isMarked(value, "sensitive");
-    const type = plainText(typeToJson(value.type));
+    const type = plainJson(typeToJson(value.type));
     const shown = { sensitive: String(sensitive), type, value: sensitive ? undefined : exactJson(value) };
-    return [name, objectText(shown)] as const;
+    return [name, objectJson(shown)] as const;
   });
-  return objectText(Object.fromEntries(members));
+  return objectJson(Object.fromEntries(members));
 }

@@ -2,7 +2,7 @@
  * @module A plan as lines of OpenTofu's machine-readable UI: drift, changes, a summary and outputs.
  */
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
-import { actionWord, plainText, reasonData, shortReason } from "../../engine/json/index.ts";
+import { getUiReason, plainJson, reasonData, uiActionNames } from "../../engine/json/index.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import type { UrnOf } from "../../values/urn.ts";
 import type { Value } from "../../values/value.ts";
@@ -29,14 +29,14 @@ function driftLine(one: PlannedChange, line: Line, urnOf: UrnOf): readonly strin
   const action = gone ? "delete" : "update";
   const change = { resource: resourceData(one, urnOf), action, conn3x: reasonData(one) };
   const message = `${one.address}: Drift detected (${action})`;
-  return [line("info", message, "resource_drift", { change: plainText(change) })];
+  return [line("info", message, "resource_drift", { change: plainJson(change) })];
 }
 
 function changeLine(one: PlannedChange, line: Line, urnOf: UrnOf): readonly string[] {
   const action = plannedWord(one);
   if (action === undefined) return [];
   const { movedFrom, importing } = one;
-  const reason = shortReason(one);
+  const reason = getUiReason(one);
   const change = {
     resource: resourceData(one, urnOf),
     ...(movedFrom === undefined
@@ -47,12 +47,12 @@ function changeLine(one: PlannedChange, line: Line, urnOf: UrnOf): readonly stri
     ...(importing === undefined ? {} : { importing: { id: importing } }),
     conn3x: reasonData(one),
   };
-  return [line("info", `${one.address}: Plan to ${action}`, "planned_change", { change: plainText(change) })];
+  return [line("info", `${one.address}: Plan to ${action}`, "planned_change", { change: plainJson(change) })];
 }
 
 /** What a plan says of an instance; undefined for one that neither changes nor comes from elsewhere. */
 function plannedWord({ decision, movedFrom, importing }: PlannedChange): string | undefined {
-  if (decision.action !== "none") return actionWord[decision.action];
+  if (decision.action !== "none") return uiActionNames[decision.action];
   if (importing !== undefined) return "import";
   return movedFrom === undefined ? undefined : "move";
 }
@@ -63,7 +63,7 @@ function summaryLine(plan: Plan, line: Line): string {
   const text = `Plan: ${imports}${counts.add} to add, ${counts.change} to change, ${counts.remove} to destroy.`;
   const skipped = plan.coverage?.skipped && { conn3x: { skipped_hosts: plan.coverage.skipped } };
   return line("info", text, "change_summary", {
-    changes: plainText({ ...counts, operation: "plan", ...skipped }),
+    changes: plainJson({ ...counts, operation: "plan", ...skipped }),
   });
 }
 
@@ -83,7 +83,7 @@ function plannedCounts({ changes }: Plan) {
 }
 
 const plannedOutputs = (outputs: readonly OutputChange[]): string =>
-  plainText(
+  plainJson(
     Object.fromEntries(
       outputs.map(({ name, before, after, sensitive }) => [
         name,

@@ -3,7 +3,7 @@ import pico from "picocolors";
 import { expect, test } from "vitest";
 import { planJson } from "../../engine/json/plan-json.ts";
 import type { PlannedChange } from "../../engine/plan.ts";
-import { configurationOf } from "../../engine/testing/configuration.ts";
+import { parseTestConfiguration } from "../../engine/testing/configuration.ts";
 import { urnsIn } from "../../values/urn.ts";
 import { uiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";
@@ -71,7 +71,7 @@ Plan: 2 to import, 0 to create, 1 to update, 0 to replace, 0 to delete, 1 unchan
 
 test("as JSON", () => {
   const { resource_changes } = JSON.parse(
-    planJson(plan([moved(file, "web1"), imported(file, "web2")]), configurationOf(""), urnsIn()),
+    planJson(plan([moved(file, "web1"), imported(file, "web2")]), parseTestConfiguration(""), urnsIn()),
   );
   expect(resource_changes).toMatchObject([
     { previous_address: 'module.old["x"].conn3x_file.web__conf["web1"]', change: { actions: ["no-op"] } },

@@ -181,7 +181,7 @@ it.each([
   const step = change({ member: failed, decision: { action: "create" } });
   const handler = change({ member: due, kind: "service_action", decision: { action: "create" } });
   const dueHandlers = [{ step: step.address, handler: handler.address }];
-  expect(dueHandlersText(plan([step, handler]), { ...nothing, dueHandlers }, 200)).toBe(
+  expect(dueHandlersText(plan([step, handler]), { ...nothing, pendingHandlers: dueHandlers }, 200)).toBe(
     `\nStep "${memberText(failed)}" failed before handler "reload" had run. If the step needs the handler, add depends_on = ${advice}\n`,
   );
 });

@@ -10,7 +10,7 @@ import {
   type FailedInstance,
   type Plan,
   type PlannedChange,
-  stepPath,
+  parseStepPath,
 } from "../../engine/index.ts";
 import { withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -114,13 +114,13 @@ function ignoredText(results: readonly Result[]): string {
 /** Advice for steps that may have failed for want of a handler: once for all hosts. */
 export function dueHandlersText(
   { changes }: Plan,
-  { dueHandlers = [] }: ApplyOutcome,
+  { pendingHandlers: dueHandlers = [] }: ApplyOutcome,
   width: number,
 ): string {
   if (dueHandlers.length === 0) return "";
   const members = new Map(changes.map(({ address, member }) => [address, member]));
   const advice = dueHandlers.map(({ step, handler }) => {
-    const [ofStep, ofHandler] = [stepPath(members.get(step)!), stepPath(members.get(handler)!)];
+    const [ofStep, ofHandler] = [parseStepPath(members.get(step)!), parseStepPath(members.get(handler)!)];
     const { name } = ofHandler.at(-1)!;
     // A step cannot name a handler of its caller: the module block that stands beside the handler does.
     const where =

@@ -2,7 +2,7 @@
 import pico from "picocolors";
 import { describe, expect, it } from "vitest";
 import { planJson } from "../../engine/json/plan-json.ts";
-import { configurationOf } from "../../engine/testing/configuration.ts";
+import { parseTestConfiguration } from "../../engine/testing/configuration.ts";
 import { at } from "../../values/path.ts";
 import { stringType } from "../../values/type.ts";
 import { urnsIn } from "../../values/urn.ts";
@@ -12,7 +12,7 @@ import { renderPlan } from "./plan.ts";
 import { change, type Given, plan } from "./testing/planned.ts";
 
 const unknown = unknownValue(stringType);
-const nothingConfigured = configurationOf("");
+const nothingConfigured = parseTestConfiguration("");
 const colors = pico.createColors(false);
 
 const replaced = (host: string, createFirst: boolean): Given => ({

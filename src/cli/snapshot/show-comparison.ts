@@ -3,7 +3,7 @@
  */
 import type { Colors } from "picocolors/types";
 import { subjectOf } from "../../engine/index.ts";
-import { plainText } from "../../engine/json/index.ts";
+import { plainJson } from "../../engine/json/index.ts";
 import { formatAddress, parseAddress, withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memberText } from "../../values/step-name.ts";
@@ -47,7 +47,7 @@ export function comparisonLine(comparison: Comparison): string {
     ...(sides && { before: shownJson(sides.before), after: shownJson(sides.after) }),
   }));
   return lineAt(() => new Date())("info", summary(comparison), "snapshot_diff", {
-    snapshot_diff: plainText({ file, complete: !isPartial, unchanged, differences: shown }),
+    snapshot_diff: plainJson({ file, complete: !isPartial, unchanged, differences: shown }),
   });
 }
 

@@ -6,7 +6,7 @@ import type { Configuration } from "../../compiler/index.ts";
 import { createProvider, version } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { createHostNameLookup, secretVariableStrings, type VariableInput } from "../../engine/index.ts";
+import { createHostNameLookup, listSecretVariableStrings, type VariableInput } from "../../engine/index.ts";
 import { createSessionPool, type SessionPool, type Tracing } from "../../host/ssh/index.ts";
 import type { Options } from "../command-line/option.ts";
 import type { HostLogOption } from "../command-line/shared-options.ts";
@@ -71,5 +71,5 @@ export function concealVariables(
   inputs: readonly VariableInput[],
 ): void {
   if (conceal === undefined) return;
-  for (const text of secretVariableStrings(configuration, inputs)) conceal(text);
+  for (const text of listSecretVariableStrings(configuration, inputs)) conceal(text);
 }

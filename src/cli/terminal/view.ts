@@ -11,7 +11,7 @@ import {
   type Plan,
   planHasChanges,
 } from "../../engine/index.ts";
-import { type Effect, effectOf } from "../../engine/json/index.ts";
+import { classifyEffect, type Effect } from "../../engine/json/index.ts";
 import { urnsIn } from "../../values/urn.ts";
 import type { Context } from "../command.ts";
 import type { Options } from "../command-line/option.ts";
@@ -103,7 +103,7 @@ function textView({ terminal: plain, options }: ViewContext, publish: Publish): 
       live.act(plan);
       progress = { ...progress, instances: plan.changes };
       if (shownFormat(options) === "circuits")
-        for (const change of plan.changes) effects.set(change.address, effectOf(change));
+        for (const change of plan.changes) effects.set(change.address, classifyEffect(change));
     },
     applied(plan, outcome) {
       live.close();

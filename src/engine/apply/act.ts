@@ -35,41 +35,49 @@ import {
 } from "../state/check-results.ts";
 import type { StateOutput } from "../state/state.ts";
 import { outputValue, outputValues, storedOutput } from "../state/stored-object.ts";
-import { type Acting, type ActOptions, about, fail, heldBack, reportAll, stopped } from "./acting.ts";
-import { fleetOf } from "./cells.ts";
-import { destroyInstance, retireOld } from "./destroy-instance.ts";
-import { withDueHandlers } from "./due-handlers.ts";
-import { Isolation } from "./isolation.ts";
+import {
+  type ApplyContext,
+  type ApplyOptions,
+  failInstance,
+  getStopReason,
+  locateDiagnostics,
+  reportAll,
+  skipIfBlocked,
+} from "./acting.ts";
+import { getCircuitFleet } from "./cells.ts";
+import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
+import { withPendingHandlers } from "./due-handlers.ts";
+import { FailureTracker } from "./isolation.ts";
 import { withLateReads } from "./late-reads.ts";
-import { currentSelf, makeInstance } from "./make-instance.ts";
+import { applyInstance, resolveCurrentSelf } from "./make-instance.ts";
 import { OutcomeCounter } from "./outcome.ts";
-import { preflight, readAgain } from "./preflight.ts";
+import { readAgain, runPreflightCheck } from "./preflight.ts";
 import { runGroups } from "./schedule.ts";
-import { makeSeries } from "./series/make-series.ts";
-import { createWatches } from "./series/watches.ts";
-import { endingFirst, type Work } from "./work.ts";
-import { workOrder } from "./work-order.ts";
+import { applyStepBatch } from "./series/make-series.ts";
+import { createServiceWatches } from "./series/watches.ts";
+import { type ApplyTask, listEarlyDeletions } from "./work.ts";
+import { buildTaskGroups } from "./work-order.ts";
 
 /** Applies a plan. Host and state errors are reported in the outcome and never reject the promise. */
-export async function act(options: ActOptions): Promise<ApplyOutcome> {
+export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
   const { decided, store, provider, signal } = options;
   // An interrupt cancels waits, but lets operations that are running on hosts finish.
   signal?.addEventListener("abort", () => provider.stop(), { once: true });
-  const acting = begin(options);
-  storeRefreshed(acting);
-  await closeChangedHosts(acting, batchName(undefined, 0));
-  const work = workOrder({ ...decided, loaded: options.loaded, series: provider.series });
-  const watches = createWatches(decided);
+  const context = createApplyContext(options);
+  storeRefreshed(context);
+  await blockChangedHosts(context, hostBatchKey(undefined, 0));
+  const work = buildTaskGroups({ ...decided, loaded: options.loaded, series: provider.series });
+  const watches = createServiceWatches(decided);
   await runGroups(work, options.parallelism, (task) =>
-    watches.around(task, (onWatching) => carryOut(acting, task, onWatching)),
+    watches.runAfterWatches(task, (onWatching) => runTask(context, task, onWatching)),
   );
-  await watches.over();
+  await watches.waitForAll();
   const { mode, isPartial = false } = decided.plan;
-  if (mode === "normal" || (mode === "destroy" && !isPartial)) storeOutputs(acting);
-  storeChecks(acting);
-  reportAll(acting, await store.close());
-  const outcome = withDueHandlers(
-    acting.counter.outcome(outputValues(store.state.outputs)),
+  if (mode === "normal" || (mode === "destroy" && !isPartial)) storeOutputs(context);
+  storeChecks(context);
+  reportAll(context, await store.close());
+  const outcome = withPendingHandlers(
+    context.counter.outcome(outputValues(store.state.outputs)),
     decided.plan,
     options.loaded,
   );
@@ -82,7 +90,7 @@ export async function act(options: ActOptions): Promise<ApplyOutcome> {
   });
 }
 
-function begin(options: ActOptions): Acting {
+function createApplyContext(options: ApplyOptions): ApplyContext {
   const { loaded, decided } = options;
   const values = new PhaseValues();
   for (const [address, expansion] of decided.expansions) {
@@ -101,43 +109,54 @@ function begin(options: ActOptions): Acting {
     now: new Date(),
   });
   const world = createWorld({ ...loaded.surroundings, functions, fixed: new Map() }, values, (problem) => {
-    if (problems.report(problem)) reportAll(acting, [problem]);
+    if (problems.report(problem)) reportAll(context, [problem]);
   });
-  const acting: Acting = {
+  const context: ApplyContext = {
     ...options,
     values,
     world,
     counter,
-    isolation: new Isolation([...decided.deletes, ...decided.others], stopAll(decided)),
+    isolation: new FailureTracker(
+      [...decided.deletes, ...decided.others],
+      listStopOnFailureCircuits(decided),
+    ),
     expansions: new Map(),
-    destroyedBefore: destroyDependencies(groupByResource(endingFirst({ ...decided, loaded })), loaded),
-    replaced: new Map(),
-    batches: inBatches([...decided.deletes, ...decided.others], decided.fleets),
+    deleteDependencies: destroyDependencies(
+      groupByResource(listEarlyDeletions({ ...decided, loaded })),
+      loaded,
+    ),
+    deposedKeys: new Map(),
+    batches: groupByHostBatch([...decided.deletes, ...decided.others], decided.fleets),
   };
-  return acting;
+  return context;
 }
 
 /** Returns the circuits in which a failure on one host stops all hosts. */
-const stopAll = ({ fleets }: Decided): ReadonlySet<string> =>
+const listStopOnFailureCircuits = ({ fleets }: Decided): ReadonlySet<string> =>
   new Set([...fleets.values()].filter(({ onFailure }) => onFailure === "stop").map(({ circuit }) => circuit));
 
-const carryOutOn = { end: destroyInstance, make: makeInstance, read: readInstance, retire: retireOld };
+const instanceTaskRunners = {
+  end: destroyInstance,
+  make: applyInstance,
+  read: readInstance,
+  retire: destroyDeposed,
+};
 
 /**
  * Runs one task. An unexpected exception fails only that instance, so that the results of other tasks are still saved.
  */
-async function carryOut(acting: Acting, work: Work, onWatching?: () => void): Promise<void> {
+async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () => void): Promise<void> {
   if (work.does === "open") {
-    if (!(await openBatch(acting, work.fleet, work.batch))) return;
-    return closeChangedHosts(acting, batchName(work.fleet.circuit, work.batch));
+    if (!(await startHostBatch(context, work.fleet, work.batch))) return;
+    return blockChangedHosts(context, hostBatchKey(work.fleet.circuit, work.batch));
   }
   if (work.does === "series")
-    return makeSeries(acting, work, (instance) => carryOut(acting, { does: "make", instance }));
+    return applyStepBatch(context, work, (instance) => runTask(context, { does: "make", instance }));
   const { instance, does } = work;
   try {
-    await carryOutOn[does](acting, instance, onWatching);
+    await instanceTaskRunners[does](context, instance, onWatching);
   } catch (error) {
-    fail(acting, instance, [defect(error)]);
+    failInstance(context, instance, [defect(error)]);
   }
 }
 
@@ -145,15 +164,15 @@ async function carryOut(acting: Acting, work: Work, onWatching?: () => void): Pr
  * Runs the preflight check for a host batch, and blocks all changes to hosts that have changed since the plan (P5).
  * Each batch of a rollout is checked immediately before it starts.
  */
-async function closeChangedHosts(acting: Acting, batch: string): Promise<void> {
-  const meant = acting.batches.get(batch) ?? [];
-  if (stopped(acting) !== undefined) return;
-  const surprises = await preflight(meant, acting.provider);
+async function blockChangedHosts(context: ApplyContext, batch: string): Promise<void> {
+  const instances = context.batches.get(batch) ?? [];
+  if (getStopReason(context) !== undefined) return;
+  const failures = await runPreflightCheck(instances, context.provider);
   // The run was stopped during the check. A connection that closed for that reason is not a failure.
-  if (stopped(acting) !== undefined) return;
-  for (const { instance, diagnostics } of surprises) {
-    fail(acting, instance, diagnostics);
-    acting.isolation.closed(
+  if (getStopReason(context) !== undefined) return;
+  for (const { instance, diagnostics } of failures) {
+    failInstance(context, instance, diagnostics);
+    context.isolation.blockHost(
       instance,
       `${instance.subject.address} changed on the host after the plan was created`,
     );
@@ -161,7 +180,7 @@ async function closeChangedHosts(acting: Acting, batch: string): Promise<void> {
 }
 
 /** Saves moves, imports and refresh results to the state before any change is applied. */
-function storeRefreshed({ decided, loaded, store, counter }: Acting): void {
+function storeRefreshed({ decided, loaded, store, counter }: ApplyContext): void {
   for (const { from, to } of decided.moves.values()) {
     const unsettled = store.begun.isUpdating(from.resource, from.key);
     for (const object of store.state.objects(from.resource, from.key)) {
@@ -197,17 +216,17 @@ function storeRefreshed({ decided, loaded, store, counter }: Acting): void {
 }
 
 /** Evaluates the outputs and saves them. An output that refers to a failed instance keeps its previous value. */
-function storeOutputs(acting: Acting): void {
-  const { decided, loaded, store, world } = acting;
+function storeOutputs(context: ApplyContext): void {
+  const { decided, loaded, store, world } = context;
   const problems = new Problems();
-  const unmet = decided.plan.mode === "destroy" ? [] : unmetOutputs(acting, problems);
+  const failedOutputs = decided.plan.mode === "destroy" ? [] : findFailedOutputs(context, problems);
   const values: ReadonlyMap<string, Value> =
     decided.plan.mode === "destroy" ? new Map() : evaluateOutputs(world, loaded, problems);
-  reportAll(acting, problems.all);
+  reportAll(context, problems.all);
   const before = store.state.outputs;
   const after = new Map<string, StateOutput>();
   for (const [name, value] of values) {
-    if (unmet.includes(name)) {
+    if (failedOutputs.includes(name)) {
       if (before.has(name)) after.set(name, before.get(name)!);
       continue;
     }
@@ -215,11 +234,11 @@ function storeOutputs(acting: Acting): void {
     const output = storedOutput(value, sensitive) ?? before.get(name);
     if (output !== undefined) after.set(name, output);
   }
-  if (!sameOutputs(before, after)) store.setOutputs(after);
+  if (!areOutputsEqual(before, after)) store.setOutputs(after);
 }
 
 /** Returns the names of outputs whose preconditions fail. These outputs keep their previous values. */
-function unmetOutputs({ world, loaded }: Acting, problems: Problems): readonly string[] {
+function findFailedOutputs({ world, loaded }: ApplyContext, problems: Problems): readonly string[] {
   return outputConditions(world, loaded).flatMap(({ output, diagnostics }) => {
     problems.reportAll(diagnostics);
     return diagnostics.length > 0 && output !== undefined ? [output] : [];
@@ -230,90 +249,90 @@ function unmetOutputs({ world, loaded }: Acting, problems: Problems): readonly s
  * Saves the results of checks and conditions. They are re-evaluated after a normal apply, and copied from the plan in
  * other modes.
  */
-function storeChecks(acting: Acting): void {
-  const { decided, store } = acting;
-  const checks = decided.plan.mode === "normal" ? checksNow(acting) : (decided.plan.checks ?? []);
+function storeChecks(context: ApplyContext): void {
+  const { decided, store } = context;
+  const checks = decided.plan.mode === "normal" ? evaluateChecks(context) : (decided.plan.checks ?? []);
   const text = checkResultsText(checks);
-  if (!sameJson(text, store.state.checkResults)) store.setCheckResults(text);
+  if (!isSameJson(text, store.state.checkResults)) store.setCheckResults(text);
 }
 
-function checksNow(acting: Acting): readonly ConfiguredCheck[] {
-  const { world, loaded, decided } = acting;
+function evaluateChecks(context: ApplyContext): readonly ConfiguredCheck[] {
+  const { world, loaded, decided } = context;
   const isWhole = decided.plan.isPartial !== true;
-  const made = isWhole ? makeChecks(world, loaded) : [];
+  const checkResults = isWhole ? makeChecks(world, loaded) : [];
   reportAll(
-    acting,
-    made.flatMap(({ diagnostics }) => diagnostics),
+    context,
+    checkResults.flatMap(({ diagnostics }) => diagnostics),
   );
-  const kept = [
-    ...made,
+  const results = [
+    ...checkResults,
     ...metConditions(world, loaded),
     ...(isWhole ? outputConditions(world, loaded) : []),
-    ...instanceConditions(acting),
+    ...evaluateInstanceConditions(context),
   ];
-  return configuredChecks(kept, configuredConditions(loaded), isWhole ? "pass" : "unknown");
+  return configuredChecks(results, configuredConditions(loaded), isWhole ? "pass" : "unknown");
 }
 
 /**
  * Re-evaluates the conditions of all instances. Even an unchanged instance may have a condition on a value that this
  * run changed.
  */
-function instanceConditions(acting: Acting): readonly CheckResult[] {
-  const { decided, world, values } = acting;
+function evaluateInstanceConditions(context: ApplyContext): readonly CheckResult[] {
+  const { decided, world, values } = context;
   return decided.others.flatMap((instance) => {
     const { loaded, self, resource, key, subject, type, decision } = instance;
     if (loaded === undefined || instance.conditions === undefined) return [];
     const object = values.instance(resource, key) ?? unknownValue(type.objectType);
     const result = conditionResult(loaded, self, { address: subject.address, object }, world);
     if (result === undefined) return [];
-    if (decision.action === "none") reportAll(acting, about(instance, result.diagnostics));
+    if (decision.action === "none") reportAll(context, locateDiagnostics(instance, result.diagnostics));
     return [result];
   });
 }
 
 /** Compares two JSON strings, ignoring whitespace. JSON that was read from a state file is formatted differently. */
-const sameJson = (a: string, b: string): boolean =>
+const isSameJson = (a: string, b: string): boolean =>
   a === b || JSON.stringify(JSON.parse(a)) === JSON.stringify(JSON.parse(b));
 
-function sameOutputs(a: ReadonlyMap<string, StateOutput>, b: ReadonlyMap<string, StateOutput>): boolean {
+function areOutputsEqual(a: ReadonlyMap<string, StateOutput>, b: ReadonlyMap<string, StateOutput>): boolean {
   return (
-    a.size === b.size && [...a].every(([name, output]) => b.has(name) && sameOutput(output, b.get(name)!))
+    a.size === b.size && [...a].every(([name, output]) => b.has(name) && isSameOutput(output, b.get(name)!))
   );
 }
 
-function sameOutput(a: StateOutput, b: StateOutput): boolean {
+function isSameOutput(a: StateOutput, b: StateOutput): boolean {
   const [left, right] = [outputValue(a), outputValue(b)];
   return a.sensitive === b.sensitive && left !== undefined && right !== undefined && valuesEqual(left, right);
 }
 
 /**
- * Groups instances by host batch. The keys come from {@link batchName}.
+ * Groups instances by host batch. The keys come from {@link hostBatchKey}.
  *
  * @param fleets the rollout settings, keyed by circuit name
  */
-const inBatches = (
+const groupByHostBatch = (
   instances: readonly PlannedInstance[],
   fleets: ReadonlyMap<string, Fleet>,
 ): ReadonlyMap<string, readonly PlannedInstance[]> =>
   groupBy(instances, ({ subject: { circuit, host = "" } }) =>
-    batchName(circuit, fleetOf({ fleets }, circuit)?.batchOf.get(host) ?? 0),
+    hostBatchKey(circuit, getCircuitFleet({ fleets }, circuit)?.batchOf.get(host) ?? 0),
   );
 
 /**
  * Returns the key of a host batch. The first batches of all circuits share one key with the instances outside circuits.
  */
-const batchName = (circuit: string | undefined, batch: number): string =>
+const hostBatchKey = (circuit: string | undefined, batch: number): string =>
   batch === 0 ? "first" : `${batch} ${circuit}`;
 
 /** Reads a data source that the plan deferred. It stays unknown if it depends on something that a partial run leaves out. */
-async function readInstance(acting: Acting, instance: PlannedInstance): Promise<void> {
+async function readInstance(context: ApplyContext, instance: PlannedInstance): Promise<void> {
   const loaded = instance.loaded!;
-  if (heldBack(acting, instance, loaded.allAfter)) return;
-  const self = currentSelf(acting, instance);
-  const { object, diagnostics } = await readData({ loaded, self }, acting.world, acting.provider);
-  if (hasErrors(diagnostics)) return fail(acting, instance, diagnostics);
-  reportAll(acting, about(instance, diagnostics));
-  if (object !== undefined) acting.values.set(instance.resource, instance.key, object);
+  if (skipIfBlocked(context, instance, loaded.allAfter)) return;
+  const self = resolveCurrentSelf(context, instance);
+  const { object, diagnostics } = await readData({ loaded, self }, context.world, context.provider);
+  if (hasErrors(diagnostics)) return failInstance(context, instance, diagnostics);
+  reportAll(context, locateDiagnostics(instance, diagnostics));
+  if (object !== undefined) context.values.set(instance.resource, instance.key, object);
 }
 
 /**
@@ -321,12 +340,12 @@ async function readInstance(acting: Acting, instance: PlannedInstance): Promise<
  *
  * @returns whether the batch may start
  */
-async function openBatch(
-  { isolation, signal }: Acting,
+async function startHostBatch(
+  { isolation, signal }: ApplyContext,
   { circuit, maxFailures, pause }: Fleet,
   batch: number,
 ): Promise<boolean> {
-  const failed = isolation.failedHosts(circuit);
+  const failed = isolation.countFailedHosts(circuit);
   if (failed > maxFailures) {
     const hosts = failed === 1 ? "1 host" : `${failed} hosts`;
     isolation.stop(circuit, `the rollout stopped before batch ${batch + 1} because ${hosts} failed`);

@@ -14,17 +14,17 @@ import type { PhaseValues } from "../evaluate/names/phase-values.ts";
 import type { World } from "../evaluate/names/world.ts";
 import type { Expansion } from "../evaluate/resources/expansion.ts";
 import { type Event, type EventSink, now } from "../event.ts";
-import { eventId } from "../event-id.ts";
+import { getEventId } from "../event-id.ts";
 import type { Decided } from "../plan/decided.ts";
 import { located } from "../plan/instance-reporter.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { StateStore } from "../state/store.ts";
 import { storedInstance } from "../state/stored-object.ts";
 import type { FinalPlan } from "./final-plan.ts";
-import type { Isolation } from "./isolation.ts";
+import type { FailureTracker } from "./isolation.ts";
 import type { OutcomeCounter } from "./outcome.ts";
 
-export interface ActOptions {
+export interface ApplyOptions {
   readonly loaded: Loaded;
   readonly decided: Decided;
   readonly provider: Provider;
@@ -35,24 +35,24 @@ export interface ActOptions {
 }
 
 /** The options and mutable state that all tasks of one apply share. */
-export interface Acting extends ActOptions {
+export interface ApplyContext extends ApplyOptions {
   readonly values: PhaseValues;
   readonly world: World;
-  readonly isolation: Isolation;
+  readonly isolation: FailureTracker;
   readonly counter: OutcomeCounter;
   /** The re-evaluated expansions of resources whose `for_each` contained unknown values during planning. */
   readonly expansions: Map<string, Expansion>;
   /** Maps each resource with planned deletions to the resources whose instances must be deleted first. */
-  readonly destroyedBefore: ReadonlyMap<string, readonly string[]>;
+  readonly deleteDependencies: ReadonlyMap<string, readonly string[]>;
   /** Maps each completed create-before-destroy replacement to the deposed key of its old object. */
-  readonly replaced: Map<PlannedInstance, string>;
+  readonly deposedKeys: Map<PlannedInstance, string>;
   /** The planned instances, grouped by host batch. */
   readonly batches: ReadonlyMap<string, readonly PlannedInstance[]>;
 }
 
 /** Writes the object that the provider returned for an instance to the state. */
-export function record(
-  { store }: Acting,
+export function storeInstance(
+  { store }: ApplyContext,
   { key, type, loaded, existing, resource }: PlannedInstance,
   response: ApplyResponse,
   marks: readonly MarkedPath[],
@@ -74,8 +74,8 @@ export function record(
 }
 
 /** Records in the journal that a create is starting, so that the next run can recover if this process is killed. */
-export function recordBegin(
-  { store }: Acting,
+export function journalCreate(
+  { store }: ApplyContext,
   { key, type, loaded, resource, subject }: PlannedInstance,
   { planned, plannedPrivate, marks }: FinalPlan,
 ): void {
@@ -86,7 +86,7 @@ export function recordBegin(
     tainted: true,
     type: type.objectType,
     schemaVersion: type.schema.version,
-    object: asFarAsKnown(planned),
+    object: withUnknownsAsNull(planned),
     marks,
     private: plannedPrivate,
     dependencies: loaded?.dependencies ?? [],
@@ -100,8 +100,8 @@ export function recordBegin(
  * Records in the journal that an update is starting, if the update will change the host. An unknown planned revision
  * indicates such a change.
  */
-export function recordUpdate(
-  { store }: Acting,
+export function journalUpdate(
+  { store }: ApplyContext,
   { resource, key }: PlannedInstance,
   { planned }: FinalPlan,
 ): void {
@@ -110,7 +110,7 @@ export function recordUpdate(
 }
 
 /** Returns a copy of an object in which every attribute that is not fully known is null. */
-const asFarAsKnown = (object: Value): Value => ({
+const withUnknownsAsNull = (object: Value): Value => ({
   type: object.type,
   data: new Map(
     [...(object.data as ReadonlyMap<string, Value>)].map(([name, value]) => [
@@ -121,20 +121,24 @@ const asFarAsKnown = (object: Value): Value => ({
 });
 
 /** Returns the reason why no further work may start on any host, or undefined if the run can continue. */
-export function stopped({ signal, store }: Acting): string | undefined {
+export function getStopReason({ signal, store }: ApplyContext): string | undefined {
   if (signal?.aborted) return "the run was stopped";
   return store.problem === undefined ? undefined : "the state cannot be saved";
 }
 
 /** Marks an instance as skipped and emits the reason if the instance must not start. Returns whether it was skipped. */
-export function heldBack(acting: Acting, instance: PlannedInstance, after: Iterable<string>): boolean {
-  const { isolation, events, counter } = acting;
+export function skipIfBlocked(
+  context: ApplyContext,
+  instance: PlannedInstance,
+  after: Iterable<string>,
+): boolean {
+  const { isolation, events, counter } = context;
   // The delete phase of this replacement failed or was skipped, and that has already been reported.
-  if (isolation.isOut(instance)) return true;
-  const because = stopped(acting) ?? isolation.holdsBack(instance, after);
+  if (isolation.isFailedOrSkipped(instance)) return true;
+  const because = getStopReason(context) ?? isolation.getSkipReason(instance, after);
   if (because === undefined) return false;
-  isolation.heldBack(instance, because);
-  counter.notDone(instance);
+  isolation.recordSkip(instance, because);
+  counter.recordSkip(instance);
   events({ kind: "apply_skipped", subject: instance.subject, because, at: now() });
   return true;
 }
@@ -142,7 +146,7 @@ export function heldBack(acting: Acting, instance: PlannedInstance, after: Itera
 type AppliedAction = Extract<Event, { kind: "apply_start" }>["action"];
 
 /** Details about the completion of an instance's action, for the `apply_complete` event. */
-interface Ended {
+interface CompletionDetails {
   /** Whether a delete left the object on the host. */
   readonly kept?: boolean;
   /** Whether an update turned out to be unnecessary. */
@@ -161,15 +165,15 @@ interface Ended {
  * @param deposed the deposed key, if the action applies to a deposed object of the instance
  * @returns a function that emits the matching `apply_complete` or `apply_errored` event
  */
-export function started(
-  { events }: Acting,
+export function emitApplyStart(
+  { events }: ApplyContext,
   instance: PlannedInstance,
   action: AppliedAction,
   deposed?: string,
 ) {
   const { subject, type, existing, marks, decision } = instance;
   const at = now();
-  const id = action === "create" ? undefined : eventId(type, existing?.object, existing?.marks ?? []);
+  const id = action === "create" ? undefined : getEventId(type, existing?.object, existing?.marks ?? []);
   const old = deposed === undefined ? {} : { deposed };
   const kept = action === "delete" && decision.keeps !== undefined ? ({ kept: true } as const) : {};
   events({
@@ -180,22 +184,22 @@ export function started(
     at,
     ...old,
     ...kept,
-    ...runsOf(instance, action, instance.planned),
+    ...getRunsField(instance, action, instance.planned),
   });
-  return (kind: "apply_complete" | "apply_errored", ended: Ended = {}): void => {
-    const { kept = false, unchanged, as = action, object } = ended;
+  return (kind: "apply_complete" | "apply_errored", details: CompletionDetails = {}): void => {
+    const { kept = false, unchanged, as = action, object } = details;
     const end = now();
-    const what = { subject, action: as, at: end, elapsed: end - at, ...old };
+    const eventFields = { subject, action: as, at: end, elapsed: end - at, ...old };
     if (kind === "apply_complete")
       events({
         kind,
-        ...what,
-        id: eventId(type, object, marks),
+        ...eventFields,
+        id: getEventId(type, object, marks),
         kept,
-        ...(unchanged ? { unchanged } : runsOf(instance, as, object)),
-        ...(ended.idle && { runs: false }),
+        ...(unchanged ? { unchanged } : getRunsField(instance, as, object)),
+        ...(details.idle && { runs: false }),
       });
-    else events({ kind, ...what });
+    else events({ kind, ...eventFields });
   };
 }
 
@@ -203,7 +207,11 @@ export function started(
  * Returns the `runs` field for a handler's event. By default a handler runs only on create, so the field is set only
  * for an update that runs it or a create that does not.
  */
-function runsOf({ subject, decision }: PlannedInstance, action: AppliedAction, object: Value | undefined) {
+function getRunsField(
+  { subject, decision }: PlannedInstance,
+  action: AppliedAction,
+  object: Value | undefined,
+) {
   if (subject.role !== "handler") return {};
   if (action === "update") return decision.runs ? { runs: true } : {};
   return action === "create" && object !== undefined && getPath(object, at("skipped"))?.data === true
@@ -212,23 +220,31 @@ function runsOf({ subject, decision }: PlannedInstance, action: AppliedAction, o
 }
 
 /** Marks an instance as failed and reports its diagnostics. Later instances on the same host will be skipped. */
-export function fail(acting: Acting, instance: PlannedInstance, diagnostics: readonly Diagnostic[]): void {
-  const all = about(instance, diagnostics);
+export function failInstance(
+  context: ApplyContext,
+  instance: PlannedInstance,
+  diagnostics: readonly Diagnostic[],
+): void {
+  const all = locateDiagnostics(instance, diagnostics);
   const first = all.find(({ severity }) => severity === "error");
   const reason = first === undefined ? "failed" : failureReason(first);
-  acting.isolation.failed(instance, `${instance.subject.address} failed`);
-  acting.counter.failed(instance, reason);
-  reportAll(acting, all);
+  context.isolation.recordFailure(instance, `${instance.subject.address} failed`);
+  context.counter.recordFailure(instance, reason);
+  reportAll(context, all);
 }
 
 /**
  * Reports the errors of an instance with `ignore_errors` as warnings. Only instances that refer to it will be skipped.
  */
-export function ignore(acting: Acting, instance: PlannedInstance, diagnostics: readonly Diagnostic[]): void {
-  acting.isolation.ignored(instance, `${instance.subject.address} failed`);
+export function ignoreFailure(
+  context: ApplyContext,
+  instance: PlannedInstance,
+  diagnostics: readonly Diagnostic[],
+): void {
+  context.isolation.recordIgnoredFailure(instance, `${instance.subject.address} failed`);
   reportAll(
-    acting,
-    about(
+    context,
+    locateDiagnostics(
       instance,
       diagnostics.map((diagnostic) => ({ ...diagnostic, severity: "warning" })),
     ),
@@ -237,7 +253,7 @@ export function ignore(acting: Acting, instance: PlannedInstance, diagnostics: r
 
 /** Emits an event for each diagnostic and adds the diagnostics to the outcome. */
 export function reportAll(
-  { events, counter }: Pick<Acting, "events" | "counter">,
+  { events, counter }: Pick<ApplyContext, "events" | "counter">,
   diagnostics: readonly Diagnostic[],
 ): void {
   for (const diagnostic of diagnostics) events({ kind: "diagnostic", diagnostic, at: now() });
@@ -245,22 +261,22 @@ export function reportAll(
 }
 
 /** Adds the address and source location of an instance to diagnostics. */
-export const about = (
+export const locateDiagnostics = (
   { subject, loaded }: PlannedInstance,
   diagnostics: readonly Diagnostic[],
 ): readonly Diagnostic[] => diagnostics.map((diagnostic) => located(subject, loaded?.resource, diagnostic));
 
-const login = at("ssh");
+const loginPath = at("ssh");
 
 /**
  * Checks whether an object has sensitive values that its kind is unaware of. Attributes that the schema declares
  * sensitive do not count, because the kind masks them. Login secrets do not count, because they are never passed to a
  * command.
  */
-export const holdsSecrets = (
+export const hasUndeclaredSecrets = (
   { sensitive }: Pick<LoadedType, "sensitive">,
   marks: readonly MarkedPath[],
 ): boolean =>
   marks.some(
-    ({ path }) => !within(path, login) && !sensitive.some((declared) => within(path, declared.path)),
+    ({ path }) => !within(path, loginPath) && !sensitive.some((declared) => within(path, declared.path)),
   );

@@ -10,7 +10,7 @@ import type { Self } from "../evaluate/names/self.ts";
 import type { World } from "../evaluate/names/world.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
-export interface Attempts {
+export interface RetryPolicy {
   /** The maximum number of attempts, including the first. */
   readonly count: number;
   /** The delay between attempts, in milliseconds. */
@@ -18,64 +18,64 @@ export interface Attempts {
   readonly ignoreErrors: boolean;
 }
 
-export type AttemptsResult =
-  | { readonly attempts: Attempts; readonly problems?: undefined }
+export type RetryPolicyResult =
+  | { readonly attempts: RetryPolicy; readonly problems?: undefined }
   | { readonly attempts?: undefined; readonly problems: readonly Diagnostic[] };
 
-const once: Attempts = { count: 1, interval: 0, ignoreErrors: false };
+const singleAttempt: RetryPolicy = { count: 1, interval: 0, ignoreErrors: false };
 
 /** The default values for the settings of a `retries` block. */
-const standard = { count: 3, interval: 5000 };
+const retryDefaults = { count: 3, interval: 5000 };
 
 /**
  * Evaluates the retry policy of an instance.
  *
  * @param unknown how to treat an unknown value: `error` reports it, and `passed` uses the setting's default
  */
-export function attemptsOf(
+export function evaluateRetryPolicy(
   { loaded }: Pick<PlannedInstance, "loaded">,
   self: Self,
   world: World,
   unknown: "error" | "passed" = "error",
-): AttemptsResult {
+): RetryPolicyResult {
   const { retries, ignoreErrors } = loaded?.resource.origin ?? {};
-  if (retries === undefined && ignoreErrors === undefined) return { attempts: once };
+  if (retries === undefined && ignoreErrors === undefined) return { attempts: singleAttempt };
   const problems: Diagnostic[] = [];
   const read = <T>(
     expression: Expression | undefined,
-    instead: T,
-    understand: (value: Value) => T | undefined,
-    wrong: (range: Expression) => Diagnostic,
+    fallback: T,
+    parse: (value: Value) => T | undefined,
+    createError: (range: Expression) => Diagnostic,
   ): T => {
-    if (expression === undefined) return instead;
+    if (expression === undefined) return fallback;
     const { value, diagnostics } = evaluate(expression, world.scope(self, undefined, loaded?.module));
     problems.push(...diagnostics);
-    if (value.data === null || (unknown === "passed" && !isWhollyKnown(value))) return instead;
-    const understood = diagnostics.length > 0 ? instead : understand(value);
-    if (understood === undefined) problems.push(wrong(expression));
-    return understood ?? instead;
+    if (value.data === null || (unknown === "passed" && !isWhollyKnown(value))) return fallback;
+    const parsed = diagnostics.length > 0 ? fallback : parse(value);
+    if (parsed === undefined) problems.push(createError(expression));
+    return parsed ?? fallback;
   };
-  const { count, interval } = retries === undefined ? once : standard;
-  const attempts: Attempts = {
-    count: read(retries?.attempts, count, countOf, notACount),
+  const { count, interval } = retries === undefined ? singleAttempt : retryDefaults;
+  const attempts: RetryPolicy = {
+    count: read(retries?.attempts, count, parseAttemptCount, invalidAttemptsError),
     interval: read(retries?.interval, interval, durationOf, notADuration),
     ignoreErrors: read(
       ignoreErrors,
       false,
       ({ data }) => (typeof data === "boolean" ? data : undefined),
-      notAFlag,
+      invalidIgnoreErrorsError,
     ),
   };
   return problems.length > 0 ? { problems } : { attempts };
 }
 
-function countOf({ data }: Value): number | undefined {
+function parseAttemptCount({ data }: Value): number | undefined {
   const number =
     typeof data === "string" ? Number(data || Number.NaN) : (data as BigFloat | null)?.toNumber?.();
   return number !== undefined && Number.isInteger(number) && number >= 1 ? number : undefined;
 }
 
-const notACount = (range: Expression): Diagnostic =>
+const invalidAttemptsError = (range: Expression): Diagnostic =>
   errorDiagnostic(
     "invalid-retry-attempts",
     "Invalid number of attempts",
@@ -83,7 +83,7 @@ const notACount = (range: Expression): Diagnostic =>
     { range },
   );
 
-const notAFlag = (range: Expression): Diagnostic =>
+const invalidIgnoreErrorsError = (range: Expression): Diagnostic =>
   errorDiagnostic(
     "invalid-boolean",
     'Invalid value for "ignore_errors"',

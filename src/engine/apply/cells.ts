@@ -7,7 +7,7 @@ import type { Fleet } from "../evaluate/hosts/fleet.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 /** A subset of a resource's instances that start together. */
-export interface Cell {
+export interface Partition {
   readonly batch: number;
   /**
    * The host name, if the circuit has `order = "host"`. The empty string covers instances on hosts outside every batch.
@@ -15,43 +15,49 @@ export interface Cell {
   readonly host: string | undefined;
 }
 
-const wholeResource: readonly Cell[] = [{ batch: 0, host: undefined }];
+const wholeResource: readonly Partition[] = [{ batch: 0, host: undefined }];
 
-export function cellsOf(fleet: Fleet | undefined): readonly Cell[] {
+export function listPartitions(fleet: Fleet | undefined): readonly Partition[] {
   if (fleet === undefined) return wholeResource;
   if (fleet.order === "step")
     return Array.from({ length: fleet.batches }, (_, batch) => ({ batch, host: undefined }));
   return [{ batch: 0, host: "" }, ...[...fleet.batchOf].map(([host, batch]) => ({ batch, host }))];
 }
 
-export function cellOf({ subject: { host = "" } }: PlannedInstance, fleet: Fleet | undefined): Cell {
+export function getPartition(
+  { subject: { host = "" } }: PlannedInstance,
+  fleet: Fleet | undefined,
+): Partition {
   const batch = fleet?.batchOf.get(host);
   if (fleet === undefined || fleet.order === "step") return { batch: batch ?? 0, host: undefined };
   return batch === undefined ? { batch: 0, host: "" } : { batch, host };
 }
 
 /** Returns the name of the task group that creates or updates the instances in a partition. */
-export const makeName = (resource: string, cell: Cell): string => `make ${resource} ${cellName(cell)}`;
+export const applyGroupName = (resource: string, partition: Partition): string =>
+  `make ${resource} ${formatPartition(partition)}`;
 
 /**
  * Returns the name of the barrier group that completes when a resource has been applied in all host batches up to
  * `batch`. Dependents wait for this one group instead of listing every partition.
  */
-export const madeName = (resource: string, batch: number): string => `made ${resource} ${batch}`;
+export const appliedBarrierName = (resource: string, batch: number): string => `made ${resource} ${batch}`;
 
 /** Returns the name of the barrier group that completes when a resource has been applied in every host batch. */
-export const allMadeName = (resource: string, fleet: Fleet | undefined): string =>
-  madeName(resource, (fleet?.batches ?? 1) - 1);
+export const allAppliedBarrierName = (resource: string, fleet: Fleet | undefined): string =>
+  appliedBarrierName(resource, (fleet?.batches ?? 1) - 1);
 
 /** Returns the name of the barrier group that completes when all deposed objects of a resource have been deleted. */
-export const allRetiredName = (resource: string): string => `retired ${resource}`;
+export const deposedBarrierName = (resource: string): string => `retired ${resource}`;
 
 /** Returns the name of the task group that deletes the deposed objects in a partition. */
-export const retireName = (resource: string, cell: Cell): string => `retire ${resource} ${cellName(cell)}`;
+export const deposedGroupName = (resource: string, partition: Partition): string =>
+  `retire ${resource} ${formatPartition(partition)}`;
 
-const cellName = ({ batch, host }: Cell): string => `${batch}${host === undefined ? "" : ` ${host}`}`;
+const formatPartition = ({ batch, host }: Partition): string =>
+  `${batch}${host === undefined ? "" : ` ${host}`}`;
 
-export const fleetOf = (
+export const getCircuitFleet = (
   { fleets }: { readonly fleets: ReadonlyMap<string, Fleet> },
   circuit: string | undefined,
 ): Fleet | undefined => (circuit === undefined ? undefined : fleets.get(circuit));

@@ -8,21 +8,30 @@ import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
 import { objectName, type PlannedInstance } from "../plan/planned-instance.ts";
 import { goneHostAdvice, isOnGoneHost } from "../plan/stored/deletes.ts";
-import { type Acting, about, fail, heldBack, holdsSecrets, record, reportAll, started } from "./acting.ts";
-import { dependentsOf } from "./work.ts";
+import {
+  type ApplyContext,
+  emitApplyStart,
+  failInstance,
+  hasUndeclaredSecrets,
+  locateDiagnostics,
+  reportAll,
+  skipIfBlocked,
+  storeInstance,
+} from "./acting.ts";
+import { listDependents } from "./work.ts";
 
-export async function destroyInstance(acting: Acting, instance: PlannedInstance): Promise<void> {
-  if (heldBack(acting, instance, acting.destroyedBefore.get(instance.resource) ?? [])) return;
-  await end(acting, instance, instance.deposed);
+export async function destroyInstance(context: ApplyContext, instance: PlannedInstance): Promise<void> {
+  if (skipIfBlocked(context, instance, context.deleteDependencies.get(instance.resource) ?? [])) return;
+  await destroyObject(context, instance, instance.deposed);
 }
 
 /** Deletes the old object of a create-before-destroy replacement from this run or an earlier one. */
-export async function retireOld(acting: Acting, instance: PlannedInstance): Promise<void> {
-  const deposed = instance.deposed ?? acting.replaced.get(instance);
+export async function destroyDeposed(context: ApplyContext, instance: PlannedInstance): Promise<void> {
+  const deposed = instance.deposed ?? context.deposedKeys.get(instance);
   // The new object was not created, and that has already been reported.
   if (deposed === undefined) return;
-  if (heldBack(acting, instance, dependentsOf(instance.resource, acting.loaded))) return;
-  await end(acting, instance, deposed);
+  if (skipIfBlocked(context, instance, listDependents(instance.resource, context.loaded))) return;
+  await destroyObject(context, instance, deposed);
 }
 
 /**
@@ -30,37 +39,42 @@ export async function retireOld(acting: Acting, instance: PlannedInstance): Prom
  *
  * @param deposed the key of the deposed object, or undefined for the instance's current object
  */
-async function end(acting: Acting, instance: PlannedInstance, deposed: string | undefined): Promise<void> {
-  const { store, isolation } = acting;
+async function destroyObject(
+  context: ApplyContext,
+  instance: PlannedInstance,
+  deposed: string | undefined,
+): Promise<void> {
+  const { store, isolation } = context;
   const { resource, key, existing, decision, subject } = instance;
-  const ended = started(acting, instance, "delete", deposed);
-  const isForgotten = acting.decided.forgotten.has(objectName(instance));
-  const response = isForgotten ? forgotten(instance) : await deleted(acting, instance);
+  const emitEnd = emitApplyStart(context, instance, "delete", deposed);
+  const isForgotten = context.decided.forgotten.has(objectName(instance));
+  const response = isForgotten ? createForgetResponse(instance) : await requestDelete(context, instance);
   const problems =
     existing === undefined
       ? response.diagnostics
       : withoutSecrets(response.diagnostics, existing.object, existing.marks);
   if (isNull(response.state)) store.remove(resource, key, deposed);
   else if (deposed === undefined)
-    record(acting, instance, response, existing!.marks, existing!.stored.tainted);
+    storeInstance(context, instance, response, existing!.marks, existing!.stored.tainted);
   // Flush the state before the host changes, so that the handler is still pending in the next run even after a crash.
   if (subject.role === "handler") await store.durable();
   if (hasErrors(response.diagnostics)) {
-    isolation.failed(instance, `${subject.address} could not be destroyed`);
-    ended("apply_errored");
-    const advice = isOnGoneHost(instance) ? [hostIsGone(instance)] : [];
-    fail(acting, instance, [...problems, ...advice]);
+    isolation.recordFailure(instance, `${subject.address} could not be destroyed`);
+    emitEnd("apply_errored");
+    const advice = isOnGoneHost(instance) ? [unreachableHostError(instance)] : [];
+    failInstance(context, instance, [...problems, ...advice]);
     return;
   }
-  reportAll(acting, about(instance, problems));
+  reportAll(context, locateDiagnostics(instance, problems));
   const kept = decision.keeps !== undefined || response.kept === true || isForgotten;
-  ended("apply_complete", { kept });
-  if (decision.action === "delete") acting.counter.count(kept ? "kept" : "deleted");
-  else if (deposed === undefined && !kept && subject.role !== "handler") acting.counter.removedOld(instance);
+  emitEnd("apply_complete", { kept });
+  if (decision.action === "delete") context.counter.count(kept ? "kept" : "deleted");
+  else if (deposed === undefined && !kept && subject.role !== "handler")
+    context.counter.recordOldObjectDeleted(instance);
 }
 
-const deleted = (
-  { provider }: Acting,
+const requestDelete = (
+  { provider }: ApplyContext,
   { type, existing, plannedPrivate, decision }: PlannedInstance,
 ): Promise<ApplyResponse> =>
   provider.applyResource({
@@ -69,13 +83,13 @@ const deleted = (
     planned: nullValue(type.objectType),
     config: nullValue(type.objectType),
     ...(existing!.login === undefined ? {} : { login: existing!.login }),
-    sensitive: holdsSecrets(type, existing!.marks),
+    sensitive: hasUndeclaredSecrets(type, existing!.marks),
     sensitivePaths: existing!.marks.map(({ path }) => path),
     checked: true,
     plannedPrivate: decision.action === "delete" ? plannedPrivate : existing!.private,
   });
 
-const hostIsGone = ({ subject }: PlannedInstance): Diagnostic =>
+const unreachableHostError = ({ subject }: PlannedInstance): Diagnostic =>
   errorDiagnostic(
     "host-object-removal-failed",
     "Failed to remove objects from an unreachable host",
@@ -86,7 +100,7 @@ const hostIsGone = ({ subject }: PlannedInstance): Diagnostic =>
  * Returns a response that only removes the instance from the state. It is used when another instance manages the same
  * object.
  */
-const forgotten = ({ type }: PlannedInstance): ApplyResponse => ({
+const createForgetResponse = ({ type }: PlannedInstance): ApplyResponse => ({
   state: nullValue(type.objectType),
   private: new Uint8Array(),
   diagnostics: [],

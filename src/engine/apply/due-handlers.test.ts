@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Event } from "../event.ts";
 import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
 
-const waits = "depends_on = [handler.reload]";
+const dependsOnReload = "depends_on = [handler.reload]";
 const circuit = (inCheck: string): string => `circuit "c" {
   hosts = { h1 = "h1", h2 = "h2" }
   rollout {
@@ -13,9 +13,9 @@ const circuit = (inCheck: string): string => `circuit "c" {
   ${thingStep("last", "notify = [handler.purge]")}${unitHandler("purge", 1)}${unitHandler("reload", 0)}
 }
 `;
-const whole = "config unit0 check last unit1";
+const allChanges = "config unit0 check last unit1";
 
-async function applied(inCheck: string) {
+async function createAppliedProject(inCheck: string) {
   const project = memoryProject(["h1", "h2"]);
   project.write(circuit(inCheck));
   await project.apply("one");
@@ -25,7 +25,7 @@ async function applied(inCheck: string) {
 test.each(["config", "reload", "check", "last"])(
   "applies every change exactly once when the run is interrupted after %s",
   async (member) => {
-    const project = await applied(waits);
+    const project = await createAppliedProject(dependsOnReload);
     const stop = new AbortController();
     const events = (event: Event): void => {
       if (event.kind === "apply_complete" && event.action !== "delete" && event.subject.member === member)
@@ -33,12 +33,12 @@ test.each(["config", "reload", "check", "last"])(
     };
     const first = await project.apply("two", { events, signal: stop.signal });
     const second = await project.apply("two");
-    expect([`${first.on("h1")} ${second.on("h1")}`, second.on("h2")]).toEqual([whole, whole]);
+    expect([`${first.on("h1")} ${second.on("h1")}`, second.on("h2")]).toEqual([allChanges, allChanges]);
   },
 );
 
 test("skips a step when the handler that it depends on fails", async () => {
-  const project = await applied(waits);
+  const project = await createAppliedProject(dependsOnReload);
   project.hosts.get("h1")!.fails = "service unit0";
   expect((await project.apply("two")).hosts).toEqual(["h1"]);
   delete project.hosts.get("h1")!.fails;
@@ -46,19 +46,19 @@ test("skips a step when the handler that it depends on fails", async () => {
 });
 
 test("reports the pending handler in every failed run until the failing step depends on it", async () => {
-  const project = await applied("");
+  const project = await createAppliedProject("");
   project.hosts.get("h1")!.fails = "put check";
-  const due = [{ step: 'conn3x_thing.c__check["h1"]', handler: 'conn3x_service_action.c__reload["h1"]' }];
-  expect((await project.apply("two")).outcome?.dueHandlers).toEqual(due);
-  expect((await project.apply("two")).outcome?.dueHandlers).toEqual(due);
-  project.write(circuit(waits));
+  const pending = [{ step: 'conn3x_thing.c__check["h1"]', handler: 'conn3x_service_action.c__reload["h1"]' }];
+  expect((await project.apply("two")).outcome?.pendingHandlers).toEqual(pending);
+  expect((await project.apply("two")).outcome?.pendingHandlers).toEqual(pending);
+  project.write(circuit(dependsOnReload));
   const { outcome, on } = await project.apply("two");
-  expect([on("h1"), outcome?.dueHandlers]).toEqual(["unit0", undefined]);
+  expect([on("h1"), outcome?.pendingHandlers]).toEqual(["unit0", undefined]);
 });
 
 test.each([
   ["", 1],
-  [waits, 0],
+  [dependsOnReload, 0],
   // A module cannot depend on a handler that it notifies.
   ["notify = [handler.reload]", 0],
 ])(
@@ -71,13 +71,13 @@ test.each([
     project.write(`circuit "c" {\nhosts = { h1 = "h1" }\n${members}}\n`);
     project.hosts.get("h1")!.fails = "put check";
     const { outcome } = await project.apply("one");
-    expect([outcome?.failed.length, outcome?.dueHandlers?.length ?? 0]).toEqual([1, count]);
+    expect([outcome?.failed.length, outcome?.pendingHandlers?.length ?? 0]).toEqual([1, count]);
   },
 );
 
 test("does not run a reordered handler, and can still destroy from a state with the old order", async () => {
-  const project = await applied("");
-  project.write(circuit(waits));
+  const project = await createAppliedProject("");
+  project.write(circuit(dependsOnReload));
   expect(await project.apply("one")).toMatchObject({ hosts: [], problems: [] });
   project.write(circuit(""));
   expect((await project.apply("one", { mode: "destroy" })).on("h1")).toBe("last check config");

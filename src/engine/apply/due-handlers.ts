@@ -6,18 +6,18 @@ import { moduleText, parseAddress, resourceAddress } from "../../values/address.
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { getPath } from "../../values/walk.ts";
-import type { ApplyOutcome, DueHandler } from "../apply-outcome.ts";
+import type { ApplyOutcome, PendingHandler } from "../apply-outcome.ts";
 import type { Loaded } from "../evaluate/load.ts";
 import { callersOf } from "../evaluate/modules/module-instance.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 
 /** Adds the pending handlers to the outcome of an apply. This works for any engine. */
-export function withDueHandlers(outcome: ApplyOutcome, { changes }: Plan, loaded: Loaded): ApplyOutcome {
+export function withPendingHandlers(outcome: ApplyOutcome, { changes }: Plan, loaded: Loaded): ApplyOutcome {
   if (outcome.failed.length === 0) return outcome;
   const failed = new Set(outcome.failed.map(({ address }) => address));
   const notDone = new Set(outcome.notDone);
   const onHosts = groupBy(changes, ({ host }) => host);
-  const dueHandlers = changes
+  const pendingHandlers = changes
     .filter(
       ({ address, role, decision }) => failed.has(address) && role === "step" && decision.action !== "delete",
     )
@@ -25,17 +25,17 @@ export function withDueHandlers(outcome: ApplyOutcome, { changes }: Plan, loaded
       const onHost = onHosts.get(step.host)!;
       const done = onHost.filter(({ address }) => !notDone.has(address) && !failed.has(address));
       return onHost
-        .filter((handler) => notDone.has(handler.address) && wasDue(handler, step, done, loaded))
-        .map((handler): DueHandler => ({ step: step.address, handler: handler.address }));
+        .filter((handler) => notDone.has(handler.address) && wasPending(handler, step, done, loaded))
+        .map((handler): PendingHandler => ({ step: step.address, handler: handler.address }));
     });
-  return dueHandlers.length === 0 ? outcome : { ...outcome, dueHandlers };
+  return pendingHandlers.length === 0 ? outcome : { ...outcome, pendingHandlers };
 }
 
 /**
  * Checks whether an earlier step notified the handler, and whether the failed step or an enclosing module could depend
  * on that handler.
  */
-function wasDue(
+function wasPending(
   handler: PlannedChange,
   step: PlannedChange,
   done: readonly PlannedChange[],
@@ -45,18 +45,25 @@ function wasDue(
   if (handler.role !== "handler" || handler.circuit !== step.circuit) return false;
   if ((action !== "create" && action !== "replace") || getPath(handler.after, at("skipped"))?.data === true)
     return false;
-  const [ofHandler, ofStep] = [resources.get(resourceOf(handler)), resources.get(resourceOf(step))];
-  if (ofHandler === undefined || ofStep === undefined) return false;
-  const around = [ofStep.module, ...callersOf(ofStep.module).map(({ module }) => module)];
-  if (!around.includes(ofHandler.module)) return false;
-  const { notifiers, allAfter } = ofHandler;
-  if (notifiers.includes(resourceOf(step)) || !allAfter.includes(resourceOf(step))) return false;
+  const [handlerResource, stepResource] = [
+    resources.get(getResourceAddress(handler)),
+    resources.get(getResourceAddress(step)),
+  ];
+  if (handlerResource === undefined || stepResource === undefined) return false;
+  const enclosingModules = [
+    stepResource.module,
+    ...callersOf(stepResource.module).map(({ module }) => module),
+  ];
+  if (!enclosingModules.includes(handlerResource.module)) return false;
+  const { notifiers, allAfter } = handlerResource;
+  if (notifiers.includes(getResourceAddress(step)) || !allAfter.includes(getResourceAddress(step)))
+    return false;
   // A handler that is missing from the state has been pending since an earlier run.
   return done
     .filter(({ decision }) => action === "create" || decision.action !== "none")
-    .map(resourceOf)
-    .some((resource) => notifiers.includes(resource) && ofStep.allAfter.includes(resource));
+    .map(getResourceAddress)
+    .some((resource) => notifiers.includes(resource) && stepResource.allAfter.includes(resource));
 }
 
-const resourceOf = ({ address, type, name }: PlannedChange): string =>
+const getResourceAddress = ({ address, type, name }: PlannedChange): string =>
   resourceAddress({ module: moduleText(parseAddress(address) ?? { modules: [] }), type, name });

@@ -24,7 +24,7 @@ export interface FinalPlan extends Pick<PlannedInstance, "marks" | "planned" | "
   /** The attribute changes with their final values. Changes that were unknown during planning are always included. */
   readonly edits: readonly PropertyChange[];
   /** Whether a planned update turned out to change nothing. */
-  readonly nothingLeft: boolean;
+  readonly isNoOp: boolean;
 }
 
 export type FinalPlanResult =
@@ -36,24 +36,23 @@ export type FinalPlanResult =
  *
  * @param self the current `each` and `count` values, which may have been unknown during planning
  */
-export async function finalPlan(
+export async function computeFinalPlan(
   instance: PlannedInstance,
   self: Self,
   world: World,
   provider: Provider,
 ): Promise<FinalPlanResult> {
   const { decision } = instance;
-  const plan = unchangedPlan(instance);
+  const plan = reuseOriginalPlan(instance);
   if (isWhollyKnown(plan.config)) return { kind: "plan", plan, diagnostics: [] };
-  const known = knownConfig(instance, self, world, provider);
+  const known = evaluateFinalConfig(instance, self, world, provider);
   if (known.kind === "failed") return known;
   const response = await planAgain(instance, known, provider);
-  const hidden = withoutSecrets(response.diagnostics, known.config, known.marks);
-  const diagnostics = [...known.diagnostics, ...hidden];
-  const nothingLeft =
-    decision.action === "update" && valuesEqual(response.planned, instance.existing!.object);
-  const problem = hasErrors(hidden) ? [] : disagreement(instance, response, nothingLeft);
-  if (hasErrors(hidden) || problem.length > 0)
+  const redacted = withoutSecrets(response.diagnostics, known.config, known.marks);
+  const diagnostics = [...known.diagnostics, ...redacted];
+  const isNoOp = decision.action === "update" && valuesEqual(response.planned, instance.existing!.object);
+  const problem = hasErrors(redacted) ? [] : checkPlanConsistency(instance, response, isNoOp);
+  if (hasErrors(redacted) || problem.length > 0)
     return { kind: "failed", diagnostics: [...diagnostics, ...problem] };
   return {
     kind: "plan",
@@ -63,14 +62,14 @@ export async function finalPlan(
       planned: response.planned,
       plannedPrivate: response.private,
       marks: [...known.marks, ...sensitiveIn(instance.type, response.planned)],
-      edits: [...response.decision.edits, ...unlisted(decision.edits, response)],
-      nothingLeft,
+      edits: [...response.decision.edits, ...findOmittedEdits(decision.edits, response)],
+      isNoOp,
     },
   };
 }
 
 /** Returns the original plan as the final plan, for an instance whose configuration was fully known during planning. */
-export function unchangedPlan({
+export function reuseOriginalPlan({
   config,
   planned,
   plannedPrivate,
@@ -83,7 +82,7 @@ export function unchangedPlan({
     plannedPrivate,
     marks,
     edits: decision.edits,
-    nothingLeft: false,
+    isNoOp: false,
   };
 }
 
@@ -95,15 +94,15 @@ interface KnownConfig {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-type Failed = Extract<FinalPlanResult, { readonly kind: "failed" }>;
+type FinalPlanFailure = Extract<FinalPlanResult, { readonly kind: "failed" }>;
 
 /** Evaluates an instance's configuration again. Fails unless the result is fully known and valid. */
-function knownConfig(
+function evaluateFinalConfig(
   { loaded, existing, subject, type }: PlannedInstance,
   self: Self,
   world: World,
   provider: Provider,
-): KnownConfig | Failed {
+): KnownConfig | FinalPlanFailure {
   const reported: Diagnostic[] = [];
   const configured = configuredObject({ loaded: loaded!, self, refreshed: existing }, world, [], (found) => {
     reported.push(...found);
@@ -112,7 +111,7 @@ function knownConfig(
   if (configured === undefined) return { kind: "failed", diagnostics: reported };
   const { config, marks } = configured;
   if (!isWhollyKnown(config))
-    return { kind: "failed", diagnostics: [...reported, stillUnknown(displayName(subject))] };
+    return { kind: "failed", diagnostics: [...reported, unknownValueError(displayName(subject))] };
   const invalid = withoutSecrets(provider.validateResourceConfig(type.name, config), config, marks);
   return hasErrors(invalid)
     ? { kind: "failed", diagnostics: [...reported, ...invalid] }
@@ -137,19 +136,21 @@ function planAgain(
 }
 
 /** Returns errors if the provider's new plan contradicts the original plan. */
-function disagreement(
+function checkPlanConsistency(
   { subject, planned, decision }: PlannedInstance,
   response: PlanResponse,
-  nothingLeft: boolean,
+  isNoOp: boolean,
 ): readonly Diagnostic[] {
   if (decision.action === "update" && response.requiresReplace.length > 0)
-    return [mustBeReplaced(displayName(subject))];
+    return [unexpectedReplacementError(displayName(subject))];
   const found = contradiction(planned, response.planned);
-  return found === undefined || nothingLeft ? [] : [contradicted(displayName(subject), formatPath(found))];
+  return found === undefined || isNoOp
+    ? []
+    : [inconsistentPlanError(displayName(subject), formatPath(found))];
 }
 
 /** Returns the originally planned changes that the new plan omits because the value turned out to be unchanged (X5). */
-function unlisted(
+function findOmittedEdits(
   edits: readonly PropertyChange[],
   { planned, decision }: PlanResponse,
 ): readonly PropertyChange[] {
@@ -159,21 +160,21 @@ function unlisted(
     .map(({ path, before }) => ({ path, before, after: getPath(planned, path) }));
 }
 
-const stillUnknown = (name: string): Diagnostic =>
+const unknownValueError = (name: string): Diagnostic =>
   errorDiagnostic(
     "unknown-value-at-apply",
     "Value still unknown during apply",
     `${name} was not applied because it refers to a value that this run did not produce. Fix any earlier errors, then apply again.`,
   );
 
-const mustBeReplaced = (name: string): Diagnostic =>
+const unexpectedReplacementError = (name: string): Diagnostic =>
   errorDiagnostic(
     "inconsistent-final-plan",
     "Inconsistent final plan",
     `${name} was planned as an in-place update, but values that became known during the apply force its replacement. Create a new plan and apply it.`,
   );
 
-const contradicted = (name: string, found: string): Diagnostic =>
+const inconsistentPlanError = (name: string, found: string): Diagnostic =>
   errorDiagnostic(
     "inconsistent-final-plan",
     "Inconsistent final plan",

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Access } from "../evaluate/resources/resource-values.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { Isolation } from "./isolation.ts";
+import { FailureTracker } from "./isolation.ts";
 
 /** Creates a planned instance from `circuit/member@host`, or from a plain name for a resource outside circuits. */
 function instance(text: string, accesses: readonly Access[] = []): PlannedInstance {
@@ -17,10 +17,10 @@ const all = ["web/a@h1", "web/a@h2", "web/b@h1", "web/b@h2", "db/a@d1", "db/b@d1
 );
 
 describe("after web/a fails on h1", () => {
-  const isolation = new Isolation(all);
-  isolation.failed(instance("web/a@h1"), "web/a failed on h1");
+  const isolation = new FailureTracker(all);
+  isolation.recordFailure(instance("web/a@h1"), "web/a failed on h1");
 
-  for (const [what, text, after, held] of [
+  for (const [label, text, after, isSkipped] of [
     ["a later step on the same host", "web/b@h1", ["web__a"], true],
     ["a later step on another host", "web/b@h2", ["web__a"], false],
     ["the same step on another host", "web/a@h2", [], false],
@@ -30,61 +30,65 @@ describe("after web/a fails on h1", () => {
     ["a dependent resource without a host", "lone", ["web__a"], true],
     ["an independent resource without a host", "lone", [], false],
   ] as const) {
-    test(`${held ? "skips" : "does not skip"} ${what}`, () => {
-      expect(isolation.holdsBack(instance(text), after) !== undefined).toBe(held);
+    test(`${isSkipped ? "skips" : "does not skip"} ${label}`, () => {
+      expect(isolation.getSkipReason(instance(text), after) !== undefined).toBe(isSkipped);
     });
   }
 
   test("skips an instance on any host that refers to the failed instance", () => {
     const refers = (key: string): Access => ({ resource: "web__a", of: "one", key });
-    expect(isolation.holdsBack(instance("db/b@d1", [refers("h1")]), [])).toBe("web/a failed on h1");
-    expect(isolation.holdsBack(instance("db/b@d1", [refers("h2")]), [])).toBeUndefined();
+    expect(isolation.getSkipReason(instance("db/b@d1", [refers("h1")]), [])).toBe("web/a failed on h1");
+    expect(isolation.getSkipReason(instance("db/b@d1", [refers("h2")]), [])).toBeUndefined();
   });
 
   test("marks only the failed instance as failed", () => {
-    expect(isolation.isOut(instance("web/a@h1"))).toBe(true);
-    expect(isolation.isOut(instance("web/a@h2"))).toBe(false);
+    expect(isolation.isFailedOrSkipped(instance("web/a@h1"))).toBe(true);
+    expect(isolation.isFailedOrSkipped(instance("web/a@h2"))).toBe(false);
   });
 });
 
 test("skips all hosts of a circuit when a dependency fails on a host outside that circuit", () => {
-  const isolation = new Isolation(all);
-  isolation.failed(instance("db/a@d1"), "db failed");
+  const isolation = new FailureTracker(all);
+  isolation.recordFailure(instance("db/a@d1"), "db failed");
   for (const host of ["h1", "h2"]) {
-    expect(isolation.holdsBack(instance(`web/b@${host}`), ["db__a"])).toBe("db failed");
+    expect(isolation.getSkipReason(instance(`web/b@${host}`), ["db__a"])).toBe("db failed");
   }
 });
 
 test("propagates the original reason through a skipped instance", () => {
-  const isolation = new Isolation(all);
-  isolation.failed(instance("lone"), "lone failed");
-  isolation.failed(instance("web/a@h1"), "lone failed");
-  expect(isolation.holdsBack(instance("web/b@h1"), ["web__a"])).toBe("lone failed");
+  const isolation = new FailureTracker(all);
+  isolation.recordFailure(instance("lone"), "lone failed");
+  isolation.recordFailure(instance("web/a@h1"), "lone failed");
+  expect(isolation.getSkipReason(instance("web/b@h1"), ["web__a"])).toBe("lone failed");
 });
 
 test("skips the other instances of the same step on a host that changed since the plan", () => {
-  const isolation = new Isolation(all);
+  const isolation = new FailureTracker(all);
   const [first, second] = ["one", "two"].map((key) => ({ ...instance("web/a@h1"), key }));
-  isolation.failed(first!, "web/a failed on h1");
-  expect(isolation.holdsBack(second!, [])).toBeUndefined();
-  isolation.closed(first!, "h1 changed");
-  expect(isolation.holdsBack(second!, [])).toBe("web/a failed on h1");
-  expect(isolation.holdsBack(instance("web/a@h2"), [])).toBeUndefined();
+  isolation.recordFailure(first!, "web/a failed on h1");
+  expect(isolation.getSkipReason(second!, [])).toBeUndefined();
+  isolation.blockHost(first!, "h1 changed");
+  expect(isolation.getSkipReason(second!, [])).toBe("web/a failed on h1");
+  expect(isolation.getSkipReason(instance("web/a@h2"), [])).toBeUndefined();
 });
 
 describe("failed dependencies", () => {
   const members = ["web/a@h1", "web/a@h2", "db/a@h2", "db/a@d1", "db/a@h3", "lone"];
   const waits = ["web/b@h1", "web/b@h2", "db/b@h2", "db/b@d1", "other"];
   const known = [...members, ...waits].map((text) => instance(text));
-  const hostsOf = (circuit: string | undefined): ReadonlySet<string | undefined> =>
+  const getCircuitHosts = (circuit: string | undefined): ReadonlySet<string | undefined> =>
     new Set(known.map(({ subject }) => subject).flatMap((of) => (of.circuit === circuit ? [of.host] : [])));
 
   /** A naive reference implementation of the skip rule, which scans all failures. */
-  function mustWait(waiting: PlannedInstance, failed: readonly PlannedInstance[], stopAll: boolean): boolean {
+  function shouldSkip(
+    waiting: PlannedInstance,
+    failed: readonly PlannedInstance[],
+    stopAll: boolean,
+  ): boolean {
     const { circuit, host } = waiting.subject;
     return failed.some(({ subject }) => {
       if (circuit === undefined || subject.host === undefined) return true;
-      return stopAll || subject.host === host || !hostsOf(circuit).has(subject.host);
+      return stopAll || subject.host === host || !getCircuitHosts(circuit).has(subject.host);
     });
   }
 
@@ -94,19 +98,19 @@ describe("failed dependencies", () => {
         fc.array(fc.tuple(fc.constantFrom(...members), fc.constantFrom(...waits)), { maxLength: 12 }),
         fc.boolean(),
         (steps, stopAll) => {
-          const isolation = new Isolation(known, new Set(stopAll ? ["web"] : []));
+          const isolation = new FailureTracker(known, new Set(stopAll ? ["web"] : []));
           const failed: PlannedInstance[] = [];
-          for (const [fails, asks] of steps) {
+          for (const [fails, queried] of steps) {
             // The failure is placed in another circuit, so that only a dependency can cause a skip.
             const { subject, ...rest } = instance(fails);
             const circuit = subject.circuit && "before";
             const one = { ...rest, subject: { ...subject, circuit }, resource: "before" };
-            isolation.failed(one, "failed");
+            isolation.recordFailure(one, "failed");
             failed.push(one);
-            const waiting = instance(asks);
-            const because = isolation.holdsBack(waiting, ["nothing", "before"]);
+            const waiting = instance(queried);
+            const because = isolation.getSkipReason(waiting, ["nothing", "before"]);
             const stops = stopAll && waiting.subject.circuit === "web";
-            expect(because !== undefined).toBe(mustWait(waiting, failed, stops));
+            expect(because !== undefined).toBe(shouldSkip(waiting, failed, stops));
           }
         },
       ),
@@ -115,21 +119,21 @@ describe("failed dependencies", () => {
 
   test("does not scan all failures for each query", () => {
     const fleet = Array.from({ length: 400 }, (_, i) => [`web/a@h${i}`, `web/b@h${i}`]).flat();
-    const isolation = new Isolation(fleet.map((text) => instance(text)));
-    let looks = 0;
+    const isolation = new FailureTracker(fleet.map((text) => instance(text)));
+    let reads = 0;
     for (let i = 0; i < 200; i++) {
       const { subject, ...rest } = instance(`web/a@h${i}`);
       const counted = {
         ...rest,
         get subject() {
-          looks++;
+          reads++;
           return subject;
         },
       };
-      isolation.failed(counted as PlannedInstance, "failed");
+      isolation.recordFailure(counted as PlannedInstance, "failed");
     }
     for (let i = 200; i < 400; i++)
-      expect(isolation.holdsBack(instance(`web/b@h${i}`), ["web__a"])).toBeUndefined();
-    expect(looks).toBeLessThan(10 * 200);
+      expect(isolation.getSkipReason(instance(`web/b@h${i}`), ["web__a"])).toBeUndefined();
+    expect(reads).toBeLessThan(10 * 200);
   });
 });

@@ -7,7 +7,7 @@ import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { type Failure, ResourceFailures } from "./resource-failures.ts";
 
 /** Tracks the failed and skipped instances of a run, and determines which other instances must be skipped. */
-export class Isolation {
+export class FailureTracker {
   /** The first failure on each host, keyed by `circuit/host`. */
   readonly #hosts = new Map<string, Failure>();
   /** The names of the failed hosts, keyed by circuit. */
@@ -41,15 +41,15 @@ export class Isolation {
    *
    * @param because a one-line reason that is shown for instances that are skipped as a result
    */
-  failed(instance: PlannedInstance, because: string): void {
+  recordFailure(instance: PlannedInstance, because: string): void {
     const { circuit, host } = instance.subject;
     if (circuit !== undefined && host !== undefined)
       this.#failedHosts.set(circuit, (this.#failedHosts.get(circuit) ?? new Set<string>()).add(host));
-    this.heldBack(instance, because);
+    this.recordSkip(instance, because);
   }
 
   /** Records that an instance was skipped. Its dependents are skipped too, but its host does not count as failed. */
-  heldBack(instance: PlannedInstance, because: string): void {
+  recordSkip(instance: PlannedInstance, because: string): void {
     const failure = { instance, because };
     const host = hostKey(instance);
     if (host !== undefined && !this.#hosts.has(host)) this.#hosts.set(host, failure);
@@ -62,8 +62,8 @@ export class Isolation {
    * Records that an instance failed and blocks all further work of its circuit on that host, including instances of the
    * same step.
    */
-  closed(instance: PlannedInstance, because: string): void {
-    this.failed(instance, because);
+  blockHost(instance: PlannedInstance, because: string): void {
+    this.recordFailure(instance, because);
     const host = hostKey(instance);
     if (host !== undefined) this.#closed.add(host);
   }
@@ -72,7 +72,7 @@ export class Isolation {
    * Records the failure of a step with `ignore_errors`. Only instances that refer to the step are skipped, and handlers
    * still run.
    */
-  ignored(instance: PlannedInstance, because: string): void {
+  recordIgnoredFailure(instance: PlannedInstance, because: string): void {
     const resource = this.#ignored.get(instance.resource) ?? new Map<InstanceKey, string>();
     this.#ignored.set(instance.resource, resource.set(instance.key, because));
   }
@@ -83,13 +83,13 @@ export class Isolation {
   }
 
   /** Returns the number of hosts on which a circuit was started and failed. */
-  failedHosts(circuit: string): number {
+  countFailedHosts(circuit: string): number {
     return this.#failedHosts.get(circuit)?.size ?? 0;
   }
 
   /** Checks whether an instance has already failed or been skipped. */
-  isOut({ resource, key }: PlannedInstance): boolean {
-    return this.#resources.get(resource)?.of(key) !== undefined;
+  isFailedOrSkipped({ resource, key }: PlannedInstance): boolean {
+    return this.#resources.get(resource)?.forKey(key) !== undefined;
   }
 
   /**
@@ -97,7 +97,7 @@ export class Isolation {
    *
    * @param after the addresses of all resources that precede the instance in the current phase
    */
-  holdsBack(instance: PlannedInstance, after: Iterable<string>): string | undefined {
+  getSkipReason(instance: PlannedInstance, after: Iterable<string>): string | undefined {
     const { circuit } = instance.subject;
     const stopped = circuit === undefined ? undefined : this.#stopped.get(circuit);
     if (stopped !== undefined) return stopped;
@@ -119,7 +119,7 @@ export class Isolation {
     for (const { resource, of, key } of accesses) {
       if (of !== "one") continue;
       const because =
-        this.#resources.get(resource)?.of(key)?.because ??
+        this.#resources.get(resource)?.forKey(key)?.because ??
         (isHandler ? undefined : this.#ignored.get(resource)?.get(key));
       if (because !== undefined) return because;
     }
@@ -136,7 +136,7 @@ export class Isolation {
     const countsAll = hosts === undefined || host === undefined || this.#stopAll.has(circuit!);
     for (const resource of after) {
       const failures = this.#resources.get(resource);
-      const failure = countsAll ? failures?.first : (failures?.onHost(host) ?? failures?.outside(hosts));
+      const failure = countsAll ? failures?.first : (failures?.onHost(host) ?? failures?.findOutside(hosts));
       if (failure !== undefined) return failure;
     }
     return undefined;

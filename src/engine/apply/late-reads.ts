@@ -25,24 +25,24 @@ export async function withLateReads(
 ): Promise<ApplyOutcome> {
   const unread = changes.filter(({ unreached, decision }) => unreached && decision.action === "none");
   if (unread.length === 0 || !isComplete(outcome)) return outcome;
-  const worked = new Set(
+  const changedHosts = new Set(
     changes.filter(({ decision }) => decision.action !== "none").map(({ host }) => host),
   );
-  const asked = unread.filter(({ host }) => worked.has(host));
-  const responses = await Promise.all(asked.map(read));
+  const retried = unread.filter(({ host }) => changedHosts.has(host));
+  const responses = await Promise.all(retried.map(read));
   const confirmed = new Set<string>();
   const diagnostics = [...outcome.diagnostics];
-  for (const [i, change] of asked.entries()) {
+  for (const [i, change] of retried.entries()) {
     const { address, before } = change;
     const response = responses[i];
     if (response === undefined || response.unread) continue;
     if (valuesEqual(response.state, unmarkDeep(before).value)) confirmed.add(address);
-    else diagnostics.push(differs(displayName(change)));
+    else diagnostics.push(lateDriftWarning(displayName(change)));
   }
   return { ...outcome, confirmed, diagnostics };
 }
 
-const differs = (name: string): Diagnostic =>
+const lateDriftWarning = (name: string): Diagnostic =>
   warningDiagnostic(
     "drift-detected-at-apply",
     "Drift detected during apply",

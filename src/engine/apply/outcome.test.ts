@@ -7,9 +7,9 @@ const instance = (address: string) =>
 
 test("counts a replaced object as deleted only if creating its replacement failed", () => {
   const counter = new OutcomeCounter();
-  for (const address of ["a", "b"]) counter.removedOld(instance(address));
-  counter.replaced(instance("a"));
-  counter.failed(instance("b"), "the disk is full");
+  for (const address of ["a", "b"]) counter.recordOldObjectDeleted(instance(address));
+  counter.recordReplacement(instance("a"));
+  counter.recordFailure(instance("b"), "the disk is full");
   counter.count("deleted");
   counter.count("kept");
   expect(counter.outcome(new Map())).toMatchObject({

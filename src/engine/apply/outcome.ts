@@ -11,25 +11,25 @@ export class OutcomeCounter {
   readonly #notDone: string[] = [];
   readonly #diagnostics: Diagnostic[] = [];
 
-  count(what: "created" | "updated" | "deleted" | "kept" | "imported"): void {
-    this.#counts[what]++;
+  count(category: "created" | "updated" | "deleted" | "kept" | "imported"): void {
+    this.#counts[category]++;
   }
 
   /** Records that the old object of a replacement has been deleted from its host. */
-  removedOld({ subject: { address } }: PlannedInstance): void {
+  recordOldObjectDeleted({ subject: { address } }: PlannedInstance): void {
     this.#halves.add(address);
   }
 
-  replaced({ subject: { address } }: PlannedInstance): void {
+  recordReplacement({ subject: { address } }: PlannedInstance): void {
     this.#counts.replaced++;
     this.#halves.delete(address);
   }
 
-  failed({ subject: { address, host, member } }: PlannedInstance, reason: string): void {
+  recordFailure({ subject: { address, host, member } }: PlannedInstance, reason: string): void {
     this.#failed.push({ address, host, member, reason });
   }
 
-  notDone({ subject: { address } }: PlannedInstance): void {
+  recordSkip({ subject: { address } }: PlannedInstance): void {
     this.#notDone.push(address);
   }
 

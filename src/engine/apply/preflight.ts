@@ -17,7 +17,7 @@ import { hostWindow } from "../plan/host-window.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 /** An instance that failed the preflight check, with the errors to report. */
-export interface Surprise {
+export interface PreflightFailure {
   readonly instance: PlannedInstance;
   readonly diagnostics: readonly Diagnostic[];
 }
@@ -29,20 +29,22 @@ export interface Surprise {
  * @param instances the planned instances, which may include unchanged ones
  * @returns the instances that could not be read, or that match neither the planned prior state nor the desired state
  */
-export async function preflight(
+export async function runPreflightCheck(
   instances: readonly PlannedInstance[],
   provider: Provider,
-): Promise<readonly Surprise[]> {
+): Promise<readonly PreflightFailure[]> {
   const changing = instances.filter(({ decision }) => decision.action !== "none");
   const window = hostWindow();
-  const surprises = await Promise.all(
+  const failures = await Promise.all(
     changing.map((instance) =>
       window.run(instance.subject.host, async () =>
-        instance.existing === undefined ? lookForOthers(instance, provider) : lookAgain(instance, provider),
+        instance.existing === undefined
+          ? checkForUnplannedObject(instance, provider)
+          : checkStoredObject(instance, provider),
       ),
     ),
   );
-  return surprises.filter((surprise) => surprise !== undefined);
+  return failures.filter((failure) => failure !== undefined);
 }
 
 /** Reads an instance that exists in the state, using the currently configured login. */
@@ -59,7 +61,10 @@ export function readAgain(instance: PlannedInstance, provider: Provider): Promis
   });
 }
 
-async function lookAgain(instance: PlannedInstance, provider: Provider): Promise<Surprise | undefined> {
+async function checkStoredObject(
+  instance: PlannedInstance,
+  provider: Provider,
+): Promise<PreflightFailure | undefined> {
   const { existing, type, subject, decision, planned } = instance;
   const { state, diagnostics } = await readAgain(instance, provider);
   if (hasErrors(diagnostics))
@@ -75,18 +80,21 @@ async function lookAgain(instance: PlannedInstance, provider: Provider): Promise
 }
 
 /** Checks that a create will not overwrite an existing object that the plan did not show. */
-async function lookForOthers(instance: PlannedInstance, provider: Provider): Promise<Surprise | undefined> {
+async function checkForUnplannedObject(
+  instance: PlannedInstance,
+  provider: Provider,
+): Promise<PreflightFailure | undefined> {
   const { type, decision, subject, planned } = instance;
   const config = unpack(instance.config);
   if (!isWhollyKnown(config)) return undefined;
-  const wasThere = decision.found === "different";
-  if (wasThere && decision.removing === undefined) return undefined;
+  const existedAtPlan = decision.found === "different";
+  if (existedAtPlan && decision.removing === undefined) return undefined;
   const { found, removing } = await provider.lookForExisting({ type: type.name, config, planned });
-  if (found !== "different" || (wasThere && removing === decision.removing)) return undefined;
-  return { instance, diagnostics: [somethingThere(displayName(subject))] };
+  if (found !== "different" || (existedAtPlan && removing === decision.removing)) return undefined;
+  return { instance, diagnostics: [unplannedObjectError(displayName(subject))] };
 }
 
-const somethingThere = (name: string): Diagnostic =>
+const unplannedObjectError = (name: string): Diagnostic =>
   errorDiagnostic(
     "host-changed-since-plan",
     "Host has changed since the plan",

@@ -34,7 +34,7 @@ export class ResourceFailures {
     return this.#byHost.get(this.#hosts[0]);
   }
 
-  of(key: InstanceKey): Failure | undefined {
+  forKey(key: InstanceKey): Failure | undefined {
     return this.#byKey.get(key);
   }
 
@@ -43,13 +43,13 @@ export class ResourceFailures {
   }
 
   /** Returns a failure whose host is not in `hosts`, or that has no host. */
-  outside(hosts: ReadonlySet<string>): Failure | undefined {
-    const known = this.#outside.get(hosts) ?? { looked: 0, failure: undefined };
-    this.#outside.set(hosts, known);
-    while (known.failure === undefined && known.looked < this.#hosts.length) {
-      const host = this.#hosts[known.looked++];
-      if (host === undefined || !hosts.has(host)) known.failure = this.#byHost.get(host);
+  findOutside(hosts: ReadonlySet<string>): Failure | undefined {
+    const search = this.#outside.get(hosts) ?? { looked: 0, failure: undefined };
+    this.#outside.set(hosts, search);
+    while (search.failure === undefined && search.looked < this.#hosts.length) {
+      const host = this.#hosts[search.looked++];
+      if (host === undefined || !hosts.has(host)) search.failure = this.#byHost.get(host);
     }
-    return known.failure;
+    return search.failure;
   }
 }

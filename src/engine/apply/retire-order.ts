@@ -7,54 +7,70 @@
 import type { LoadedResource } from "../evaluate/load.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { groupByResource } from "../plan/stored/destroy-order.ts";
-import { allMadeName, allRetiredName, type Cell, cellOf, fleetOf, makeName, retireName } from "./cells.ts";
-import { dependentsOf, endingLast, type Work, type WorkGroup, type WorkToOrder } from "./work.ts";
+import {
+  allAppliedBarrierName,
+  applyGroupName,
+  deposedBarrierName,
+  deposedGroupName,
+  getCircuitFleet,
+  getPartition,
+  type Partition,
+} from "./cells.ts";
+import {
+  type ApplyTask,
+  type ApplyTaskGroup,
+  listDependents,
+  listDeposedDeletions,
+  type TaskGraphInput,
+} from "./work.ts";
 
-export function retireGroups(work: WorkToOrder): readonly WorkGroup[] {
+export function buildDeposedGroups(work: TaskGraphInput): readonly ApplyTaskGroup[] {
   const { resources } = work.loaded;
-  const groups: WorkGroup[] = [];
-  for (const [address, instances] of groupByResource(endingLast(work))) {
+  const groups: ApplyTaskGroup[] = [];
+  for (const [address, instances] of groupByResource(listDeposedDeletions(work))) {
     const { resource } = resources.get(address)!;
-    const dependents = dependentsOf(address, work.loaded).map((name) => resources.get(name)!.resource);
-    const cells = byCell(work, resource, instances);
-    for (const [name, { cell, tasks }] of cells) {
-      const after = dependents.flatMap((dependent) => namesAfter(work, resource, cell, dependent));
-      groups.push({ name, after: [makeName(address, cell), ...after], tasks });
+    const dependents = listDependents(address, work.loaded).map((name) => resources.get(name)!.resource);
+    const partitions = groupByPartition(work, resource, instances);
+    for (const [name, { cell: partition, tasks }] of partitions) {
+      const after = dependents.flatMap((dependent) =>
+        listPrerequisiteGroups(work, resource, partition, dependent),
+      );
+      groups.push({ name, after: [applyGroupName(address, partition), ...after], tasks });
     }
-    groups.push({ name: allRetiredName(address), after: [...cells.keys()], tasks: [] });
+    groups.push({ name: deposedBarrierName(address), after: [...partitions.keys()], tasks: [] });
   }
   return groups;
 }
 
 /** Groups the deletions of a resource's deposed objects by partition. The keys are task group names. */
-function byCell(
-  work: WorkToOrder,
+function groupByPartition(
+  work: TaskGraphInput,
   { address, origin }: LoadedResource["resource"],
   instances: readonly PlannedInstance[],
-): ReadonlyMap<string, { readonly cell: Cell; readonly tasks: readonly Work[] }> {
-  const fleet = fleetOf(work, origin?.circuit);
-  const cells = new Map<string, { readonly cell: Cell; readonly tasks: Work[] }>();
+): ReadonlyMap<string, { readonly cell: Partition; readonly tasks: readonly ApplyTask[] }> {
+  const fleet = getCircuitFleet(work, origin?.circuit);
+  const partitions = new Map<string, { readonly cell: Partition; readonly tasks: ApplyTask[] }>();
   for (const instance of instances) {
-    const cell = cellOf(instance, fleet);
-    const name = retireName(address, cell);
-    const found = cells.get(name) ?? { cell, tasks: [] };
+    const partition = getPartition(instance, fleet);
+    const name = deposedGroupName(address, partition);
+    const found = partitions.get(name) ?? { cell: partition, tasks: [] };
     found.tasks.push({ does: "retire", instance });
-    cells.set(name, found);
+    partitions.set(name, found);
   }
-  return cells;
+  return partitions;
 }
 
 /**
  * Returns the task groups of a dependent resource that must finish before a partition's deposed objects are deleted.
  */
-function namesAfter(
-  work: WorkToOrder,
+function listPrerequisiteGroups(
+  work: TaskGraphInput,
   { origin }: LoadedResource["resource"],
-  cell: Cell,
+  partition: Partition,
   { address, origin: other }: LoadedResource["resource"],
 ): readonly string[] {
-  const isNeighbour = origin !== undefined && other?.circuit === origin.circuit;
-  return isNeighbour && origin.runOnce !== true && other.runOnce !== true
-    ? [makeName(address, cell), retireName(address, cell)]
-    : [allMadeName(address, fleetOf(work, other?.circuit)), allRetiredName(address)];
+  const isSameCircuit = origin !== undefined && other?.circuit === origin.circuit;
+  return isSameCircuit && origin.runOnce !== true && other.runOnce !== true
+    ? [applyGroupName(address, partition), deposedGroupName(address, partition)]
+    : [allAppliedBarrierName(address, getCircuitFleet(work, other?.circuit)), deposedBarrierName(address)];
 }

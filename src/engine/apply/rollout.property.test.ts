@@ -26,7 +26,7 @@ const rollouts = fc.shuffledSubarray(names, { minLength: 2 }).chain((hosts) =>
 );
 type Rollout = typeof rollouts extends fc.Arbitrary<infer T> ? T : never;
 
-const textOf = ({
+const renderCircuit = ({
   hosts,
   canaries,
   first,
@@ -49,7 +49,10 @@ const textOf = ({
 }
 `;
 
-function batchesOf({ hosts, canaries, first, sizes }: Rollout, changing: readonly string[]): string[][] {
+function computeExpectedBatches(
+  { hosts, canaries, first, sizes }: Rollout,
+  changing: readonly string[],
+): string[][] {
   const fits = (pattern: string, host: string): boolean =>
     pattern === "canary" ? canaries.includes(host) : pattern === host || pattern === `${host[0]}*`;
   const rank = (host: string): number => [...first, host].findIndex((pattern) => fits(pattern, host));
@@ -69,14 +72,14 @@ function expectInOrder(touched: readonly string[], batches: readonly string[][])
 
 test("applies batches in order, counts only started hosts as failed, and finishes the remaining hosts in the next run", async () => {
   await fc.assert(
-    fc.asyncProperty(rollouts, async (drawn) => {
-      const { hosts, stored, limit, failing, failsAt, maxFailures } = drawn;
+    fc.asyncProperty(rollouts, async (rollout) => {
+      const { hosts, stored, limit, failing, failsAt, maxFailures } = rollout;
       const project = memoryProject(hosts);
-      project.write(textOf(drawn));
+      project.write(renderCircuit(rollout));
       if (stored.length > 0) expect((await project.apply("one", { limit: stored })).problems).toEqual([]);
       for (const host of failing) project.hosts.get(host)!.fails = failsAt;
 
-      const batches = batchesOf(drawn, limit.length > 0 ? limit : hosts);
+      const batches = computeExpectedBatches(rollout, limit.length > 0 ? limit : hosts);
       const failedIn = (some: readonly string[][]) => some.flat().filter((host) => failing.includes(host));
       const started = batches.filter((_, i) => failedIn(batches.slice(0, i)).length <= maxFailures);
       const reasons = new Set<string>();
@@ -95,7 +98,7 @@ test("applies batches in order, counts only started hosts as failed, and finishe
       for (const host of failing) delete project.hosts.get(host)!.fails;
       const rest = await project.apply("two");
       const unfinished = hosts.filter((host) => failing.includes(host) || !started.flat().includes(host));
-      expectInOrder(rest.hosts, batchesOf(drawn, unfinished));
+      expectInOrder(rest.hosts, computeExpectedBatches(rollout, unfinished));
       for (const host of hosts) expect(`${run.on(host)} ${rest.on(host)}`.trim()).toBe("config unit0 check");
     }),
     { numRuns: 40 },

@@ -6,7 +6,7 @@ import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import type { Acting } from "./acting.ts";
+import type { ApplyContext } from "./acting.ts";
 import type { FinalPlan } from "./final-plan.ts";
 
 /**
@@ -15,8 +15,8 @@ import type { FinalPlan } from "./final-plan.ts";
  *
  * @returns the response to save for the skipped handler, or undefined if the handler must run
  */
-export async function spared(
-  { provider }: Pick<Acting, "provider">,
+export async function skipUntriggeredHandler(
+  { provider }: Pick<ApplyContext, "provider">,
   { decision, subject, existing, type }: PlannedInstance,
   { config }: FinalPlan,
 ): Promise<ApplyResponse | undefined> {
@@ -24,13 +24,19 @@ export async function spared(
   if (subject.role !== "handler" || decision.action !== "replace" || decision.requiresReplace.length === 0)
     return undefined;
   const { object: prior, private: priorPrivate } = existing!;
-  const { planned, requiresReplace, ...answer } = await provider.planResource({
+  const { planned, requiresReplace, ...response } = await provider.planResource({
     type: type.name,
     prior,
     config,
     priorPrivate,
   });
-  if (hasErrors(answer.diagnostics) || requiresReplace.length > 0) return undefined;
+  if (hasErrors(response.diagnostics) || requiresReplace.length > 0) return undefined;
   if (valuesEqual(planned, prior)) return { state: prior, private: priorPrivate, diagnostics: [] };
-  return provider.applyResource({ type: type.name, prior, config, planned, plannedPrivate: answer.private });
+  return provider.applyResource({
+    type: type.name,
+    prior,
+    config,
+    planned,
+    plannedPrivate: response.private,
+  });
 }

@@ -3,8 +3,8 @@ import type { Fleet } from "../evaluate/hosts/fleet.ts";
 import type { Loaded, LoadedResource } from "../evaluate/load.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { runGroups } from "./schedule.ts";
-import type { WorkToOrder } from "./work.ts";
-import { workOrder } from "./work-order.ts";
+import type { TaskGraphInput } from "./work.ts";
+import { buildTaskGroups } from "./work-order.ts";
 
 /** Creates rollout settings with the given order and `size` hosts per batch. */
 const fleet = (circuit: string, hosts: readonly string[], order: Fleet["order"], size: number): Fleet => ({
@@ -34,7 +34,7 @@ const create = (circuit: string, member: string, host: string): PlannedInstance 
     decision: { action: "create" },
   }) as unknown as PlannedInstance;
 
-function work(hosts: readonly string[], order: Fleet["order"], size: number): WorkToOrder {
+function createGraphInput(hosts: readonly string[], order: Fleet["order"], size: number): TaskGraphInput {
   const resources = new Map([
     step("a", "once", [], true),
     step("a", "each", ["t.a__once"]),
@@ -51,9 +51,9 @@ function work(hosts: readonly string[], order: Fleet["order"], size: number): Wo
   };
 }
 
-async function done(from: WorkToOrder): Promise<readonly string[]> {
+async function runInOrder(from: TaskGraphInput): Promise<readonly string[]> {
   const ended: string[] = [];
-  await runGroups(workOrder(from), 1, async (task) => {
+  await runGroups(buildTaskGroups(from), 1, async (task) => {
     ended.push(
       task.does === "open" ? `open ${task.fleet.circuit} ${task.batch}` : task.instance.subject.address,
     );
@@ -63,7 +63,7 @@ async function done(from: WorkToOrder): Promise<readonly string[]> {
 
 test("starts a dependent circuit only after its dependency has finished on all hosts in all batches", async () => {
   for (const order of ["step", "host"] as const) {
-    const order1 = await done(work(["h1", "h2", "h3"], order, 1));
+    const order1 = await runInOrder(createGraphInput(["h1", "h2", "h3"], order, 1));
     expect(order1).toHaveLength(7 + 4);
     expect(order1[0]).toBe('t.a__once["h1"]');
     expect(order1.slice(-5).filter((name) => name.startsWith("t."))).toEqual(
@@ -76,7 +76,10 @@ test.each(["step", "host"] as const)(
   "keeps the number of dependency edges linear in the number of hosts with order = %s",
   (order) => {
     const hosts = Array.from({ length: 1000 }, (_, i) => `h${i}`);
-    const names = workOrder(work(hosts, order, 1)).reduce((sum, { after }) => sum + after.length, 0);
+    const names = buildTaskGroups(createGraphInput(hosts, order, 1)).reduce(
+      (sum, { after }) => sum + after.length,
+      0,
+    );
     expect(names).toBeLessThan(30 * hosts.length);
   },
 );

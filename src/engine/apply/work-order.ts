@@ -8,58 +8,77 @@ import type { Fleet } from "../evaluate/hosts/fleet.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
-import { allMadeName, type Cell, cellOf, cellsOf, fleetOf, madeName, makeName } from "./cells.ts";
-import { retireGroups } from "./retire-order.ts";
-import { findSeries, seriesTasks } from "./series/find-series.ts";
-import { endingFirst, type WorkGroup as Group, type Work, type WorkToOrder } from "./work.ts";
+import {
+  allAppliedBarrierName,
+  appliedBarrierName,
+  applyGroupName,
+  getCircuitFleet,
+  getPartition,
+  listPartitions,
+  type Partition,
+} from "./cells.ts";
+import { buildDeposedGroups } from "./retire-order.ts";
+import { createStepBatchTasks, findStepBatches } from "./series/find-series.ts";
+import {
+  type ApplyTask,
+  type ApplyTaskGroup as Group,
+  listEarlyDeletions,
+  type TaskGraphInput,
+} from "./work.ts";
 
-export function workOrder(work: WorkToOrder): readonly Group[] {
-  const ends = endGroups(work);
-  const makes = makeGroups(work);
-  return [...ends, ...gates([...ends, ...makes], work), ...makes, ...retireGroups(work)];
+export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
+  const deleteGroups = buildDeleteGroups(work);
+  const applyGroups = buildApplyGroups(work);
+  return [
+    ...deleteGroups,
+    ...buildGateGroups([...deleteGroups, ...applyGroups], work),
+    ...applyGroups,
+    ...buildDeposedGroups(work),
+  ];
 }
 
-const endName = (resource: string, batch: number): string => `end ${resource} ${batch}`;
-const endedName = (circuit: string, batch: number): string => `ended ${circuit} ${batch}`;
+const deleteGroupName = (resource: string, batch: number): string => `end ${resource} ${batch}`;
+const deletedBarrierName = (circuit: string, batch: number): string => `ended ${circuit} ${batch}`;
 const gateName = (circuit: string, batch: number): string => `open ${circuit} ${batch}`;
 
 /** The name of the barrier group that completes after all deletions outside circuits with several host batches. */
-const everythingEnded = "ended";
+const allDeletedBarrier = "ended";
 
 /**
  * Builds the task groups for deletions, with dependents first. In a rollout, each host batch performs its deletions
  * when it starts, so tasks outside that circuit do not wait for them.
  */
-function endGroups(work: WorkToOrder): readonly Group[] {
-  const byResource = groupByResource(endingFirst(work));
+function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
+  const byResource = groupByResource(listEarlyDeletions(work));
   const dependents = destroyDependencies(byResource, work.loaded);
   const groups: Group[] = [];
-  const ended = new Map<string, string[]>([[everythingEnded, []]]);
+  const ended = new Map<string, string[]>([[allDeletedBarrier, []]]);
   for (const [resource, before] of dependents) {
     const instances = byResource.get(resource)!;
     const { circuit } = instances[0]!.subject;
-    const fleet = fleetOf(work, circuit);
+    const fleet = getCircuitFleet(work, circuit);
     const inBatches = fleet !== undefined && fleet.batches > 1;
-    const isNeighbour = (other: string) => byResource.get(other)![0]!.subject.circuit === circuit;
+    const isSameCircuit = (other: string) => byResource.get(other)![0]!.subject.circuit === circuit;
     const waitsFor = before.filter(
       (other) =>
-        isNeighbour(other) || (fleetOf(work, byResource.get(other)![0]!.subject.circuit)?.batches ?? 1) === 1,
+        isSameCircuit(other) ||
+        (getCircuitFleet(work, byResource.get(other)![0]!.subject.circuit)?.batches ?? 1) === 1,
     );
-    const batches = groupBy(instances, (instance) => (inBatches ? cellOf(instance, fleet).batch : 0));
+    const batches = groupBy(instances, (instance) => (inBatches ? getPartition(instance, fleet).batch : 0));
     for (let batch = 0; batch < (inBatches ? fleet.batches : 1); batch++) {
-      const name = endName(resource, batch);
-      const tasks = (batches.get(batch) ?? []).map((instance): Work => ({ does: "end", instance }));
+      const name = deleteGroupName(resource, batch);
+      const tasks = (batches.get(batch) ?? []).map((instance): ApplyTask => ({ does: "end", instance }));
       const gate = inBatches && batch > 0 ? [gateName(fleet.circuit, batch)] : [];
-      const after = waitsFor.map((other) => endName(other, isNeighbour(other) ? batch : 0));
+      const after = waitsFor.map((other) => deleteGroupName(other, isSameCircuit(other) ? batch : 0));
       groups.push({ name, after: [...after, ...gate], tasks });
-      const join = inBatches ? endedName(fleet.circuit, batch) : everythingEnded;
+      const join = inBatches ? deletedBarrierName(fleet.circuit, batch) : allDeletedBarrier;
       if (ended.get(join)?.push(name) === undefined) ended.set(join, [name]);
     }
   }
   return [...groups, ...[...ended].map(([name, after]): Group => ({ name, after, tasks: [] }))];
 }
 
-function makeGroups(work: WorkToOrder): readonly Group[] {
+function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
   const { loaded } = work;
   const unread = (work.reads ?? []).flatMap(({ instance, object }) =>
     object === undefined ? [instance] : [],
@@ -68,27 +87,30 @@ function makeGroups(work: WorkToOrder): readonly Group[] {
     ...work.others.filter(({ decision }) => decision.action !== "none"),
     ...unread,
   ]);
-  const series = findSeries(work, byResource);
+  const stepBatches = findStepBatches(work, byResource);
   const groups: Group[] = [];
   for (const [address, { resource, after }] of loaded.resources) {
-    const fleet = fleetOf(work, resource.origin?.circuit);
+    const fleet = getCircuitFleet(work, resource.origin?.circuit);
     const does = resource.mode === "data" ? "read" : "make";
-    const own = series.has(address)
-      ? seriesTasks(series.get(address)!)
+    const own = stepBatches.has(address)
+      ? createStepBatchTasks(stepBatches.get(address)!)
       : (byResource.get(address) ?? []).map((instance) => ({ does, instance }) as const);
     const tasks = groupBy<(typeof own)[number], string>(own, ({ instance }) =>
-      makeName(address, cellOf(instance, fleet)),
+      applyGroupName(address, getPartition(instance, fleet)),
     );
-    const cells = cellsOf(fleet);
-    groups.push(...madeGroups(address, cells, fleet?.batches ?? 1));
-    for (const cell of cells) {
-      const name = makeName(address, cell);
-      const before = after.flatMap((other) => cellsBefore(work, resource, cell, loaded.resources.get(other)));
-      const gate = fleet !== undefined && cell.batch > 0 ? [gateName(fleet.circuit, cell.batch)] : [];
-      const ended = fleet === undefined ? [] : [endedName(fleet.circuit, cell.batch)];
+    const partitions = listPartitions(fleet);
+    groups.push(...buildAppliedBarriers(address, partitions, fleet?.batches ?? 1));
+    for (const partition of partitions) {
+      const name = applyGroupName(address, partition);
+      const before = after.flatMap((other) =>
+        listPrerequisiteGroups(work, resource, partition, loaded.resources.get(other)),
+      );
+      const gate =
+        fleet !== undefined && partition.batch > 0 ? [gateName(fleet.circuit, partition.batch)] : [];
+      const ended = fleet === undefined ? [] : [deletedBarrierName(fleet.circuit, partition.batch)];
       groups.push({
         name,
-        after: [everythingEnded, ...ended, ...gate, ...before],
+        after: [allDeletedBarrier, ...ended, ...gate, ...before],
         tasks: tasks.get(name) ?? [],
       });
     }
@@ -100,35 +122,43 @@ function makeGroups(work: WorkToOrder): readonly Group[] {
  * Builds one barrier group per host batch of a resource. Each barrier waits for its batch's partitions and for the
  * previous barrier.
  */
-function madeGroups(address: string, cells: readonly Cell[], batches: number): readonly Group[] {
+function buildAppliedBarriers(
+  address: string,
+  partitions: readonly Partition[],
+  batches: number,
+): readonly Group[] {
   const after = Array.from({ length: batches }, (_, batch): string[] =>
-    batch === 0 ? [] : [madeName(address, batch - 1)],
+    batch === 0 ? [] : [appliedBarrierName(address, batch - 1)],
   );
-  for (const cell of cells) after[cell.batch]!.push(makeName(address, cell));
-  return after.map((names, batch) => ({ name: madeName(address, batch), after: names, tasks: [] }));
+  for (const partition of partitions) after[partition.batch]!.push(applyGroupName(address, partition));
+  return after.map((names, batch) => ({ name: appliedBarrierName(address, batch), after: names, tasks: [] }));
 }
 
 /** Returns the task groups of a dependency that must finish before a partition of this resource starts. */
-function cellsBefore(
-  work: WorkToOrder,
+function listPrerequisiteGroups(
+  work: TaskGraphInput,
   { origin }: LoadedResource["resource"],
-  cell: Cell,
+  partition: Partition,
   other: LoadedResource | undefined,
 ): readonly string[] {
   if (other === undefined) return [];
   const { address, origin: otherOrigin } = other.resource;
-  const isNeighbour = origin !== undefined && otherOrigin?.circuit === origin.circuit;
-  if (!isNeighbour) return [allMadeName(address, fleetOf(work, otherOrigin?.circuit))];
+  const isSameCircuit = origin !== undefined && otherOrigin?.circuit === origin.circuit;
+  if (!isSameCircuit) return [allAppliedBarrierName(address, getCircuitFleet(work, otherOrigin?.circuit))];
   // A `run_once` step runs on the first host only, but later steps on every host must wait for it.
-  return [otherOrigin.runOnce === true ? madeName(address, cell.batch) : makeName(address, cell)];
+  return [
+    otherOrigin.runOnce === true
+      ? appliedBarrierName(address, partition.batch)
+      : applyGroupName(address, partition),
+  ];
 }
 
 /** Builds the gate groups, which start each host batch after the previous batch has finished. */
-function gates(groups: readonly Group[], { fleets }: WorkToOrder): readonly Group[] {
+function buildGateGroups(groups: readonly Group[], { fleets }: TaskGraphInput): readonly Group[] {
   const members = new Map<string, Set<string>>();
   for (const { name, tasks } of groups) {
     for (const task of tasks) {
-      const next = task.does === "open" ? undefined : gateAfter(task.instance, fleets);
+      const next = task.does === "open" ? undefined : nextGateName(task.instance, fleets);
       if (next === undefined) continue;
       members.set(next, (members.get(next) ?? new Set<string>()).add(name));
     }
@@ -148,7 +178,7 @@ function gates(groups: readonly Group[], { fleets }: WorkToOrder): readonly Grou
 }
 
 /** Returns the name of the gate for the host batch that follows an instance's batch. */
-function gateAfter(
+function nextGateName(
   { subject: { circuit, host = "" } }: PlannedInstance,
   fleets: ReadonlyMap<string, Fleet>,
 ): string | undefined {

@@ -9,13 +9,13 @@ import type { TaskGroup } from "./schedule.ts";
  * One task of an apply. It deletes an object (`end`), creates or updates one (`make`), reads a data source (`read`),
  * deletes a deposed object (`retire`), applies a step batch (`series`), or starts a host batch (`open`).
  */
-export type Work =
+export type ApplyTask =
   | { readonly does: "end" | "make" | "read" | "retire"; readonly instance: PlannedInstance }
-  | SeriesWork
+  | StepBatchTask
   | { readonly does: "open"; readonly fleet: Fleet; readonly batch: number };
 
 /** A task that applies one host's instances of a step batch. */
-export interface SeriesWork {
+export interface StepBatchTask {
   readonly does: "series";
   /** The first element of `instances`. */
   readonly instance: PlannedInstance;
@@ -24,9 +24,9 @@ export interface SeriesWork {
   readonly hosts: number;
 }
 
-export type WorkGroup = TaskGroup<Work>;
+export type ApplyTaskGroup = TaskGroup<ApplyTask>;
 
-export interface WorkToOrder {
+export interface TaskGraphInput {
   readonly loaded: Loaded;
   readonly deletes: readonly PlannedInstance[];
   readonly others: readonly PlannedInstance[];
@@ -41,22 +41,22 @@ export interface WorkToOrder {
  * Returns the instances whose objects are deleted before any create or update: removed instances and
  * destroy-before-create replacements.
  */
-export const endingFirst = ({
+export const listEarlyDeletions = ({
   deletes,
   others,
   loaded,
-}: Omit<WorkToOrder, "fleets">): readonly PlannedInstance[] => [
-  ...deletes.filter((instance) => !isLeftOver(instance, loaded)),
+}: Omit<TaskGraphInput, "fleets">): readonly PlannedInstance[] => [
+  ...deletes.filter((instance) => !isLeftoverDeposed(instance, loaded)),
   ...others.filter(({ decision }) => decision.action === "replace" && decision.createFirst !== true),
 ];
 
 /** Returns the instances with a deposed object, which is deleted only after all dependents have been applied (U2). */
-export const endingLast = ({
+export const listDeposedDeletions = ({
   deletes,
   others,
   loaded,
-}: Omit<WorkToOrder, "fleets">): readonly PlannedInstance[] => [
-  ...deletes.filter((instance) => isLeftOver(instance, loaded)),
+}: Omit<TaskGraphInput, "fleets">): readonly PlannedInstance[] => [
+  ...deletes.filter((instance) => isLeftoverDeposed(instance, loaded)),
   ...others.filter(({ decision }) => decision.action === "replace" && decision.createFirst === true),
 ];
 
@@ -64,9 +64,9 @@ export const endingLast = ({
  * Checks whether an instance is a deposed object that an earlier run left behind for a resource that is still
  * configured.
  */
-const isLeftOver = ({ deposed, resource }: PlannedInstance, { resources }: Loaded): boolean =>
+const isLeftoverDeposed = ({ deposed, resource }: PlannedInstance, { resources }: Loaded): boolean =>
   deposed !== undefined && resources.has(resource);
 
 /** Returns the addresses of all resources that depend on a resource, directly or indirectly. */
-export const dependentsOf = (address: string, { resources }: Loaded): readonly string[] =>
+export const listDependents = (address: string, { resources }: Loaded): readonly string[] =>
   [...resources].filter(([, { allAfter }]) => allAfter.includes(address)).map(([name]) => name);

@@ -15,7 +15,7 @@ import { schemaMarks } from "../../values/schema/sensitive-parts.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
-import { dependencyOrder, transitive } from "../graph/order.ts";
+import { computeTransitiveClosure, sortTopologically } from "../graph/order.ts";
 import { foreignProblems } from "./foreign-blocks.ts";
 import { checkCircuitHosts } from "./hosts/circuit-hosts.ts";
 import { withMeanings } from "./hosts/host-instances.ts";
@@ -247,9 +247,9 @@ function loadResources(
     }
   }
   const dependencies = new Map([...begun].map(([address, { after }]) => [address, after]));
-  const { names, cycle } = dependencyOrder(dependencies);
+  const { names, cycle } = sortTopologically(dependencies);
   if (cycle !== undefined) problems.report(inCycle(cycle, begun));
-  const all = transitive(dependencies);
+  const all = computeTransitiveClosure(dependencies);
   const created = createdFirst(begun, all);
   return new Map(
     names.map((address) => {

@@ -3,7 +3,7 @@
 /** Maps each node to its direct dependencies. Dependencies that are not keys of the map are ignored. */
 export type Dependencies = ReadonlyMap<string, readonly string[]>;
 
-export interface Order {
+export interface TopologicalOrder {
   /** The nodes, with dependencies first. Independent nodes keep their original order. */
   readonly names: readonly string[];
   /** The first cycle that was found, if any. Each node depends on the next, and the last depends on the first. */
@@ -14,15 +14,15 @@ export interface Order {
  * Sorts a graph topologically with a depth-first search. An edge that closes a cycle is ignored, so an order is always
  * returned.
  */
-export function dependencyOrder(dependencies: Dependencies): Order {
+export function sortTopologically(dependencies: Dependencies): TopologicalOrder {
   const names: string[] = [];
-  const begun = new Set<string>();
+  const visited = new Set<string>();
   const done = new Set<string>();
   let cycle: readonly string[] | undefined;
   for (const root of dependencies.keys()) {
     if (done.has(root)) continue;
     const path: { readonly name: string; next: number }[] = [{ name: root, next: 0 }];
-    begun.add(root);
+    visited.add(root);
     while (path.length > 0) {
       const at = path.at(-1)!;
       const dependency = dependencies.get(at.name)![at.next++];
@@ -32,11 +32,11 @@ export function dependencyOrder(dependencies: Dependencies): Order {
         names.push(at.name);
       } else if (!dependencies.has(dependency) || done.has(dependency)) {
         // The dependency is outside the graph or has already been sorted.
-      } else if (begun.has(dependency)) {
+      } else if (visited.has(dependency)) {
         const members = path.map(({ name }) => name);
         cycle ??= members.slice(members.indexOf(dependency));
       } else {
-        begun.add(dependency);
+        visited.add(dependency);
         path.push({ name: dependency, next: 0 });
       }
     }
@@ -45,9 +45,11 @@ export function dependencyOrder(dependencies: Dependencies): Order {
 }
 
 /** Returns the direct and indirect dependencies of each node. The graph must be acyclic. */
-export function transitive(dependencies: Dependencies): ReadonlyMap<string, ReadonlySet<string>> {
+export function computeTransitiveClosure(
+  dependencies: Dependencies,
+): ReadonlyMap<string, ReadonlySet<string>> {
   const all = new Map<string, Set<string>>();
-  for (const name of dependencyOrder(dependencies).names) {
+  for (const name of sortTopologically(dependencies).names) {
     const set = new Set<string>();
     for (const dependency of dependencies.get(name)!) {
       if (!dependencies.has(dependency)) continue;

@@ -9,7 +9,7 @@ import { formatPath } from "../../values/path.ts";
 import type { PlannedChange } from "../plan.ts";
 
 /** The name of each action in OpenTofu's machine-readable UI. */
-export const actionWord: Record<Action, string> = {
+export const uiActionNames: Record<Action, string> = {
   none: "noop",
   create: "create",
   update: "update",
@@ -18,12 +18,14 @@ export const actionWord: Record<Action, string> = {
 };
 
 /** Returns the `actions` list of a change in a JSON plan. */
-export function actionsOf({ decision: { action, keeps, createFirst } }: PlannedChange): readonly string[] {
+export function getPlanActions({
+  decision: { action, keeps, createFirst },
+}: PlannedChange): readonly string[] {
   if (action === "delete" && keeps === "forgotten") return ["forget"];
-  return action === "replace" && createFirst ? ["create", "delete"] : actionList[action];
+  return action === "replace" && createFirst ? ["create", "delete"] : planActions[action];
 }
 
-const actionList: Record<Action, readonly string[]> = {
+const planActions: Record<Action, readonly string[]> = {
   none: ["no-op"],
   create: ["create"],
   update: ["update"],
@@ -34,32 +36,33 @@ const actionList: Record<Action, readonly string[]> = {
 /**
  * Returns the `action_reason` of a change, such as `replace_because_tainted`, or undefined if OpenTofu would omit it.
  */
-export function actionReason({ decision, key, repetition }: PlannedChange): string | undefined {
+export function getActionReason({ decision, key, repetition }: PlannedChange): string | undefined {
   const has = (kind: Reason["kind"]): boolean => decision.reasons.some((reason) => reason.kind === kind);
   if (decision.action === "replace") {
     // No attribute forces the replacement, so the cause is `replace_triggered_by`.
-    const byOthers = has("dependency_updated") || has("dependency_replaced");
-    if (byOthers && decision.requiresReplace.length === 0) return "replace_by_triggers";
+    const isTriggered = has("dependency_updated") || has("dependency_replaced");
+    if (isTriggered && decision.requiresReplace.length === 0) return "replace_by_triggers";
     if (has("last_apply_failed")) return "replace_because_tainted";
     return has("requested") ? "replace_by_request" : "replace_because_cannot_update";
   }
   if (decision.action !== "delete" || has("destroy") || has("deposed")) return undefined;
   const isStillConfigured = has("host_removed") || decision.reasons.some(({ keyRemoved }) => keyRemoved);
   if (repetition === undefined && !isStillConfigured) return "delete_because_no_resource_config";
-  if (repetition !== undefined && repetition !== repetitionOf(key)) return "delete_because_wrong_repetition";
+  if (repetition !== undefined && repetition !== inferRepetition(key))
+    return "delete_because_wrong_repetition";
   return typeof key === "number" ? "delete_because_count_index" : "delete_because_each_key";
 }
 
 /** Returns the repetition mode that an instance key implies: `single`, `count` or `each`. */
-const repetitionOf = (key: PlannedChange["key"]): PlannedChange["repetition"] =>
+const inferRepetition = (key: PlannedChange["key"]): PlannedChange["repetition"] =>
   key === undefined ? "single" : typeof key === "number" ? "count" : "each";
 
 /**
  * Returns the reason for a change as the machine-readable UI names it, such as `tainted`, `requested` or
  * `cannot_update`.
  */
-export const shortReason = (change: PlannedChange): string | undefined =>
-  actionReason(change)
+export const getUiReason = (change: PlannedChange): string | undefined =>
+  getActionReason(change)
     ?.replace(/^replace_because_/, "")
     .replace("replace_by_triggers", "replace_triggered_by")
     .replace("replace_by_request", "requested");

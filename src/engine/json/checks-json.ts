@@ -10,14 +10,14 @@ import type { CheckResult, ConfiguredCheck } from "../state/check-results.ts";
 export function checksData(checks: readonly ConfiguredCheck[] | undefined): readonly object[] | undefined {
   if (checks === undefined || checks.length === 0) return undefined;
   return checks.map((check) => ({
-    address: { kind: check.kind, ...nameIn(check) },
+    address: { kind: check.kind, ...checkAddressData(check) },
     status: check.status,
     ...(check.instances.length === 0 ? {} : { instances: check.instances.map(instanceData) }),
   }));
 }
 
 const instanceData = (one: CheckResult): object => ({
-  address: instanceIn(one),
+  address: instanceAddressData(one),
   status: one.status,
   ...(one.messages.length === 0 ? {} : { problems: one.messages.map((message) => ({ message })) }),
 });
@@ -26,34 +26,34 @@ const instanceData = (one: CheckResult): object => ({
  * Returns the address fields of a checkable object. Splitting at the last dot is safe, because only keys can contain
  * dots.
  */
-function nameIn({ kind, address }: Pick<ConfiguredCheck, "kind" | "address">): object {
+function checkAddressData({ kind, address }: Pick<ConfiguredCheck, "kind" | "address">): object {
   const resource = kind === "resource" ? parseAddress(address) : undefined;
   if (resource !== undefined)
     return {
-      ...moduleMember(moduleText(resource)),
+      ...moduleField(moduleText(resource)),
       mode: "managed",
       type: resource.type,
       name: resource.name,
       to_display: address,
     };
   const name = address.slice(address.lastIndexOf(".") + 1);
-  return { ...moduleMember(moduleBefore(address)), name, to_display: address };
+  return { ...moduleField(getModulePrefix(address)), name, to_display: address };
 }
 
-function instanceIn({ kind, address }: CheckResult): object {
+function instanceAddressData({ kind, address }: CheckResult): object {
   const resource = kind === "resource" ? parseAddress(address) : undefined;
-  if (resource === undefined) return { ...moduleMember(moduleBefore(address)), to_display: address };
+  if (resource === undefined) return { ...moduleField(getModulePrefix(address)), to_display: address };
   return {
-    ...moduleMember(moduleText(resource)),
+    ...moduleField(moduleText(resource)),
     ...(resource.key === undefined ? {} : { instance_key: resource.key }),
     to_display: address,
   };
 }
 
-const moduleMember = (module: string) => (module === "" ? {} : { module });
+const moduleField = (module: string) => (module === "" ? {} : { module });
 
 /** Returns the module prefix of an address such as `module.a["x"].check.b`. */
-const moduleBefore = (address: string): string =>
+const getModulePrefix = (address: string): string =>
   address.startsWith("module.")
     ? address.slice(0, address.lastIndexOf(".", address.lastIndexOf(".") - 1))
     : "";

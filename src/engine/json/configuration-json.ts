@@ -19,22 +19,22 @@ import { typeToJson } from "../../values/json/json.ts";
 import type { Value } from "../../values/value.ts";
 import { Problems } from "../evaluate/problems.ts";
 import { readConstraint } from "../evaluate/variables/constraint.ts";
-import { exactJson, listText, objectText, plainText } from "./exact-json.ts";
+import { arrayJson, exactJson, objectJson, plainJson } from "./exact-json.ts";
 import { bodyJson, expressionJson } from "./expression-json.ts";
 
-const ourName = "conn3x";
+const providerName = "conn3x";
 
 /** Formats a configuration as single-line JSON. */
 export function configurationJson(configuration: Configuration): string {
-  return objectText({
-    provider_config: objectText(providers(configuration)),
+  return objectJson({
+    provider_config: objectJson(providerConfigsJson(configuration)),
     root_module: moduleJson(configuration),
   });
 }
 
 /** Formats the provider configurations. The default configuration is included even if it has no block. */
-function providers({ providers: blocks }: Configuration): Record<string, string> {
-  const written = blocks.map((block) => [aliasOf(block), block] as const);
+function providerConfigsJson({ providers: blocks }: Configuration): Record<string, string> {
+  const written = blocks.map((block) => [getAlias(block), block] as const);
   const all = written.some(([alias]) => alias === undefined)
     ? written
     : [[undefined, undefined] as const, ...written];
@@ -42,17 +42,17 @@ function providers({ providers: blocks }: Configuration): Record<string, string>
 }
 
 function providerJson(alias: string | undefined, block: Block | undefined): readonly [string, string] {
-  const given = block === undefined ? "{}" : bodyJson(block.body, providerSchema.provider);
-  const json = objectText({
-    name: plainText(ourName),
-    full_name: plainText(providerSource),
-    alias: alias === undefined ? undefined : plainText(alias),
-    expressions: given === "{}" ? undefined : given,
+  const expressions = block === undefined ? "{}" : bodyJson(block.body, providerSchema.provider);
+  const json = objectJson({
+    name: plainJson(providerName),
+    full_name: plainJson(providerSource),
+    alias: alias === undefined ? undefined : plainJson(alias),
+    expressions: expressions === "{}" ? undefined : expressions,
   });
-  return [alias === undefined ? ourName : `${ourName}.${alias}`, json];
+  return [alias === undefined ? providerName : `${providerName}.${alias}`, json];
 }
 
-function aliasOf({ body }: Block): string | undefined {
+function getAlias({ body }: Block): string | undefined {
   const alias = body.items.find((item) => item.kind === "attribute" && item.name === "alias");
   if (alias?.kind !== "attribute") return undefined;
   const { value } = evaluate(alias.expression, createScope({}));
@@ -60,71 +60,71 @@ function aliasOf({ body }: Block): string | undefined {
 }
 
 function moduleJson({ outputs, resources, modules, variables }: Configuration): string {
-  return objectText({
-    outputs: members(outputs, ({ description, sensitive, expression }) =>
-      objectText({
+  return objectJson({
+    outputs: mapJson(outputs, ({ description, sensitive, expression }) =>
+      objectJson({
         sensitive: sensitive ? "true" : undefined,
         expression: expressionJson(expression),
-        description: description === "" ? undefined : plainText(description),
+        description: description === "" ? undefined : plainJson(description),
       }),
     ),
     resources:
       resources.length === 0
         ? undefined
-        : listText([...resources].sort((a, b) => (a.address < b.address ? -1 : 1)).map(resourceJson)),
-    module_calls: members(modules, callJson),
-    variables: members(variables, variableJson),
+        : arrayJson([...resources].sort((a, b) => (a.address < b.address ? -1 : 1)).map(resourceJson)),
+    module_calls: mapJson(modules, callJson),
+    variables: mapJson(variables, variableJson),
   });
 }
 
-function members<T>(named: ReadonlyMap<string, T>, json: (one: T) => string): string | undefined {
+function mapJson<T>(named: ReadonlyMap<string, T>, json: (one: T) => string): string | undefined {
   const texts = [...named].map(([name, one]) => [name, json(one)] as const);
-  return texts.length === 0 ? undefined : objectText(Object.fromEntries(texts));
+  return texts.length === 0 ? undefined : objectJson(Object.fromEntries(texts));
 }
 
 function resourceJson({ address, mode, type, name, body, forEach, count, dependsOn }: Resource): string {
   const schema = (mode === "data" ? providerSchema.dataSources : providerSchema.resources).get(type);
-  return objectText({
-    address: plainText(address),
-    mode: plainText(mode ?? "managed"),
-    type: plainText(type),
-    name: plainText(name),
-    provider_config_key: plainText(ourName),
+  return objectJson({
+    address: plainJson(address),
+    mode: plainJson(mode ?? "managed"),
+    type: plainJson(type),
+    name: plainJson(name),
+    provider_config_key: plainJson(providerName),
     expressions: schema === undefined ? "{}" : bodyJson(body, schema),
     schema_version: String(schema?.version ?? 0),
-    ...repetition({ forEach, count }),
-    depends_on: waits(dependsOn),
+    ...repetitionFields({ forEach, count }),
+    depends_on: dependsOnJson(dependsOn),
   });
 }
 
 function callJson({ source, configuration, forEach, count, inputs, dependsOn }: ModuleCall): string {
-  return objectText({
-    source: source === undefined ? undefined : plainText(source),
-    expressions: members(inputs, expressionJson),
-    ...repetition({ forEach, count }),
+  return objectJson({
+    source: source === undefined ? undefined : plainJson(source),
+    expressions: mapJson(inputs, expressionJson),
+    ...repetitionFields({ forEach, count }),
     module: configuration === undefined ? undefined : moduleJson(configuration),
-    depends_on: waits(dependsOn),
+    depends_on: dependsOnJson(dependsOn),
   });
 }
 
-const repetition = ({ forEach, count }: Pick<Resource, "forEach" | "count">) => ({
-  count_expression: optional(count),
-  for_each_expression: optional(forEach),
+const repetitionFields = ({ forEach, count }: Pick<Resource, "forEach" | "count">) => ({
+  count_expression: optionalExpressionJson(count),
+  for_each_expression: optionalExpressionJson(forEach),
 });
 
-const optional = (expression: Expression | undefined): string | undefined =>
+const optionalExpressionJson = (expression: Expression | undefined): string | undefined =>
   expression === undefined ? undefined : expressionJson(expression);
 
-const waits = (addresses: readonly string[]): string | undefined =>
-  addresses.length === 0 ? undefined : plainText(addresses);
+const dependsOnJson = (addresses: readonly string[]): string | undefined =>
+  addresses.length === 0 ? undefined : plainJson(addresses);
 
 function variableJson(variable: Variable): string {
   const value = defaultValue(variable);
   const type = variable.type && readConstraint(variable.type, new Problems()).type;
-  return objectText({
-    type: type === undefined ? undefined : plainText(typeToJson(type)),
+  return objectJson({
+    type: type === undefined ? undefined : plainJson(typeToJson(type)),
     default: value === undefined ? undefined : exactJson(value),
-    description: variable.description === "" ? undefined : plainText(variable.description),
+    description: variable.description === "" ? undefined : plainJson(variable.description),
     sensitive: variable.sensitive ? "true" : undefined,
     ephemeral: variable.ephemeral ? "true" : undefined,
   });

@@ -34,15 +34,15 @@ export interface Declarations {
 }
 
 /** The settings that a resource inherits from its enclosing blocks. */
-interface Around extends Pick<Declaration, "allowances" | "notifies" | "calls"> {
+interface InheritedSettings extends Pick<Declaration, "allowances" | "notifies" | "calls"> {
   readonly login: ReadonlyMap<string, Expression>;
   /** The source range of the circuit's `hosts` setting, which can also contain login settings. */
   readonly hosts?: SourceRange | undefined;
 }
 
-export function declarationsOf(root: Configuration): Declarations {
-  const outermost = { allowances: [], notifies: [], calls: [], login: providerLogin(root) };
-  const found = new Map(declaredIn(root, [], outermost));
+export function collectDeclarations(root: Configuration): Declarations {
+  const outermost = { allowances: [], notifies: [], calls: [], login: getProviderLogin(root) };
+  const found = new Map(walkDeclarations(root, [], outermost));
   return {
     allowances: [...new Set([...found.values()].flatMap(({ allowances }) => allowances))],
     of(address) {
@@ -58,33 +58,33 @@ export function declarationsOf(root: Configuration): Declarations {
 }
 
 /** Returns the settings of the provider's `ssh` block. */
-export function providerLogin({ providers }: Configuration): ReadonlyMap<string, Expression> {
-  return new Map(providers.flatMap(({ body }) => [...loginIn(body)]));
+export function getProviderLogin({ providers }: Configuration): ReadonlyMap<string, Expression> {
+  return new Map(providers.flatMap(({ body }) => [...getLoginSettings(body)]));
 }
 
-const loginIn = ({ items }: Body) =>
+const getLoginSettings = ({ items }: Body) =>
   new Map(
     items.flatMap((item) =>
-      item.kind === "block" && item.type === "ssh" ? [...argumentsOf(item.body)] : [],
+      item.kind === "block" && item.type === "ssh" ? [...getArguments(item.body)] : [],
     ),
   );
 
-const argumentsOf = ({ items }: Body) =>
+const getArguments = ({ items }: Body) =>
   new Map(
     items.flatMap((item) => (item.kind === "attribute" ? [[item.name, item.expression] as const] : [])),
   );
 
-function* declaredIn(
+function* walkDeclarations(
   configuration: Configuration,
   path: readonly string[],
-  outer: Around,
+  outer: InheritedSettings,
 ): Iterable<[string, Declaration]> {
-  const watchers = watchersIn(configuration);
+  const watchers = indexTriggers(configuration);
   const circuits = new Map(configuration.circuits.map((circuit) => [circuit.name, circuit]));
-  const around = (
+  const inherit = (
     address: string,
     member?: Pick<NonNullable<Resource["origin"]>, "circuit" | "allowances">,
-  ): Around => {
+  ): InheritedSettings => {
     const circuit = member && circuits.get(member.circuit);
     return {
       allowances: [member, circuit, outer].flatMap((block) => block?.allowances ?? []),
@@ -97,18 +97,21 @@ function* declaredIn(
   for (const resource of configuration.resources)
     yield [
       inModule(callPathText(path), resource.address),
-      declaration(resource, around(resource.address, resource.origin)),
+      createDeclaration(resource, inherit(resource.address, resource.origin)),
     ];
   for (const { block } of configuration.foreign.filter((one) => one.block.type === "resource")) {
     const address = block.labels.map(({ value }) => value).join(".");
-    const { rangeOf } = declaration({ body: block.body, origin: undefined, range: block.header }, outer);
+    const { rangeOf } = createDeclaration(
+      { body: block.body, origin: undefined, range: block.header },
+      outer,
+    );
     yield [inModule(callPathText(path), address), { ...outer, written: null, rangeOf }];
   }
   for (const { name, member, range, configuration: called } of configuration.modules.values()) {
-    const inherited = around(`module.${name}`, member);
+    const inherited = inherit(`module.${name}`, member);
     yield [callPathText([...path, name]), { ...inherited, written: null, rangeOf: () => range }];
     if (called !== undefined)
-      yield* declaredIn(called, [...path, name], { ...inherited, calls: [range, ...outer.calls] });
+      yield* walkDeclarations(called, [...path, name], { ...inherited, calls: [range, ...outer.calls] });
   }
 }
 
@@ -116,9 +119,9 @@ function* declaredIn(
  * Maps the address of each resource or module to the resources that list it in `triggers`. The compiler translates
  * `notify` into `triggers`.
  */
-function watchersIn({ resources }: Configuration) {
+function indexTriggers({ resources }: Configuration) {
   const pairs = resources.flatMap(({ body, origin, name }) => {
-    const triggers = argumentsOf(body).get("triggers");
+    const triggers = getArguments(body).get("triggers");
     return (triggers === undefined ? [] : findReferences(triggers)).flatMap(({ root, steps: [first] }) =>
       first !== undefined && "attribute" in first
         ? [{ watched: `${root}.${first.attribute}`, watcher: origin?.member ?? name }]
@@ -128,21 +131,21 @@ function watchersIn({ resources }: Configuration) {
   return groupBy(pairs, ({ watched }) => watched);
 }
 
-function declaration(
+function createDeclaration(
   { body, origin, range }: Pick<Resource, "body" | "origin" | "range">,
-  { allowances, notifies, calls, hosts, ...around }: Around,
+  { allowances, notifies, calls, hosts, ...inherit }: InheritedSettings,
 ): Declaration {
   const login = new Map([
-    ...around.login,
-    ...(origin === undefined ? loginIn(body) : (origin.writtenLogin ?? [])),
+    ...inherit.login,
+    ...(origin === undefined ? getLoginSettings(body) : (origin.writtenLogin ?? [])),
   ]);
   const settings = (prefix: string, written: ReadonlyMap<string, Expression>) =>
-    [...written].map(([name, expression]) => [prefix + name, writtenSetting(name, expression)]);
+    [...written].map(([name, expression]) => [prefix + name, describeSetting(name, expression)]);
   return {
     allowances,
     notifies,
     calls,
-    written: Object.fromEntries([...settings("", argumentsOf(body)), ...settings("ssh.", login)]),
+    written: Object.fromEntries([...settings("", getArguments(body)), ...settings("ssh.", login)]),
     rangeOf: (path) =>
       (path[0] === "ssh" ? (login.get(String(path[1])) ?? hosts) : undefined) ??
       settingRange(body, at(...path)) ??
@@ -150,7 +153,7 @@ function declaration(
   };
 }
 
-function writtenSetting(name: string, expression: Expression): WrittenSetting {
+function describeSetting(name: string, expression: Expression): WrittenSetting {
   const text = literalString(expression);
   if (text !== undefined || expression.kind !== "template" || isSecretName(name))
     return { literal: Boolean(text) };

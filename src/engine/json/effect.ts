@@ -36,7 +36,7 @@ export type Effect =
   | "left_out"
   | "none";
 
-export function effectOf(change: PlannedChange): Effect {
+export function classifyEffect(change: PlannedChange): Effect {
   const { decision, type, role, before, after } = change;
   const { action } = decision;
   if (change.importing !== undefined && (action === "none" || action === "update"))
@@ -46,21 +46,22 @@ export function effectOf(change: PlannedChange): Effect {
       return change.movedFrom === undefined ? "none" : "recorded";
     case "delete":
       // An instance whose `when` is false has no object on the host.
-      return isSkipped(before) ? "forgotten" : endOf(change);
+      return isSkipped(before) ? "forgotten" : classifyRemoval(change);
     default:
   }
   if (decision.runs) return "runs";
-  if (isSkipped(after)) return action === "update" && !isSkipped(before) ? endOf(change) : "left_out";
+  if (isSkipped(after))
+    return action === "update" && !isSkipped(before) ? classifyRemoval(change) : "left_out";
   if (role === "handler") return action === "update" ? "recorded" : "runs";
   if (action === "update" && !changesHost(change)) return "recorded";
-  if (!isLookedAt(type)) return "runs";
+  if (!hasReadableObject(type)) return "runs";
   if (action === "update" && !isSkipped(before)) return "updated";
   if (action === "replace") return "replaced";
   return decision.found === "different" ? "taken_over" : decision.found === "as_wanted" ? "adopted" : "new";
 }
 
 /** Returns the effect for an instance that is removed from the state, or whose `when` condition becomes false. */
-function endOf({ decision: { keeps }, role }: PlannedChange): Effect {
+function classifyRemoval({ decision: { keeps }, role }: PlannedChange): Effect {
   if (keeps === "no_object" || role === "handler") return "forgotten";
   return keeps === undefined ? "removed" : "kept";
 }
@@ -75,7 +76,7 @@ export function changesHost({ before, after, decision }: PlannedChange): boolean
 }
 
 /** Checks whether resources of a type manage an object that can be read from a host. */
-function isLookedAt(type: string): boolean {
+function hasReadableObject(type: string): boolean {
   const kind = kinds.get(type);
   if (kind === undefined) return true;
   return kind.role === "step" && isObservable(kind.schema);

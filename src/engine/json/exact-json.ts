@@ -26,14 +26,14 @@ export function exactJson(value: Value | undefined): string {
 }
 
 /** Joins JSON strings into an object, so that numbers keep all of their digits. Undefined members are omitted. */
-export function objectText(members: Readonly<Record<string, string | undefined>>): string {
+export function objectJson(members: Readonly<Record<string, string | undefined>>): string {
   const present = Object.entries(members).filter(
     (member): member is [string, string] => member[1] !== undefined,
   );
   return `{${present.map(([name, text]) => `${jsonString(name)}:${text}`).join(",")}}`;
 }
 
-export const listText = (texts: readonly string[]): string => `[${texts.join(",")}]`;
+export const arrayJson = (texts: readonly string[]): string => `[${texts.join(",")}]`;
 
 /** Serializes plain JavaScript data as JSON, with the same escaping as Go. */
-export const plainText = (data: unknown): string => escapeLikeGo(JSON.stringify(data));
+export const plainJson = (data: unknown): string => escapeLikeGo(JSON.stringify(data));

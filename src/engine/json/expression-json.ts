@@ -11,14 +11,14 @@ import { withKey } from "../../values/address.ts";
 import type { PathStep } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import { exactJson, listText, objectText, plainText } from "./exact-json.ts";
+import { arrayJson, exactJson, objectJson, plainJson } from "./exact-json.ts";
 
 /** Formats an expression as JSON. A function call is never treated as a constant. */
 export function expressionJson(expression: Expression): string {
-  const named = findReferences(expression).flatMap(referenceTexts);
-  return objectText({
+  const named = findReferences(expression).flatMap(listReferencePrefixes);
+  return objectJson({
     constant_value: constantJson(expression),
-    references: named.length === 0 ? undefined : plainText(named),
+    references: named.length === 0 ? undefined : plainJson(named),
   });
 }
 
@@ -45,49 +45,49 @@ export function bodyJson(body: Body, schema: BlockSchema): string {
     if (!isRepeated(block)) members[item.type] = text;
     else repeated.set(item.type, [...(repeated.get(item.type) ?? []), text]);
   }
-  for (const [type, texts] of repeated) members[type] = listText(texts);
-  return objectText(members);
+  for (const [type, texts] of repeated) members[type] = arrayJson(texts);
+  return objectJson(members);
 }
 
 const isRepeated = ({ repeated }: BlockSchema & { readonly repeated?: boolean }): boolean =>
   repeated === true;
 
 /** Returns a reference and its prefixes. For example, `a.b["c"].d` yields `a.b["c"].d`, `a.b["c"]` and `a.b`. */
-function referenceTexts({ root, steps }: Reference): readonly string[] {
-  const { subject, rest, around } = partsOf(root, steps);
-  const inside = rest.map((_, i) => rest.slice(0, rest.length - i).reduce(stepText, subject));
-  return [...inside, subject, ...around];
+function listReferencePrefixes({ root, steps }: Reference): readonly string[] {
+  const { subject, rest, containers } = splitReference(root, steps);
+  const inside = rest.map((_, i) => rest.slice(0, rest.length - i).reduce(appendStep, subject));
+  return [...inside, subject, ...containers];
 }
 
-interface Parts {
+interface ReferenceParts {
   /** The most specific addressable object in the reference. */
   readonly subject: string;
   /** The attribute and index steps that follow the subject. */
   readonly rest: readonly PathStep[];
   /** The address of the resource or module instance that contains the subject, if any. */
-  readonly around: readonly string[];
+  readonly containers: readonly string[];
 }
 
-function partsOf(root: string, steps: readonly PathStep[]): Parts {
+function splitReference(root: string, steps: readonly PathStep[]): ReferenceParts {
   const [name, ...after] = steps;
-  if (name === undefined) return { subject: root, rest: [], around: [] };
-  if (root === "data") return partsOf(stepText(root, name), after);
-  const first = stepText(root, name);
-  if (fixedRoots.has(root)) return { subject: first, rest: after, around: [] };
-  const key = keyOf(after[0]);
+  if (name === undefined) return { subject: root, rest: [], containers: [] };
+  if (root === "data") return splitReference(appendStep(root, name), after);
+  const first = appendStep(root, name);
+  if (rootsWithoutInstances.has(root)) return { subject: first, rest: after, containers: [] };
+  const key = getStepKey(after[0]);
   const one = withKey(first, key);
-  const behind = key === undefined ? after : after.slice(1);
-  const [output, ...read] = behind;
+  const afterKey = key === undefined ? after : after.slice(1);
+  const [output, ...read] = afterKey;
   if (root === "module" && output !== undefined)
-    return { subject: stepText(one, output), rest: read, around: [one] };
-  return { subject: one, rest: behind, around: key === undefined ? [] : [first] };
+    return { subject: appendStep(one, output), rest: read, containers: [one] };
+  return { subject: one, rest: afterKey, containers: key === undefined ? [] : [first] };
 }
 
 /** The reference roots whose members cannot have instance keys. */
-const fixedRoots = new Set(["var", "local", "each", "count", "path", "terraform", "tofu", "self"]);
+const rootsWithoutInstances = new Set(["var", "local", "each", "count", "path", "terraform", "tofu", "self"]);
 
-const keyOf = (step: PathStep | undefined): string | number | undefined =>
+const getStepKey = (step: PathStep | undefined): string | number | undefined =>
   step === undefined || "attribute" in step ? undefined : "index" in step ? step.index : step.key;
 
-const stepText = (before: string, step: PathStep): string =>
-  "attribute" in step ? `${before}.${step.attribute}` : withKey(before, keyOf(step));
+const appendStep = (before: string, step: PathStep): string =>
+  "attribute" in step ? `${before}.${step.attribute}` : withKey(before, getStepKey(step));

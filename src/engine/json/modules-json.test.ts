@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseAddress } from "../../values/address.ts";
-import { inOrder, memberItems, modulesJson } from "./modules-json.ts";
+import { instanceFields, modulesJson, sortInstances } from "./modules-json.ts";
 
 const place = (address: string) => ({ address, ...parseAddress(address)! });
 
@@ -40,11 +40,11 @@ test("sorts instances in the same order as OpenTofu", () => {
     "module.l[10].conn3x_file.a",
     "module.a.module.a.conn3x_directory.a",
   ];
-  const places = inOrder([...sorted].reverse().map(place));
+  const places = sortInstances([...sorted].reverse().map(place));
   expect(places.map(({ address }) => address)).toEqual(sorted);
 });
 
 test("omits module_address for the root module", () => {
-  expect(memberItems(place('conn3x_file.a["module.x"]')).module_address).toBe(undefined);
-  expect(memberItems(place('module.m[0].conn3x_file.a["k"]')).module_address).toBe('"module.m[0]"');
+  expect(instanceFields(place('conn3x_file.a["module.x"]')).module_address).toBe(undefined);
+  expect(instanceFields(place('module.m[0].conn3x_file.a["k"]')).module_address).toBe('"module.m[0]"');
 });

@@ -7,7 +7,7 @@ import { type InstanceAddress, type ModuleStep, moduleText, parseAddress } from 
 import { compareText } from "../../values/set-order.ts";
 import type { UrnOf } from "../../values/urn.ts";
 import { compareKeys } from "../state/write-state.ts";
-import { listText, objectText, plainText } from "./exact-json.ts";
+import { arrayJson, objectJson, plainJson } from "./exact-json.ts";
 
 /** The fields that identify a resource instance. */
 export interface InstanceName {
@@ -19,30 +19,30 @@ export interface InstanceName {
 }
 
 /** Returns the JSON fields that identify an instance in a resource change or a resource object. */
-export const memberItems = ({ address, type, name, key }: InstanceName) => {
-  const module = moduleText({ modules: modulesOf(address) });
+export const instanceFields = ({ address, type, name, key }: InstanceName) => {
+  const module = moduleText({ modules: getModulePath(address) });
   return {
-    address: plainText(address),
-    module_address: module === "" ? undefined : plainText(module),
-    mode: plainText("managed"),
-    type: plainText(type),
-    name: plainText(name),
-    index: key === undefined ? undefined : plainText(key),
-    provider_name: plainText(providerSource),
+    address: plainJson(address),
+    module_address: module === "" ? undefined : plainJson(module),
+    mode: plainJson("managed"),
+    type: plainJson(type),
+    name: plainJson(name),
+    index: key === undefined ? undefined : plainJson(key),
+    provider_name: plainJson(providerSource),
   };
 };
 
 /** Returns the URN of an instance as a JSON string, or undefined if it has no URN. */
-export const urnMember = (address: string, urnOf: UrnOf): string | undefined => {
+export const urnJson = (address: string, urnOf: UrnOf): string | undefined => {
   const urn = urnOf(address);
-  return urn === undefined ? undefined : plainText(urn);
+  return urn === undefined ? undefined : plainJson(urn);
 };
 
-const modulesOf = (address: string): InstanceAddress["modules"] => parseAddress(address)?.modules ?? [];
+const getModulePath = (address: string): InstanceAddress["modules"] => parseAddress(address)?.modules ?? [];
 
 /** Sorts instances as OpenTofu does: by module, type, name and key. */
-export function inOrder<T extends InstanceName>(items: readonly T[]): readonly T[] {
-  const modules = new Map(items.map(({ address }) => [address, modulesOf(address)]));
+export function sortInstances<T extends InstanceName>(items: readonly T[]): readonly T[] {
+  const modules = new Map(items.map(({ address }) => [address, getModulePath(address)]));
   return [...items].sort(
     (a, b) =>
       compareModules(modules.get(a.address)!, modules.get(b.address)!) ||
@@ -71,9 +71,9 @@ interface ModuleNode {
 /** Formats instances as a `root_module` object with nested child modules. */
 export function modulesJson<T extends InstanceName>(items: readonly T[], json: (item: T) => string): string {
   const root: ModuleNode = { resources: [], children: new Map() };
-  for (const item of inOrder(items)) {
+  for (const item of sortInstances(items)) {
     let node = root;
-    const modules = modulesOf(item.address);
+    const modules = getModulePath(item.address);
     for (const depth of modules.keys()) {
       const address = moduleText({ modules: modules.slice(0, depth + 1) });
       const child = node.children.get(address) ?? { resources: [], children: new Map() };
@@ -86,10 +86,12 @@ export function modulesJson<T extends InstanceName>(items: readonly T[], json: (
 }
 
 function nodeJson({ resources, children }: ModuleNode, address: string | undefined): string {
-  return objectText({
-    resources: resources.length === 0 ? undefined : listText(resources),
-    address: address === undefined ? undefined : plainText(address),
+  return objectJson({
+    resources: resources.length === 0 ? undefined : arrayJson(resources),
+    address: address === undefined ? undefined : plainJson(address),
     child_modules:
-      children.size === 0 ? undefined : listText([...children].map(([name, child]) => nodeJson(child, name))),
+      children.size === 0
+        ? undefined
+        : arrayJson([...children].map(([name, child]) => nodeJson(child, name))),
   });
 }

@@ -8,7 +8,7 @@ import { typeToJson } from "../../values/json/json.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import type { OutputChange } from "../plan.ts";
-import { exactJson, objectText, plainText } from "./exact-json.ts";
+import { exactJson, objectJson, plainJson } from "./exact-json.ts";
 import { unknownMask } from "./value-mask.ts";
 
 type Outputs = readonly OutputChange[];
@@ -18,47 +18,50 @@ type Outputs = readonly OutputChange[];
  *
  * @param shown copies of the outputs with masked secrets, whose values are written instead of the original ones
  */
-export const outputChanges = (outputs: Outputs, shown = outputs): string =>
-  objectText(
+export const outputChangesJson = (outputs: Outputs, shown = outputs): string =>
+  objectJson(
     Object.fromEntries(outputs.map((output, index) => [output.name, changeJson(output, shown[index]!)])),
   );
 
 /** Formats the planned output values. Returns undefined if no outputs are planned. */
-export const plannedOutputs = (outputs: Outputs): string | undefined =>
-  members(outputs, ({ after, sensitive }) => after && outputJson(after, sensitive));
+export const plannedOutputsJson = (outputs: Outputs): string | undefined =>
+  outputMapJson(outputs, ({ after, sensitive }) => after && outputJson(after, sensitive));
 
 /** Formats the output values of the prior state. Returns undefined if the state has no outputs. */
-export const priorOutputs = (outputs: Outputs): string | undefined =>
-  members(outputs, ({ before, sensitive }) => before && outputJson(before, sensitive));
+export const priorOutputsJson = (outputs: Outputs): string | undefined =>
+  outputMapJson(outputs, ({ before, sensitive }) => before && outputJson(before, sensitive));
 
-function members(outputs: Outputs, json: (output: OutputChange) => string | undefined): string | undefined {
+function outputMapJson(
+  outputs: Outputs,
+  json: (output: OutputChange) => string | undefined,
+): string | undefined {
   const texts = outputs.flatMap((output) => {
     const text = json(output);
     return text === undefined ? [] : [[output.name, text] as const];
   });
-  return texts.length === 0 ? undefined : objectText(Object.fromEntries(texts));
+  return texts.length === 0 ? undefined : objectJson(Object.fromEntries(texts));
 }
 
 const outputJson = (value: Value, sensitive: boolean): string =>
-  objectText({
+  objectJson({
     sensitive: String(sensitive),
-    type: isWhollyKnown(value) ? plainText(typeToJson(value.type)) : undefined,
+    type: isWhollyKnown(value) ? plainJson(typeToJson(value.type)) : undefined,
     value: isWhollyKnown(value) ? exactJson(value) : undefined,
   });
 
 /** Formats the change to one output. Sensitivity always applies to the whole output value. */
 function changeJson(output: OutputChange, { before, after, sensitive }: OutputChange): string {
-  return objectText({
-    actions: plainText([actionOf(output.before, output.after)]),
+  return objectJson({
+    actions: plainJson([getOutputAction(output.before, output.after)]),
     before: exactJson(before),
     after: after !== undefined && isUnknown(after) ? undefined : exactJson(after),
-    after_unknown: after === undefined || isWhollyKnown(after) ? "false" : plainText(unknownMask(after)),
+    after_unknown: after === undefined || isWhollyKnown(after) ? "false" : plainJson(unknownMask(after)),
     before_sensitive: String(sensitive),
     after_sensitive: String(sensitive),
   });
 }
 
-function actionOf(before: Value | undefined, after: Value | undefined): string {
+function getOutputAction(before: Value | undefined, after: Value | undefined): string {
   if (before === undefined) return "create";
   if (after === undefined) return "delete";
   return before === after || valuesEqual(before, after) ? "no-op" : "update";

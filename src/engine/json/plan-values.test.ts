@@ -25,10 +25,13 @@ import {
   unknownValue,
   type Value,
 } from "../../values/value.ts";
-import { planValue, unknownSchema } from "./plan-values.ts";
+import { decodePlanValue, unknownSchema } from "./plan-values.ts";
 
 const value = (known: string, type: Type, unknown = "false", sensitive = "false"): Value =>
-  planValue({ known: parseJson(known), unknown: parseJson(unknown), sensitive: parseJson(sensitive) }, type);
+  decodePlanValue(
+    { known: parseJson(known), unknown: parseJson(unknown), sensitive: parseJson(sensitive) },
+    type,
+  );
 
 const file = objectOf({ path: stringType, size: numberType, tags: listOf(stringType) });
 

@@ -31,7 +31,7 @@ import {
 } from "../../values/value.ts";
 import { stepType } from "../../values/walk.ts";
 
-export interface PlanValue {
+export interface PlanValueTrees {
   readonly known: Json | undefined;
   /** A mask that is `true` at each path whose value is known only after the apply. */
   readonly unknown?: Json | undefined;
@@ -48,25 +48,29 @@ export const unknownSchema: Type = mapOf(dynamicType);
  * Decodes the three trees into a value of the given type, and marks its sensitive parts. If a part is dynamic or does
  * not match the type, its type is inferred from the JSON structure.
  */
-export function planValue(from: PlanValue, type: Type): Value {
-  const value = from.unknown === true ? unknownValue(type) : knownValue(from, type);
+export function decodePlanValue(from: PlanValueTrees, type: Type): Value {
+  const value = from.unknown === true ? unknownValue(type) : decodeKnownValue(from, type);
   return from.sensitive === true ? withMark(value, "sensitive") : value;
 }
 
-function knownValue(from: PlanValue, type: Type): Value {
+function decodeKnownValue(from: PlanValueTrees, type: Type): Value {
   const { known } = from;
-  if (isJsonArray(known)) return elements(from, known, type);
-  if (isJsonObject(known)) return entries(from, known, type);
+  if (isJsonArray(known)) return decodeElements(from, known, type);
+  if (isJsonObject(known)) return decodeEntries(from, known, type);
   if (typeof known === "string") return stringValue(known);
   if (typeof known === "boolean") return boolValue(known);
   if (known instanceof BigFloat) return numberValue(known);
   return nullValue(type);
 }
 
-function elements(from: PlanValue, known: readonly Json[], type: Type): Value {
+function decodeElements(from: PlanValueTrees, known: readonly Json[], type: Type): Value {
   const parts = known.map((element, index) =>
-    planValue(
-      { known: element, unknown: item(from.unknown, index), sensitive: item(from.sensitive, index) },
+    decodePlanValue(
+      {
+        known: element,
+        unknown: getElement(from.unknown, index),
+        sensitive: getElement(from.sensitive, index),
+      },
       type === unknownSchema ? unknownSchema : (stepType(type, { index }) ?? dynamicType),
     ),
   );
@@ -74,7 +78,7 @@ function elements(from: PlanValue, known: readonly Json[], type: Type): Value {
   return type.kind === "set" ? setValue(type.element, parts) : tupleValue(parts);
 }
 
-function entries(from: PlanValue, known: JsonObject, type: Type): Value {
+function decodeEntries(from: PlanValueTrees, known: JsonObject, type: Type): Value {
   const names = new Set([
     ...(type.kind === "object" ? Object.keys(type.attributes) : []),
     ...Object.keys(known),
@@ -88,20 +92,20 @@ function entries(from: PlanValue, known: JsonObject, type: Type): Value {
       sensitive: fieldOf(from.sensitive, name),
     };
     const inner = type === unknownSchema ? unknownSchema : stepType(type, { attribute: name });
-    parts.set(name, planValue(part, inner ?? dynamicType));
+    parts.set(name, decodePlanValue(part, inner ?? dynamicType));
   }
   return type.kind === "map" ? mapValue(type.element, parts) : objectValue(parts);
 }
 
-const item = (json: Json | undefined, index: number): Json | undefined =>
+const getElement = (json: Json | undefined, index: number): Json | undefined =>
   isJsonArray(json) ? json[index] : undefined;
 
 /** Checks whether a JSON plan or state has `format_version` 1.x. Later minor versions are backward compatible. */
-export const isPlan = (json: Json | undefined): json is Json =>
+export const hasSupportedFormatVersion = (json: Json | undefined): json is Json =>
   /^1\./.test(textAt(json, "format_version") ?? "");
 
 /** Returns the resources of a module and all of its descendant modules in a JSON state. */
-export const storedResources = (module: Json): readonly Json[] => [
+export const listModuleResources = (module: Json): readonly Json[] => [
   ...arrayAt(module, "resources"),
-  ...arrayAt(module, "child_modules").flatMap(storedResources),
+  ...arrayAt(module, "child_modules").flatMap(listModuleResources),
 ];

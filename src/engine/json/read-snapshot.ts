@@ -11,7 +11,12 @@ import type { Json } from "../../values/json/json-tree.ts";
 import { arrayAt, fieldOf, objectAt, textAt } from "../../values/json/json-tree.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
-import { isPlan, planValue, storedResources, unknownSchema } from "./plan-values.ts";
+import {
+  decodePlanValue,
+  hasSupportedFormatVersion,
+  listModuleResources,
+  unknownSchema,
+} from "./plan-values.ts";
 
 export interface SnapshotFile {
   readonly file: string;
@@ -39,13 +44,16 @@ export function readSnapshot(file: string): SnapshotFile | Diagnostic {
 function parseSnapshot(file: string, text: string): SnapshotFile | Diagnostic {
   const json = tryParseJson(text);
   // For an empty state, OpenTofu prints only `format_version`.
-  if (!isPlan(json) || (fieldOf(json, "terraform_version") === undefined && Object.keys(json!).length > 1))
+  if (
+    !hasSupportedFormatVersion(json) ||
+    (fieldOf(json, "terraform_version") === undefined && Object.keys(json!).length > 1)
+  )
     return errorDiagnostic(
       "invalid-snapshot",
       "Invalid snapshot file",
       `${file} is not in the format of show -json. Create a state snapshot with conn3x show -json, or a plan snapshot with conn3x plan -plan-json=FILE.`,
     );
-  const stored = storedResources(objectAt(objectAt(json, "values"), "root_module")).map((resource) => ({
+  const stored = listModuleResources(objectAt(objectAt(json, "values"), "root_module")).map((resource) => ({
     resource,
     trees: { known: fieldOf(resource, "values"), sensitive: fieldOf(resource, "sensitive_values") },
   }));
@@ -58,7 +66,7 @@ function parseSnapshot(file: string, text: string): SnapshotFile | Diagnostic {
     .map(({ resource, trees }) => {
       const type = textAt(resource, "type") ?? "";
       const schema = providerSchema.resources.get(type);
-      const value = planValue(trees, schema === undefined ? unknownSchema : schemaType(schema));
+      const value = decodePlanValue(trees, schema === undefined ? unknownSchema : schemaType(schema));
       return [textAt(resource, "address") ?? "", value] as const;
     });
   return { file, objects: new Map(objects), isPartial: fieldOf(json, "complete") === false };

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { change, plan } from "../../cli/render/testing/planned.ts";
-import { configurationOf } from "../testing/configuration.ts";
-import { relevantAttributes } from "./relevant-attributes.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
+import { findRelevantAttributes } from "./relevant-attributes.ts";
 
 const modules = {
   "./m": `
@@ -38,22 +38,22 @@ resource "conn3x_command" "after" {
   run = module.deep.out
 }
 `;
-const changed = (...addresses: readonly string[]) =>
+const planWithChanges = (...addresses: readonly string[]) =>
   plan(
     addresses.map((address) => ({
       ...change({ decision: { action: "create", reasons: [{ kind: "create" }] } }),
       address,
     })),
   );
-const shown = (...addresses: readonly string[]) =>
-  relevantAttributes(changed(...addresses), configurationOf(text, modules)).map(
+const listAttributes = (...addresses: readonly string[]) =>
+  findRelevantAttributes(planWithChanges(...addresses), parseTestConfiguration(text, modules)).map(
     ({ resource, attribute }) => `${resource} ${attribute.join(".")}`,
   );
 
 // The expected results match OpenTofu 1.12.6 and Terraform 1.11.4.
 test("follows references through locals, variables and outputs in every module instance", () => {
   expect(
-    shown(
+    listAttributes(
       "conn3x_command.root",
       "conn3x_command.after",
       ...['module.m["a"]', 'module.m["b"]', "module.deep"].flatMap((module) => [
@@ -73,6 +73,8 @@ test("follows references through locals, variables and outputs in every module i
 });
 
 test("includes only attributes that changed resources refer to", () => {
-  expect(shown("conn3x_command.root")).toEqual([]);
-  expect(shown('module.m["b"].conn3x_command.second')).toEqual(['module.m["b"].conn3x_command.first stdout']);
+  expect(listAttributes("conn3x_command.root")).toEqual([]);
+  expect(listAttributes('module.m["b"].conn3x_command.second')).toEqual([
+    'module.m["b"].conn3x_command.first stdout',
+  ]);
 });

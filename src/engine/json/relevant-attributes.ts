@@ -19,38 +19,41 @@ export interface RelevantAttribute {
 }
 
 /** The root module or an instance of a child module. */
-interface Origin {
+interface ModuleContext {
   /** The module address, such as `module.a["x"]`. It is empty for the root module. */
   readonly address: string;
   readonly configuration: Configuration;
-  readonly caller: { readonly origin: Origin; readonly call: ModuleCall } | undefined;
+  readonly caller: { readonly origin: ModuleContext; readonly call: ModuleCall } | undefined;
 }
 
 /** Returns the attributes that contribute to a plan's changes, sorted and without duplicates. */
-export function relevantAttributes(plan: Plan, configuration: Configuration): readonly RelevantAttribute[] {
-  const origins = originsOf(plan, { address: "", configuration, caller: undefined });
+export function findRelevantAttributes(
+  plan: Plan,
+  configuration: Configuration,
+): readonly RelevantAttribute[] {
+  const origins = collectModules(plan, { address: "", configuration, caller: undefined });
   const found = new Map<string, RelevantAttribute>();
   const seen = new Set<string>();
-  const follow = ({ name, expression, origin }: Named): void => {
+  const follow = ({ name, expression, origin }: NamedExpression): void => {
     if (seen.has(name)) return;
     seen.add(name);
     visit(expression, origin);
   };
-  const visit = (expression: Expression, origin: Origin): void => {
+  const visit = (expression: Expression, origin: ModuleContext): void => {
     for (const reference of findReferences(expression)) {
-      const one = attributeOf(reference, origin);
+      const one = resolveAttribute(reference, origin);
       if (one !== undefined) found.set(JSON.stringify([one.resource, one.attribute]), one);
-      else for (const named of namedBy(reference, origin, origins)) follow(named);
+      else for (const named of resolveNamedExpressions(reference, origin, origins)) follow(named);
     }
   };
-  for (const { expression, origin } of changing(plan, origins)) visit(expression, origin);
+  for (const { expression, origin } of walkChangedExpressions(plan, origins)) visit(expression, origin);
   return [...found].sort(([a], [b]) => compareText(a, b)).map(([, one]) => one);
 }
 
 /** Returns the modules that contain planned instances, together with their ancestors, keyed by address. */
-function originsOf({ changes }: Plan, root: Origin): ReadonlyMap<string, Origin> {
+function collectModules({ changes }: Plan, root: ModuleContext): ReadonlyMap<string, ModuleContext> {
   const origins = new Map([[root.address, root]]);
-  const enter = (caller: Origin, { name, key }: ModuleStep): Origin | undefined => {
+  const enter = (caller: ModuleContext, { name, key }: ModuleStep): ModuleContext | undefined => {
     const call = caller.configuration.modules.get(name);
     if (call?.configuration === undefined) return undefined;
     const address = inModule(caller.address, withKey(`module.${name}`, key));
@@ -63,14 +66,14 @@ function originsOf({ changes }: Plan, root: Origin): ReadonlyMap<string, Origin>
     return origin;
   };
   for (const { address } of changes) {
-    let origin: Origin | undefined = root;
+    let origin: ModuleContext | undefined = root;
     for (const step of parseAddress(address)?.modules ?? []) origin = origin && enter(origin, step);
   }
   return origins;
 }
 
 /** Yields every expression of the changed resources and changed root outputs. */
-function* changing(plan: Plan, origins: ReadonlyMap<string, Origin>) {
+function* walkChangedExpressions(plan: Plan, origins: ReadonlyMap<string, ModuleContext>) {
   const changed = new Set(
     plan.changes.flatMap(({ decision, address }) => {
       const parsed = decision.action === "none" ? undefined : parseAddress(address);
@@ -89,18 +92,18 @@ function* changing(plan: Plan, origins: ReadonlyMap<string, Origin>) {
 }
 
 /** A named expression: a local value, a module input variable or a module output. */
-interface Named {
+interface NamedExpression {
   readonly name: string;
   readonly expression: Expression;
   /** The module in which the expression is evaluated. */
-  readonly origin: Origin;
+  readonly origin: ModuleContext;
 }
 
-function namedBy(
+function resolveNamedExpressions(
   reference: Reference,
-  origin: Origin,
-  origins: ReadonlyMap<string, Origin>,
-): readonly Named[] {
+  origin: ModuleContext,
+  origins: ReadonlyMap<string, ModuleContext>,
+): readonly NamedExpression[] {
   const { root, steps } = reference;
   const [first] = steps;
   if (first === undefined || !("attribute" in first)) return [];
@@ -118,7 +121,7 @@ function namedBy(
         : [{ name, expression, origin: caller.origin }];
     }
     case "module":
-      return outputsMeant(first.attribute, reference, origin, origins);
+      return resolveModuleOutputs(first.attribute, reference, origin, origins);
     default:
       return [];
   }
@@ -128,24 +131,24 @@ function namedBy(
  * Resolves a module reference to outputs. A reference without a key covers all module instances, and one without an
  * output name covers all outputs.
  */
-function outputsMeant(
+function resolveModuleOutputs(
   name: string,
   { steps, remainingSteps: beyond = [] }: Reference,
-  origin: Origin,
-  origins: ReadonlyMap<string, Origin>,
-): readonly Named[] {
+  origin: ModuleContext,
+  origins: ReadonlyMap<string, ModuleContext>,
+): readonly NamedExpression[] {
   const call = origin.configuration.modules.get(name);
   const [, ...after]: readonly (PathStep | undefined)[] = [...steps, ...beyond];
   const isSingle = call?.forEach === undefined && call?.count === undefined;
   const [instance, output] = isSingle ? [undefined, after[0]] : after;
-  const address = inModule(origin.address, withKey(`module.${name}`, instance && keyOf(instance)));
+  const address = inModule(origin.address, withKey(`module.${name}`, instance && getStepKey(instance)));
   const named = origins.get(address);
   const instances = named
     ? [named]
     : [...origins.values()].filter(({ caller }) => caller?.origin === origin && caller.call === call);
   return instances.flatMap((one) =>
     [...one.configuration.outputs.values()]
-      .filter((each) => output === undefined || keyOf(output) === each.name)
+      .filter((each) => output === undefined || getStepKey(output) === each.name)
       .map((each) => ({
         name: inModule(one.address, `output.${each.name}`),
         expression: each.expression,
@@ -154,20 +157,20 @@ function outputsMeant(
   );
 }
 
-function attributeOf(
+function resolveAttribute(
   { root, steps: [name, ...after] }: Reference,
-  { address: module, configuration: { resources } }: Origin,
+  { address: module, configuration: { resources } }: ModuleContext,
 ): RelevantAttribute | undefined {
   if (name === undefined || !("attribute" in name)) return undefined;
   const local = `${root}.${name.attribute}`;
   if (!resources.some((resource) => resource.address === local)) return undefined;
   const [first, ...rest] = after;
-  const key = first === undefined || "attribute" in first ? undefined : keyOf(first);
+  const key = first === undefined || "attribute" in first ? undefined : getStepKey(first);
   return {
     resource: inModule(module, withKey(local, key)),
-    attribute: (key === undefined ? after : rest).map(keyOf),
+    attribute: (key === undefined ? after : rest).map(getStepKey),
   };
 }
 
-const keyOf = (step: PathStep): string | number =>
+const getStepKey = (step: PathStep): string | number =>
   "attribute" in step ? step.attribute : "index" in step ? step.index : step.key;

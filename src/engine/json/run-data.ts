@@ -5,21 +5,21 @@ import { isSecretName } from "../../diagnostics/concealed.ts";
 import { at } from "../../values/path.ts";
 import { isNull, objectValue } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
-import { rootEvaluator } from "../configured-plan.ts";
+import { createRootEvaluator } from "../configured-plan.ts";
 import type { Plan } from "../plan.ts";
-import { providerLogin } from "./declarations.ts";
+import { getProviderLogin } from "./declarations.ts";
 import { exactJson } from "./exact-json.ts";
 import type { JsonObject, Snapshot } from "./snapshot.ts";
 
 export const runData = (plan: Plan, configuration: Configuration): Omit<Snapshot["conn3x"], "left_out"> => ({
   mode: plan.mode,
-  hosts: hostCount(plan),
+  hosts: countHosts(plan),
   rollouts: plan.rollouts ?? [],
-  ssh: loginDefaults(plan, configuration),
+  ssh: evaluateLoginDefaults(plan, configuration),
 });
 
 /** Counts the hosts in a plan. Outside circuits, hosts have no names and are identified by their SSH address. */
-function hostCount({ changes, leftOut = [], coverage }: Plan): number {
+function countHosts({ changes, leftOut = [], coverage }: Plan): number {
   const names = [...changes, ...leftOut].map(
     ({ host, before, after }) => host ?? getPath(isNull(after) ? before : after, at("ssh", "address"))?.data,
   );
@@ -30,10 +30,10 @@ function hostCount({ changes, leftOut = [], coverage }: Plan): number {
  * Evaluates the provider's `ssh` block. Login secrets must never be stored, so any value that could contain one is
  * omitted.
  */
-function loginDefaults(plan: Plan, configuration: Configuration): JsonObject {
-  const written = [...providerLogin(configuration)].filter(([name]) => !isSecretName(name));
+function evaluateLoginDefaults(plan: Plan, configuration: Configuration): JsonObject {
+  const written = [...getProviderLogin(configuration)].filter(([name]) => !isSecretName(name));
   if (written.length === 0) return {};
-  const evaluate = rootEvaluator(
+  const evaluate = createRootEvaluator(
     { configuration, variables: [], provider: { schema: providerSchema } },
     plan,
   );

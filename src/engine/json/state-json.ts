@@ -10,8 +10,8 @@ import { escapeLikeGo, jsonString, layOut } from "../state/json-layout.ts";
 import { type StateFile, type StateOutput, stateToolVersion } from "../state/state.ts";
 import { type StoredInstance, storedInstances, storedValue } from "../state/stored-instances.ts";
 import { checksData } from "./checks-json.ts";
-import { exactJson, objectText, plainText } from "./exact-json.ts";
-import { type InstanceName, memberItems, modulesJson, urnMember } from "./modules-json.ts";
+import { exactJson, objectJson, plainJson } from "./exact-json.ts";
+import { type InstanceName, instanceFields, modulesJson, urnJson } from "./modules-json.ts";
 import { sensitiveMask } from "./value-mask.ts";
 
 /**
@@ -20,17 +20,17 @@ import { sensitiveMask } from "./value-mask.ts";
  */
 export function stateJson(file: StateFile, urnOf: UrnOf): string {
   const checks = checksData(readCheckResults(file.checkResults));
-  return objectText({
-    format_version: plainText("1.0"),
-    terraform_version: plainText(file.toolVersion === "" ? stateToolVersion : file.toolVersion),
+  return objectJson({
+    format_version: plainJson("1.0"),
+    terraform_version: plainJson(file.toolVersion === "" ? stateToolVersion : file.toolVersion),
     values: file.lineage === "" ? undefined : valuesJson(file, urnOf),
-    checks: checks === undefined ? undefined : plainText(checks),
+    checks: checks === undefined ? undefined : plainJson(checks),
   });
 }
 
 const valuesJson = (file: StateFile, urnOf: UrnOf): string =>
-  stateValues({
-    outputs: file.outputs.size === 0 ? undefined : outputsMember(file.outputs),
+  stateValuesJson({
+    outputs: file.outputs.size === 0 ? undefined : compactOutputsJson(file.outputs),
     root_module: modulesJson(
       storedInstances(file).map((instance) => ({ ...instance, key: instance.stored.key })),
       (instance) => resourceJson(instance, urnOf),
@@ -38,10 +38,10 @@ const valuesJson = (file: StateFile, urnOf: UrnOf): string =>
   });
 
 /** Builds the `values` object of a state from fields that are already formatted as JSON. */
-export const stateValues = (members: {
+export const stateValuesJson = (members: {
   readonly outputs: string | undefined;
   readonly root_module: string;
-}): string => objectText(members);
+}): string => objectJson(members);
 
 function resourceJson(instance: StoredInstance & InstanceName, urnOf: UrnOf): string {
   const { stored } = instance;
@@ -49,12 +49,12 @@ function resourceJson(instance: StoredInstance & InstanceName, urnOf: UrnOf): st
   const texts =
     "severity" in value
       ? { values: stored.attributes, sensitive_values: "{}" }
-      : { values: exactJson(value), sensitive_values: plainText(sensitiveMask(value)) };
-  return storedJson(instance, stored, urnOf, { deposed: stored.deposed, ...texts });
+      : { values: exactJson(value), sensitive_values: plainJson(sensitiveMask(value)) };
+  return storedInstanceJson(instance, stored, urnOf, { deposed: stored.deposed, ...texts });
 }
 
 /** Formats an instance in the state. The last argument holds its attributes and sensitive mask as JSON strings. */
-export const storedJson = (
+export const storedInstanceJson = (
   instanceName: InstanceName,
   stored: {
     readonly schemaVersion: number;
@@ -67,23 +67,23 @@ export const storedJson = (
     ...texts
   }: { readonly values: string; readonly sensitive_values: string; readonly deposed?: string | undefined },
 ): string =>
-  objectText({
-    ...memberItems(instanceName),
-    schema_version: plainText(stored.schemaVersion),
+  objectJson({
+    ...instanceFields(instanceName),
+    schema_version: plainJson(stored.schemaVersion),
     ...texts,
-    depends_on: stored.dependencies.length === 0 ? undefined : plainText(stored.dependencies),
+    depends_on: stored.dependencies.length === 0 ? undefined : plainJson(stored.dependencies),
     tainted: stored.tainted ? "true" : undefined,
-    deposed_key: deposed === undefined ? undefined : plainText(deposed),
-    urn: urnMember(instanceName.address, urnOf),
+    deposed_key: deposed === undefined ? undefined : plainJson(deposed),
+    urn: urnJson(instanceName.address, urnOf),
   });
 
 /** Formats all outputs as `tofu output -json` does: an indented object from names to `sensitive`, `type` and `value`. */
 export function outputsJson(outputs: ReadonlyMap<string, StateOutput>): string {
-  return layOut(outputsMember(outputs), 0);
+  return layOut(compactOutputsJson(outputs), 0);
 }
 
 /** Formats all outputs as a single-line JSON object. */
-function outputsMember(outputs: ReadonlyMap<string, StateOutput>): string {
+function compactOutputsJson(outputs: ReadonlyMap<string, StateOutput>): string {
   const members = [...outputs]
     .sort(([a], [b]) => compareText(a, b))
     .map(

@@ -15,19 +15,19 @@ import type { Json } from "./snapshot.ts";
  * @param schema the object's schema. Attributes that it declares sensitive are flagged even if they are null.
  */
 export const sensitiveMask = (value: Value, schema?: BlockSchema): Json =>
-  maskOf(value, (inner) => isMarked(inner, "sensitive"), schema);
+  buildMask(value, (inner) => isMarked(inner, "sensitive"), schema);
 
 /** Returns the mask of the unknown parts of a value, or `{}` if the value is fully known. */
-export const unknownMask = (value: Value): Json => (isWhollyKnown(value) ? {} : maskOf(value, isUnknown));
+export const unknownMask = (value: Value): Json => (isWhollyKnown(value) ? {} : buildMask(value, isUnknown));
 
-function maskOf(value: Value, is: (value: Value) => boolean, schema?: BlockSchema): Json {
-  if (is(value)) return true;
+function buildMask(value: Value, matches: (value: Value) => boolean, schema?: BlockSchema): Json {
+  if (matches(value)) return true;
   const { data } = value;
-  if (isElements(data)) return data.map((inner) => maskOf(inner, is, schema));
+  if (isElements(data)) return data.map((inner) => buildMask(inner, matches, schema));
   if (!isEntries(data)) return false;
   const found = [...data].map(([name, inner]) => {
     const declared = schema?.attributes[name]?.sensitive === true;
-    return [name, declared || maskOf(inner, is, schema?.blocks[name])] as const;
+    return [name, declared || buildMask(inner, matches, schema?.blocks[name])] as const;
   });
   return Object.fromEntries(found.filter(([, mask]) => mask !== false));
 }

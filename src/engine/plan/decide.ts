@@ -12,7 +12,7 @@ import { PhaseValues } from "../evaluate/names/phase-values.ts";
 import { createWorld } from "../evaluate/names/world.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import type { Plan } from "../plan.ts";
-import { offerConfigured } from "../select/selection.ts";
+import { registerConfiguredInstances } from "../select/selection.ts";
 import { type CheckResult, configuredChecks } from "../state/check-results.ts";
 import type { StateResource } from "../state/state.ts";
 import { makeChecks, metConditions } from "./checks/checks.ts";
@@ -47,7 +47,7 @@ export async function decide(options: DecideOptions, problems: Problems): Promis
   const found = await readHosts(options, problems);
   if (problems.failed) return undefined;
   if (mode === "refresh-only") {
-    offerConfigured(selection, loaded);
+    registerConfiguredInstances(selection, loaded);
     if (!problems.reportAll(selection.unknownNames())) return undefined;
     const results = observedChecks({ ...options, refreshed: found.refreshed }, problems);
     const seen = refreshOnlyPlan(found.refreshed, loaded, problems.all);
@@ -57,7 +57,7 @@ export async function decide(options: DecideOptions, problems: Problems): Promis
   const planning = begin(options, found, problems);
   recordUnselected(planning);
   const results = mode === "normal" ? await planConfigured(planning, problems) : endingConditions(loaded);
-  if (problems.failed) offerConfigured(selection, loaded);
+  if (problems.failed) registerConfiguredInstances(selection, loaded);
   problems.reportAll(selection.unknownNames());
   reportUnknownReplacements(planning, problems);
   if (problems.failed) return undefined;

@@ -6,7 +6,7 @@ import { load } from "../evaluate/load.ts";
 import { functionsFor } from "../evaluate/names/functions.ts";
 import { Problems } from "../evaluate/problems.ts";
 import { subjectOf } from "../evaluate/resources/subject.ts";
-import { configurationOf } from "../testing/configuration.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
 import { configuredLogins } from "./logins.ts";
 
 const text = `resource "conn3x_file" "web__kept" {
@@ -24,7 +24,7 @@ function logins() {
   const planTime = new Date();
   const problems = new Problems();
   const functions = functionsFor(".", { planTime });
-  const configuration = configurationOf(text);
+  const configuration = parseTestConfiguration(text);
   const loaded = load(
     { configuration, schema: providerSchema, variables: [], functions, planTime },
     problems,

@@ -5,7 +5,7 @@ import { at } from "../../values/path.ts";
 import { stringType } from "../../values/type.ts";
 import { isMarked, isUnknown, nullValue, numberValue, objectValue, stringValue } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
-import { decisionText, textDecision } from "./decision-text.ts";
+import { deserializeDecision, serializeDecision } from "./decision-text.ts";
 
 const existing = objectValue({
   path: stringValue("/etc/a"),
@@ -24,10 +24,10 @@ const decision: Decision = {
 };
 
 test("round-trips the object to adopt and replaces its sensitive values with unknown values", () => {
-  const text = JSON.stringify(decisionText(decision));
+  const text = JSON.stringify(serializeDecision(decision));
   expect(text).not.toContain("HUSH");
   expect(Buffer.from(JSON.parse(text).existing.value, "base64").toString("latin1")).not.toContain("HUSH");
-  const read = textDecision(JSON.parse(text));
+  const read = deserializeDecision(JSON.parse(text));
   expect(read).toMatchObject({ action: "create", found: "different" });
   const content = getPath(read.existing!, at("content"))!;
   expect([isUnknown(content), isMarked(content, "sensitive")]).toEqual([true, true]);
@@ -37,5 +37,5 @@ test("round-trips the object to adopt and replaces its sensitive values with unk
 
 test("round-trips a decision that has no existing object", () => {
   const { existing: _, ...plain } = decision;
-  expect(textDecision(JSON.parse(JSON.stringify(decisionText(plain))))).toEqual(plain);
+  expect(deserializeDecision(JSON.parse(JSON.stringify(serializeDecision(plain))))).toEqual(plain);
 });

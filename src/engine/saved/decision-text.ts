@@ -6,55 +6,58 @@ import { dynamicType } from "../../values/type.ts";
 import { unknownValue, type Value } from "../../values/value.ts";
 import { setPath } from "../../values/walk.ts";
 
-export const valueText = (value: Value): string =>
+export const serializeValue = (value: Value): string =>
   Buffer.from(encodeMsgpack(value, dynamicType)).toString("base64");
 
-export const textValue = (text: string): Value =>
+export const deserializeValue = (text: string): Value =>
   decodeMsgpack(new Uint8Array(Buffer.from(text, "base64")), dynamicType);
 
-const changeText = ({ path, before, after }: PropertyChange) => ({
+const serializeChange = ({ path, before, after }: PropertyChange) => ({
   path,
-  before: before && valueText(before),
-  after: after && valueText(after),
+  before: before && serializeValue(before),
+  after: after && serializeValue(after),
 });
 
-const textChange = ({ path, before, after }: ReturnType<typeof changeText>): PropertyChange => ({
+const deserializeChange = ({ path, before, after }: ReturnType<typeof serializeChange>): PropertyChange => ({
   path,
-  before: before === undefined ? undefined : textValue(before),
-  after: after === undefined ? undefined : textValue(after),
+  before: before === undefined ? undefined : deserializeValue(before),
+  after: after === undefined ? undefined : deserializeValue(after),
 });
 
 /**
  * Serializes the existing object that a create adopts. Sensitive values are replaced with unknown values, so that they
  * are never written to the file.
  */
-function existingText(existing: Value) {
+function serializeExisting(existing: Value) {
   const { value, paths } = unmarkDeep(existing);
   const shown = paths.reduce(
     (whole, { path }) => setPath(whole, path, (inner) => unknownValue(inner.type)),
     value,
   );
-  return { value: valueText(shown), hidden: paths.map(({ path, marks }) => ({ path, marks: [...marks] })) };
+  return {
+    value: serializeValue(shown),
+    hidden: paths.map(({ path, marks }) => ({ path, marks: [...marks] })),
+  };
 }
 
-const textExisting = ({ value, hidden }: ReturnType<typeof existingText>): Value =>
+const deserializeExisting = ({ value, hidden }: ReturnType<typeof serializeExisting>): Value =>
   markPaths(
-    textValue(value),
+    deserializeValue(value),
     hidden.map(({ path, marks }) => ({ path, marks: new Set(marks) })),
   );
 
 /** Converts a decision to JSON-serializable data. */
-export const decisionText = ({ existing, ...decision }: Decision) => ({
+export const serializeDecision = ({ existing, ...decision }: Decision) => ({
   ...decision,
-  ...(existing === undefined ? {} : { existing: existingText(existing) }),
-  edits: decision.edits.map(changeText),
-  drift: decision.drift.map(changeText),
+  ...(existing === undefined ? {} : { existing: serializeExisting(existing) }),
+  edits: decision.edits.map(serializeChange),
+  drift: decision.drift.map(serializeChange),
 });
-export type DecisionText = ReturnType<typeof decisionText>;
+export type SerializedDecision = ReturnType<typeof serializeDecision>;
 
-export const textDecision = ({ existing, ...text }: DecisionText): Decision => ({
+export const deserializeDecision = ({ existing, ...text }: SerializedDecision): Decision => ({
   ...text,
-  ...(existing === undefined ? {} : { existing: textExisting(existing) }),
-  edits: text.edits.map(textChange),
-  drift: text.drift.map(textChange),
+  ...(existing === undefined ? {} : { existing: deserializeExisting(existing) }),
+  edits: text.edits.map(deserializeChange),
+  drift: text.drift.map(deserializeChange),
 });

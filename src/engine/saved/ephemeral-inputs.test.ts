@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { compileFiles } from "../../compiler/testing/compile-files.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { kinds } from "../../resources/index.ts";
-import { inputsAgain, inputsToShow, storedInputs } from "./ephemeral-inputs.ts";
+import { getInputsForDisplay, getInputsToSave, mergeEphemeralInputs } from "./ephemeral-inputs.ts";
 
 const text = `
 variable "plain" {}
@@ -17,7 +17,7 @@ variable "other" {
 const declared = compileFiles([new SourceFile("main.tf", text)], { kinds, directory: "." });
 const input = (name: string, value: string) => ({ name, text: value, source: "-var" });
 
-const planned = storedInputs([input("plain", "a"), input("secret", "b"), input("secret", "c")], declared);
+const planned = getInputsToSave([input("plain", "a"), input("secret", "b"), input("secret", "c")], declared);
 
 test("stores only the name of an ephemeral variable", () => {
   expect(planned).toEqual({ variables: [input("plain", "a")], ephemeral: ["secret"] });
@@ -25,12 +25,12 @@ test("stores only the name of an ephemeral variable", () => {
 
 test("requires the same ephemeral variables at apply time and ignores other inputs", () => {
   const given = [input("plain", "other"), input("secret", "d")];
-  expect(inputsAgain(planned, given, declared)).toEqual({
+  expect(mergeEphemeralInputs(planned, given, declared)).toEqual({
     inputs: [input("plain", "a"), input("secret", "d")],
     problems: [],
   });
-  const summaries = (inputs: Parameters<typeof inputsAgain>[1]) =>
-    inputsAgain(planned, inputs, declared).problems.map(({ summary }) => summary);
+  const summaries = (inputs: Parameters<typeof mergeEphemeralInputs>[1]) =>
+    mergeEphemeralInputs(planned, inputs, declared).problems.map(({ summary }) => summary);
   expect(summaries([])).toEqual(['No value for variable "secret"']);
   expect(summaries([input("secret", "d"), input("other", "x")])).toEqual([
     'Variable "other" differs from the saved plan',
@@ -38,7 +38,7 @@ test("requires the same ephemeral variables at apply time and ignores other inpu
 });
 
 test("treats an ephemeral variable as unknown when displaying the plan", () => {
-  expect(inputsToShow(planned).map(({ name, form }) => [name, form])).toEqual([
+  expect(getInputsForDisplay(planned).map(({ name, form }) => [name, form])).toEqual([
     ["plain", undefined],
     ["secret", "broken"],
   ]);

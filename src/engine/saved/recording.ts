@@ -12,20 +12,20 @@ import type {
 } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../diagnostics/diagnostic.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
-import { decisionText, textDecision, textValue, valueText } from "./decision-text.ts";
+import { deserializeDecision, deserializeValue, serializeDecision, serializeValue } from "./decision-text.ts";
 
 /**
  * A provider response as stored in a saved plan. Values are encoded as base64 MessagePack that includes their types,
  * and bytes as base64.
  */
-export interface RecordedAnswer {
+export interface RecordedResponse {
   readonly call: "read" | "plan" | "import" | "data";
   /** The SHA-256 hash of the request. */
   readonly request: string;
   readonly answer: unknown;
 }
 
-type Call =
+type ProviderCall =
   | { readonly call: "read"; readonly request: ReadRequest; readonly answer: ReadResponse }
   | { readonly call: "data"; readonly request: DataRequest; readonly answer: DataResponse }
   | { readonly call: "plan"; readonly request: PlanRequest; readonly answer: PlanResponse }
@@ -40,12 +40,12 @@ type ImportResponse = Awaited<ReturnType<Provider["importResource"]>>;
 
 export interface RecordingProvider {
   readonly provider: Provider;
-  answers(): readonly RecordedAnswer[];
+  responses(): readonly RecordedResponse[];
 }
 
 /** Wraps a provider to record its responses to read, plan and import requests. */
-export function recording(provider: Provider): RecordingProvider {
-  const calls: Call[] = [];
+export function createRecordingProvider(provider: Provider): RecordingProvider {
+  const calls: ProviderCall[] = [];
   return {
     provider: {
       ...provider,
@@ -70,20 +70,24 @@ export function recording(provider: Provider): RecordingProvider {
         return answer;
       },
     },
-    answers: () => calls.map((one) => recorded(provider, one)),
+    responses: () => calls.map((one) => serializeCall(provider, one)),
   };
 }
 
-function recorded(provider: Provider, one: Call): RecordedAnswer {
+function serializeCall(provider: Provider, one: ProviderCall): RecordedResponse {
   switch (one.call) {
     case "read":
-      return { call: "read", request: readKey(one.request), answer: readText(one.answer) };
+      return { call: "read", request: readKey(one.request), answer: serializeReadResponse(one.answer) };
     case "data":
-      return { call: "data", request: dataKey(one.request), answer: dataText(one.answer) };
+      return { call: "data", request: dataKey(one.request), answer: serializeDataResponse(one.answer) };
     case "plan":
-      return { call: "plan", request: planKey(provider, one.request), answer: planText(one.answer) };
+      return {
+        call: "plan",
+        request: planKey(provider, one.request),
+        answer: serializePlanResponse(one.answer),
+      };
     case "import":
-      return { call: "import", request: importKey(one.request), answer: importText(one.answer) };
+      return { call: "import", request: importKey(one.request), answer: serializeImportResponse(one.answer) };
   }
 }
 
@@ -91,21 +95,24 @@ function recorded(provider: Provider, one: Call): RecordedAnswer {
  * Wraps a provider to serve read, plan and import requests from recorded responses. A request without a recording means
  * that an input has changed, and yields a stale-plan error.
  */
-export function replaying(provider: Provider, answers: readonly RecordedAnswer[]): Provider {
+export function createReplayingProvider(
+  provider: Provider,
+  responses: readonly RecordedResponse[],
+): Provider {
   const known = new Map(
-    answers.map(({ call, request, answer }) => [`${call} ${request}`, withStoredCodes(answer)]),
+    responses.map(({ call, request, answer }) => [`${call} ${request}`, withStoredCodes(answer)]),
   );
   return {
     ...provider,
     async readResource(request) {
       const answer = known.get(`read ${readKey(request)}`);
-      if (answer !== undefined) return readAnswer(answer as ReadText);
-      return { state: request.current, private: request.private, diagnostics: [changedInput] };
+      if (answer !== undefined) return deserializeReadResponse(answer as SerializedReadResponse);
+      return { state: request.current, private: request.private, diagnostics: [changedInputError] };
     },
     async planResource(request) {
       const answer = known.get(`plan ${planKey(provider, request)}`);
       if (answer !== undefined) {
-        const response = planAnswer(answer as PlanText);
+        const response = deserializePlanResponse(answer as SerializedPlanResponse);
         provider.recordUnplanned?.(request, response.planned);
         return response;
       }
@@ -113,19 +120,21 @@ export function replaying(provider: Provider, answers: readonly RecordedAnswer[]
         planned: request.prior,
         private: request.priorPrivate,
         requiresReplace: [],
-        diagnostics: [changedInput],
+        diagnostics: [changedInputError],
         decision: { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] },
       };
     },
     async readData(request) {
-      const answer = known.get(`data ${dataKey(request)}`) as ReturnType<typeof dataText> | undefined;
-      if (answer !== undefined) return { ...answer, state: textValue(answer.state) };
-      return { state: request.config, diagnostics: [changedInput] };
+      const answer = known.get(`data ${dataKey(request)}`) as
+        | ReturnType<typeof serializeDataResponse>
+        | undefined;
+      if (answer !== undefined) return { ...answer, state: deserializeValue(answer.state) };
+      return { state: request.config, diagnostics: [changedInputError] };
     },
     async importResource(type, id) {
       const answer = known.get(`import ${importKey({ type, id })}`);
-      if (answer !== undefined) return importAnswer(answer as ImportText);
-      return { imported: [], diagnostics: [changedInput] };
+      if (answer !== undefined) return deserializeImportResponse(answer as SerializedImportResponse);
+      return { imported: [], diagnostics: [changedInputError] };
     },
   };
 }
@@ -136,12 +145,17 @@ function withStoredCodes(answer: unknown): unknown {
   return { ...response, diagnostics: response.diagnostics.map(withStoredCode) };
 }
 
-const changedInput = stale(
+const changedInputError = stalePlanError(
   "A file or other input that the configuration reads has changed since the plan was created.",
 );
 
-const readKey = ({ type, current, private: secret, login }: ReadRequest): string =>
-  digest([type, valueText(current), bytesText(secret), login === undefined ? null : valueText(login)]);
+const readKey = ({ type, current, private: privateData, login }: ReadRequest): string =>
+  digest([
+    type,
+    serializeValue(current),
+    encodeBase64(privateData),
+    login === undefined ? null : serializeValue(login),
+  ]);
 
 /** Hashes a plan request. Write-only attributes are excluded, because not even their hashes may be stored. */
 const planKey = (
@@ -150,32 +164,35 @@ const planKey = (
 ): string =>
   digest([
     type,
-    valueText(prior),
-    valueText(withoutWriteOnly(schema.resources.get(type)!, config)),
-    bytesText(priorPrivate),
+    serializeValue(prior),
+    serializeValue(withoutWriteOnly(schema.resources.get(type)!, config)),
+    encodeBase64(priorPrivate),
     unsettled ? "unsettled" : null,
   ]);
 
-const dataKey = ({ type, config }: DataRequest): string => digest([type, valueText(config)]);
-const dataText = ({ state, diagnostics }: DataResponse) => ({ state: valueText(state), diagnostics });
+const dataKey = ({ type, config }: DataRequest): string => digest([type, serializeValue(config)]);
+const serializeDataResponse = ({ state, diagnostics }: DataResponse) => ({
+  state: serializeValue(state),
+  diagnostics,
+});
 
 const importKey = ({ type, id }: ImportRequest): string => digest([type, id]);
 
-const importText = ({ imported, diagnostics }: ImportResponse) => ({
-  imported: imported.map(({ type, state, private: secret }) => ({
+const serializeImportResponse = ({ imported, diagnostics }: ImportResponse) => ({
+  imported: imported.map(({ type, state, private: privateData }) => ({
     type,
-    state: valueText(state),
-    private: bytesText(secret),
+    state: serializeValue(state),
+    private: encodeBase64(privateData),
   })),
   diagnostics,
 });
-type ImportText = ReturnType<typeof importText>;
+type SerializedImportResponse = ReturnType<typeof serializeImportResponse>;
 
-const importAnswer = ({ imported, diagnostics }: ImportText): ImportResponse => ({
-  imported: imported.map(({ type, state, private: secret }) => ({
+const deserializeImportResponse = ({ imported, diagnostics }: SerializedImportResponse): ImportResponse => ({
+  imported: imported.map(({ type, state, private: privateData }) => ({
     type,
-    state: textValue(state),
-    private: textBytes(secret),
+    state: deserializeValue(state),
+    private: decodeBase64(privateData),
   })),
   diagnostics,
 });
@@ -183,46 +200,55 @@ const importAnswer = ({ imported, diagnostics }: ImportText): ImportResponse => 
 const digest = (parts: readonly (string | null)[]): string =>
   createHash("sha256").update(JSON.stringify(parts)).digest("base64");
 
-const bytesText = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
-const textBytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "base64"));
+const encodeBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
+const decodeBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "base64"));
 
-const readText = ({ state, private: secret, ...rest }: ReadResponse) => ({
+const serializeReadResponse = ({ state, private: privateData, ...rest }: ReadResponse) => ({
   ...rest,
-  state: valueText(state),
-  private: bytesText(secret),
+  state: serializeValue(state),
+  private: encodeBase64(privateData),
 });
-type ReadText = ReturnType<typeof readText>;
+type SerializedReadResponse = ReturnType<typeof serializeReadResponse>;
 
-const readAnswer = ({ state, private: secret, ...rest }: ReadText): ReadResponse => ({
+const deserializeReadResponse = ({
+  state,
+  private: privateData,
+  ...rest
+}: SerializedReadResponse): ReadResponse => ({
   ...rest,
-  state: textValue(state),
-  private: textBytes(secret),
+  state: deserializeValue(state),
+  private: decodeBase64(privateData),
 });
 
-const planText = ({ planned, private: secret, decision, ...rest }: PlanResponse) => ({
+const serializePlanResponse = ({ planned, private: privateData, decision, ...rest }: PlanResponse) => ({
   ...rest,
-  planned: valueText(planned),
-  private: bytesText(secret),
-  decision: decisionText(decision),
+  planned: serializeValue(planned),
+  private: encodeBase64(privateData),
+  decision: serializeDecision(decision),
 });
-type PlanText = ReturnType<typeof planText>;
+type SerializedPlanResponse = ReturnType<typeof serializePlanResponse>;
 
-const planAnswer = ({ planned, private: secret, decision, ...rest }: PlanText): PlanResponse => ({
+const deserializePlanResponse = ({
+  planned,
+  private: privateData,
+  decision,
+  ...rest
+}: SerializedPlanResponse): PlanResponse => ({
   ...rest,
-  planned: textValue(planned),
-  private: textBytes(secret),
-  decision: textDecision(decision),
+  planned: deserializeValue(planned),
+  private: decodeBase64(privateData),
+  decision: deserializeDecision(decision),
 });
 
 /**
  * Returns the error for a saved plan that is no longer valid.
  *
- * @param why a sentence that describes the change since planning
+ * @param reason a sentence that describes the change since planning
  */
-export function stale(why: string): Diagnostic {
+export function stalePlanError(reason: string): Diagnostic {
   return errorDiagnostic(
     "stale-saved-plan",
     "Saved plan is stale",
-    `${why} No changes were made. Create a new plan.`,
+    `${reason} No changes were made. Create a new plan.`,
   );
 }

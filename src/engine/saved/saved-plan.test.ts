@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { RunOptions } from "../run-options.ts";
-import { actionsOf, type TestEngine, testEngine } from "../testing/engine.ts";
+import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 import { readSavedPlan } from "./saved-plan.ts";
 
 let engine: TestEngine;
@@ -42,10 +42,10 @@ async function save(text: string, more: Partial<RunOptions> = {}): Promise<Recor
   const run = await engine.start(text, { saves: true, ...more });
   expect(await run.save!(path)).toEqual([]);
   await run.close();
-  return actionsOf(run.plan!);
+  return summarizeActions(run.plan!);
 }
 
-async function saved(): Promise<Partial<RunOptions>> {
+async function loadSavedOptions(): Promise<Partial<RunOptions>> {
   const { plan, problem } = await readSavedPlan(path);
   if (plan === undefined) throw new Error(problem.detail);
   return { saved: plan };
@@ -58,19 +58,22 @@ test("applies a saved plan with its stored variables and does not refresh again"
   const actions = await save(steps("two"), { variables: mark, limit: ["h1"] });
   expect(actions['test_action.web__run["h1"]']).toBe("replace triggers");
   engine.hosts.logins.length = 0;
-  const plan = await engine.plan(steps("two"), await saved());
-  expect(actionsOf(plan)).toEqual(actions);
+  const plan = await engine.plan(steps("two"), await loadSavedOptions());
+  expect(summarizeActions(plan)).toEqual(actions);
   expect(engine.hosts.logins).toEqual([]);
-  expect(await engine.apply(steps("two"), await saved())).toMatchObject({ updated: 1, replaced: 1 });
+  expect(await engine.apply(steps("two"), await loadSavedOptions())).toMatchObject({
+    updated: 1,
+    replaced: 1,
+  });
   expect(engine.hosts.files.get("h1:/a")).toBe("two t0ps3cret");
   expect(engine.hosts.log).toEqual(["forget h1:run", "write h1:/a", "run h1:run"]);
 });
 
 test("applies saved plans for an initial apply and for a destroy", async () => {
   await save(steps("one"));
-  expect(await engine.apply(steps("one"), await saved())).toMatchObject({ created: 4 });
+  expect(await engine.apply(steps("one"), await loadSavedOptions())).toMatchObject({ created: 4 });
   await save(steps("one"), { mode: "destroy" });
-  expect(await engine.apply(steps("one"), await saved())).toMatchObject({ deleted: 4 });
+  expect(await engine.apply(steps("one"), await loadSavedOptions())).toMatchObject({ deleted: 4 });
 });
 
 test("makes the plan file readable only by its owner", async () => {
@@ -80,7 +83,7 @@ test("makes the plan file readable only by its owner", async () => {
 });
 
 describe("a stale saved plan", () => {
-  const problems = async (text: string) => engine.problems(text, await saved());
+  const problems = async (text: string) => engine.problems(text, await loadSavedOptions());
 
   test("is rejected after another apply", async () => {
     await engine.apply(steps("one"));
@@ -122,7 +125,7 @@ describe("a stale saved plan", () => {
     await engine.apply(steps("one"));
     await save(steps("two"));
     engine.hosts.files.set("h1:/a", "by hand");
-    const { failed } = await engine.apply(steps("two"), await saved());
+    const { failed } = await engine.apply(steps("two"), await loadSavedOptions());
     expect(failed).toMatchObject([{ host: "h1", reason: "Host has changed since the plan" }]);
     expect(engine.hosts.files.get("h2:/a")).toBe("two none");
   });
@@ -161,7 +164,7 @@ test.each(["OperationTypePlan", "OperationTypeApply"] as const)(
   "ignores a state path injected into the plan file during %s",
   async (operation) => {
     await save(steps("one"));
-    const plan = (await saved()).saved!;
+    const plan = (await loadSavedOptions()).saved!;
     const options = { ...plan.options, statePath: `${path}.tfstate` };
     writeFileSync(options.statePath, "not a state");
     const run = await engine.start(steps("one"), { operation, saved: { ...plan, options } });

@@ -17,13 +17,13 @@ import { replaceFile } from "../../platform/files/replace-file.ts";
 import type { Plan } from "../plan.ts";
 import type { SelectionNames } from "../select/names.ts";
 import type { StateIdentity } from "../state/store.ts";
-import type { InputsOfPlan } from "./ephemeral-inputs.ts";
-import { type RecordedAnswer, stale } from "./recording.ts";
+import type { SavedInputs } from "./ephemeral-inputs.ts";
+import { type RecordedResponse, stalePlanError } from "./recording.ts";
 
-const version = 4;
+const formatVersion = 4;
 
 /** The options with which a saved plan was created. */
-export interface PlannedOptions extends SelectionNames, InputsOfPlan {
+export interface PlannedOptions extends SelectionNames, SavedInputs {
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
   readonly replace: readonly string[];
@@ -36,7 +36,7 @@ export interface SavedPlan {
   readonly options: PlannedOptions;
   /** The time at which the plan was created. `plantimestamp()` returns the same time during the apply. */
   readonly planTime: Date;
-  readonly answers: readonly RecordedAnswer[];
+  readonly answers: readonly RecordedResponse[];
 }
 
 /** Returns the checksums of all plug-in programs as one string, which is empty if no plug-ins are loaded. */
@@ -62,7 +62,7 @@ export async function writeSavedPlan(path: string, plan: SavedPlan): Promise<rea
   const variables = plan.options.variables.map(({ range: _, ...variable }) => variable);
   const options = { ...plan.options, variables };
   const body = { ...plan, options, planTime: plan.planTime.toISOString() };
-  const text = JSON.stringify({ conn3x_plan: version, sha256: digestOf(body), ...body });
+  const text = JSON.stringify({ conn3x_plan: formatVersion, sha256: computeChecksum(body), ...body });
   try {
     await replaceFile(path, await promisify(gzip)(text), { mode: 0o600 });
     return [];
@@ -77,12 +77,12 @@ export async function writeSavedPlan(path: string, plan: SavedPlan): Promise<rea
   }
 }
 
-export type ReadSavedPlan =
+export type ReadSavedPlanResult =
   | { readonly plan: SavedPlan; readonly problem?: undefined }
   | { readonly plan?: undefined; readonly problem: Diagnostic };
 
 /** Reads a plan file and verifies its format version and checksum. Failures are returned as a diagnostic. */
-export async function readSavedPlan(path: string): Promise<ReadSavedPlan> {
+export async function readSavedPlan(path: string): Promise<ReadSavedPlanResult> {
   let bytes: Buffer;
   try {
     bytes = await readRegular(path);
@@ -95,34 +95,41 @@ export async function readSavedPlan(path: string): Promise<ReadSavedPlan> {
       ),
     };
   }
-  const json = await unpacked(bytes);
+  const json = await decompressPlan(bytes);
   if (json === "too large") {
-    const why = `The file exceeds the limit of ${longestPlan / 2 ** 20} MiB when decompressed.`;
-    return { problem: noPlan(path, why) };
+    const detail = `The file exceeds the limit of ${maxPlanBytes / 2 ** 20} MiB when decompressed.`;
+    return { problem: invalidPlanError(path, detail) };
   }
   if (bytes.subarray(0, 2).toString("latin1") === "PK")
     return {
-      problem: noPlan(
+      problem: invalidPlanError(
         path,
         "The plan was created by OpenTofu or Terraform. Use -engine=tofu or -engine=terraform.",
       ),
     };
   if (json?.conn3x_plan === undefined)
-    return { problem: noPlan(path, "The file was not created by conn3x plan -out.") };
-  if (json.conn3x_plan !== version)
+    return { problem: invalidPlanError(path, "The file was not created by conn3x plan -out.") };
+  if (json.conn3x_plan !== formatVersion)
     return {
-      problem: noPlan(path, "The plan was created by a different version of Conn3x. Create a new plan."),
+      problem: invalidPlanError(
+        path,
+        "The plan was created by a different version of Conn3x. Create a new plan.",
+      ),
     };
   const { conn3x_plan: _, sha256, ...body } = json;
-  if (sha256 !== digestOf(body))
+  if (sha256 !== computeChecksum(body))
     return {
-      problem: noPlan(path, "The file was corrupted or edited after it was written. Create a new plan."),
+      problem: invalidPlanError(
+        path,
+        "The file was corrupted or edited after it was written. Create a new plan.",
+      ),
     };
   return { plan: { ...body, planTime: new Date(body.planTime) } };
 }
 
 /** Computes the checksum that detects corruption or edits in a plan file. */
-const digestOf = (body: object): string => createHash("sha256").update(JSON.stringify(body)).digest("hex");
+const computeChecksum = (body: object): string =>
+  createHash("sha256").update(JSON.stringify(body)).digest("hex");
 
 /** The JSON structure of a plan file. */
 type PlanFile = SavedPlan & { readonly conn3x_plan?: number; readonly sha256?: string };
@@ -131,31 +138,31 @@ type PlanFile = SavedPlan & { readonly conn3x_plan?: number; readonly sha256?: s
  * The maximum decompressed size of a plan file, in bytes. It guards against decompression bombs, and far exceeds the
  * size of a plan for thousands of hosts.
  */
-const longestPlan = 256 * 2 ** 20;
+const maxPlanBytes = 256 * 2 ** 20;
 
-async function unpacked(bytes: Buffer): Promise<PlanFile | "too large" | undefined> {
+async function decompressPlan(bytes: Buffer): Promise<PlanFile | "too large" | undefined> {
   try {
-    return JSON.parse((await promisify(gunzip)(bytes, { maxOutputLength: longestPlan })).toString("utf8"));
+    return JSON.parse((await promisify(gunzip)(bytes, { maxOutputLength: maxPlanBytes })).toString("utf8"));
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE" ? "too large" : undefined;
   }
 }
 
-const noPlan = (path: string, why: string): Diagnostic =>
-  errorDiagnostic("invalid-saved-plan", `Invalid plan file ${path}`, why);
+const invalidPlanError = (path: string, detail: string): Diagnostic =>
+  errorDiagnostic("invalid-saved-plan", `Invalid plan file ${path}`, detail);
 
 /** Returns an error if the configuration or the state has changed since a saved plan was created. */
-export function staleness(
+export function checkStaleness(
   plan: SavedPlan,
   state: StateIdentity,
   configuration: Configuration,
 ): readonly Diagnostic[] {
   if (configurationDigest(configuration) !== plan.configuration)
-    return [stale("The configuration has changed since the plan was created.")];
+    return [stalePlanError("The configuration has changed since the plan was created.")];
   const { lineage, serial, hash } = plan.state;
   if (lineage === state.lineage && serial === state.serial && hash === state.hash) return [];
   return [
-    stale(
+    stalePlanError(
       lineage === state.lineage
         ? `The state has changed since the plan was created: its serial was ${serial} and is now ${state.serial}.`
         : "The plan was created from a different state.",

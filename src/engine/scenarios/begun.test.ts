@@ -6,8 +6,8 @@ import { existsSync, rmSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { lockPath } from "../state/lock.ts";
 import { journalPath } from "../state/store.ts";
-import { configurationOf } from "../testing/configuration.ts";
-import { actionsOf, type TestEngine, testEngine } from "../testing/engine.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
+import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
 beforeEach(() => {
@@ -47,7 +47,7 @@ test("its plan is given what the plan of the killed run had kept, by every plan 
   await killInSecond();
   for (const _ of [1, 2]) {
     engine.hosts.priorPrivate.clear();
-    expect(actionsOf(await engine.plan(steps))).toEqual({
+    expect(summarizeActions(await engine.plan(steps))).toEqual({
       "test_file.first": "none",
       "test_file.second": "create create",
     });
@@ -55,7 +55,7 @@ test("its plan is given what the plan of the killed run had kept, by every plan 
   }
   await engine.apply(steps);
   expect(existsSync(journalPath(engine.statePath))).toBe(false);
-  expect(actionsOf(await engine.plan(steps))["test_file.second"]).toBe("none");
+  expect(summarizeActions(await engine.plan(steps))["test_file.second"]).toBe("none");
 });
 
 test.each([
@@ -73,7 +73,7 @@ test("an update is planned again, also under another address, until it was made"
   await engine.apply(steps);
   await killInSecond(steps.replace('"two"', '"three"'));
   const renamed = steps.replace('"second"', '"third"');
-  const configuration = configurationOf(renamed);
+  const configuration = parseTestConfiguration(renamed);
   const at = (name: string) => ({
     modules: [],
     resource: { type: "test_file", name, key: undefined },
@@ -82,7 +82,7 @@ test("an update is planned again, also under another address, until it was made"
   const moved = [{ from: at("second"), to: at("third"), range }];
   const again = { configuration: { ...configuration, moved } };
   for (const _ of [1, 2]) {
-    expect(actionsOf(await engine.plan("", again))).toEqual({
+    expect(summarizeActions(await engine.plan("", again))).toEqual({
       "test_file.first": "none",
       "test_file.third": "update last_apply_failed",
     });
@@ -91,16 +91,16 @@ test("an update is planned again, also under another address, until it was made"
   const run = await engine.start("", { ...again, signal: AbortSignal.abort() });
   await run.apply();
   await run.close();
-  expect(actionsOf(await engine.plan(renamed))["test_file.third"]).toBe("update last_apply_failed");
+  expect(summarizeActions(await engine.plan(renamed))["test_file.third"]).toBe("update last_apply_failed");
   expect((await engine.apply(renamed)).failed).toEqual([]);
   expect(existsSync(journalPath(engine.statePath))).toBe(false);
-  expect(actionsOf(await engine.plan(renamed))["test_file.third"]).toBe("none");
+  expect(summarizeActions(await engine.plan(renamed))["test_file.third"]).toBe("none");
 });
 
 test("it is forgotten when its host does not have it", async () => {
   await killInSecond();
   engine.hosts.files.delete("here:/second");
-  expect(actionsOf(await engine.plan("", { mode: "destroy" }))).toEqual({
+  expect(summarizeActions(await engine.plan("", { mode: "destroy" }))).toEqual({
     "test_file.first": "delete destroy",
   });
   engine.hosts.priorPrivate.clear();

@@ -1,6 +1,6 @@
 /** `check` blocks: warnings, and nothing else. */
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { configurationOf } from "../testing/configuration.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
 import { type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
@@ -45,7 +45,9 @@ test("is made again when everything is done, and stops nothing", async () => {
 test("in each instance of a module", async () => {
   const inner = `variable "n" {}\n${check("var.n < 2", "${var.n} is too much.")}`;
   const text = 'module "m" {\n source = "./m"\n for_each = { a = 1, b = 2 }\n n = each.value\n}';
-  const { diagnostics } = await engine.plan("", { configuration: configurationOf(text, { "./m": inner }) });
+  const { diagnostics } = await engine.plan("", {
+    configuration: parseTestConfiguration(text, { "./m": inner }),
+  });
   expect(diagnostics.map(({ address, detail }) => [address, detail])).toEqual([
     ['module.m["b"].check.c', "2 is too much."],
   ]);
@@ -60,7 +62,7 @@ test("what came of them is in the state, and of the conditions of variables", as
 }
 ${check("var.n < 2", "Too much.")}`;
   const text = 'module "m" {\n source = "./m"\n for_each = { a = 1, b = 2 }\n n = each.value\n}\n';
-  const using = (more: string) => ({ configuration: configurationOf(text + more, { "./m": inner }) });
+  const using = (more: string) => ({ configuration: parseTestConfiguration(text + more, { "./m": inner }) });
   await engine.apply("", using(check('path.module == "."')));
   expect(engine.state().check_results).toEqual([
     {

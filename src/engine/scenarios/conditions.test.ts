@@ -1,6 +1,6 @@
 /** `precondition` and `postcondition`: what does not hold stops what it is about, at once or when it is known. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { configurationOf } from "../testing/configuration.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
 import { type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
@@ -142,7 +142,7 @@ output "o" {
     error_message = "x"
   }
 }`;
-  await engine.apply("", { configuration: configurationOf(text) });
+  await engine.apply("", { configuration: parseTestConfiguration(text) });
   expect(engine.state().check_results).toEqual([
     {
       object_kind: "output_value",

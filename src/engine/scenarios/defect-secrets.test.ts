@@ -16,7 +16,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import { string } from "../../values/schema/schema.ts";
 import type { Event } from "../event.ts";
 import { startRun } from "../run.ts";
-import { configurationOf } from "../testing/configuration.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
 
 const secret = "pl4nted";
 const text = { description: "" };
@@ -89,7 +89,7 @@ test.each(phases)("X11: in %s", async (phase) => {
     const events: Event[] = [];
     const session = scriptedSession();
     const made = await startRun({
-      configuration: configurationOf(source),
+      configuration: parseTestConfiguration(source),
       provider: createProvider({ kinds, sessions: { session: () => session, close: async () => undefined } }),
       variables: source === "" ? [] : [{ name: "secret", text: value, source: "-var" }],
       statePath: join(folder, "terraform.tfstate"),

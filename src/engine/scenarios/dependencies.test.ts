@@ -16,7 +16,7 @@ import type { ChangeAnswer } from "../../revision/decision.ts";
 import { formatPath } from "../../values/path.ts";
 import { string } from "../../values/schema/schema.ts";
 import { startRun } from "../run.ts";
-import { configurationOf } from "../testing/configuration.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
 
 /** What kinds were told, as `TYPE NAME: …`. */
 let reported: string[];
@@ -83,7 +83,7 @@ async function run(text: string, modules: Readonly<Record<string, string>> = {},
     sessions: { session: () => session, close: async () => undefined },
   });
   const made = await startRun({
-    configuration: configurationOf(text, modules),
+    configuration: parseTestConfiguration(text, modules),
     provider,
     variables: [],
     statePath: join(folder, "terraform.tfstate"),

@@ -1,7 +1,7 @@
 /** Ephemeral values pass through modules by what is declared for them alone, as with OpenTofu and Terraform. */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { configurationOf } from "../testing/configuration.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
 import { type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
@@ -16,7 +16,9 @@ const inner = (variable: string, output: string) =>
   `variable "v" {\n  ${variable}\n}\noutput "o" {\n  value = "<\${var.v}>"\n  ${output}\n}\n`;
 
 async function said(more: string, module: string): Promise<readonly Diagnostic[]> {
-  const run = await engine.start("", { configuration: configurationOf(root(more), { "./m": module }) });
+  const run = await engine.start("", {
+    configuration: parseTestConfiguration(root(more), { "./m": module }),
+  });
   await run.close();
   return run.diagnostics;
 }

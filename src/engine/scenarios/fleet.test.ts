@@ -5,8 +5,8 @@ import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { RunOptions } from "../run-options.ts";
-import { configurationOf } from "../testing/configuration.ts";
-import { actionsOf, type TestEngine, testEngine } from "../testing/engine.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
+import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
 beforeEach(() => {
@@ -55,7 +55,7 @@ interface Fleet extends Partial<Pick<Circuit, "order" | "onFailure" | "onHostGon
 }
 
 function fleet({ batch, maxFailures, pause, ...settings }: Fleet, text: string): Partial<RunOptions> {
-  const configuration = configurationOf(text);
+  const configuration = parseTestConfiguration(text);
   const rollout =
     batch === undefined
       ? undefined
@@ -203,7 +203,9 @@ describe('order = "host"', () => {
     expect(await engine.problems("", fleet({ batch: "1" }, steps("one", between)))).toEqual([
       expect.stringMatching(/^Dependency cycle between hosts: web uses a rollout.*test_file.between/),
     ]);
-    expect(actionsOf(await engine.plan("", fleet({ order: "host" }, steps("one", between))))).toBeDefined();
+    expect(
+      summarizeActions(await engine.plan("", fleet({ order: "host" }, steps("one", between)))),
+    ).toBeDefined();
   });
 });
 

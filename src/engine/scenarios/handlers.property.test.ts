@@ -11,7 +11,7 @@ import { expect, test } from "vitest";
 import { compileFiles } from "../../compiler/testing/compile-files.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { type Run, startRun } from "../run.ts";
-import { actionsOf, type StoredState } from "../testing/engine.ts";
+import { type StoredState, summarizeActions } from "../testing/engine.ts";
 import { type MemoryHost, type MemoryHosts, memoryHosts, memoryKinds } from "../testing/memory-hosts.ts";
 
 interface Step {
@@ -186,7 +186,7 @@ function happen(fleet: Fleet, one: Happening): void {
 
 function start(fleet: Fleet, refresh = true): Promise<Run> {
   fleet.done.length = 0;
-  fleet.looked.length = 0;
+  fleet.reads.length = 0;
   const file = new SourceFile("main.circuit.hcl", textOf(fleet.circuit, fleet.settings));
   return startRun({
     configuration: compileFiles([file], { directory: ".", kinds: memoryKinds }),
@@ -207,7 +207,7 @@ async function apply(fleet: Fleet): Promise<Readonly<Record<string, string>>> {
   expect(run.diagnostics).toEqual([]);
   expect((await run.apply()).diagnostics).toEqual([]);
   await run.close();
-  return actionsOf(run.plan!);
+  return summarizeActions(run.plan!);
 }
 
 /** By address of the instance. */
@@ -319,8 +319,8 @@ test("C12: without a refresh nothing is read; a host that does not answer keeps 
         await apply(fleet);
         for (const one of drawn) if (one.what === "drift") happen(fleet, one);
         const blind = await start(fleet, false);
-        expect([blind.diagnostics, fleet.looked]).toEqual([[], []]);
-        expect(new Set(Object.values(actionsOf(blind.plan!)))).toEqual(new Set(["none"]));
+        expect([blind.diagnostics, fleet.reads]).toEqual([[], []]);
+        expect(new Set(Object.values(summarizeActions(blind.plan!)))).toEqual(new Set(["none"]));
         await blind.close();
 
         fleet.hosts.get("h0")!.isDown = true;
@@ -330,7 +330,9 @@ test("C12: without a refresh nothing is read; a host that does not answer keeps 
         const expected = [...fleet.hosts].flatMap(([host, found]) =>
           host === "h0" ? [] : expectedOn(host, found, fleet, fleet.settings).renewed,
         );
-        const changing = Object.entries(actionsOf(seen.plan!)).filter(([, action]) => action !== "none");
+        const changing = Object.entries(summarizeActions(seen.plan!)).filter(
+          ([, action]) => action !== "none",
+        );
         expect(changing.map(([address]) => address).sort()).toEqual(expected.sort());
         await seen.close();
       }),

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { importInstance } from "../import-instance.ts";
 import { readSavedPlan } from "../saved/saved-plan.ts";
-import { configurationOf } from "../testing/configuration.ts";
-import { actionsOf, type TestEngine, testEngine } from "../testing/engine.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
+import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 import { fakeProvider } from "../testing/fake-provider.ts";
 
 let engine: TestEngine;
@@ -16,7 +16,7 @@ beforeEach(() => {
 afterEach(() => engine.remove());
 
 const using = (text: string, modules: Readonly<Record<string, string>> = {}) => ({
-  configuration: configurationOf(text, modules),
+  configuration: parseTestConfiguration(text, modules),
 });
 
 const files = (content = "as it was") => `
@@ -58,7 +58,7 @@ describe("what is there", () => {
 
   test("is changed where the configuration wants something else", async () => {
     const text = files("new") + block('test_file.web__x["h1"]', "h1:/x");
-    expect(actionsOf(await engine.plan("", using(text)))).toEqual({
+    expect(summarizeActions(await engine.plan("", using(text)))).toEqual({
       'test_file.web__x["h1"]': "update config",
       'test_file.web__x["h2"]': "create create",
     });
@@ -148,7 +148,7 @@ describe("by itself, without a plan", () => {
       { index_key: "h1", attributes: { content: "as it was" } },
     ]);
     expect(engine.hosts.log).toEqual([]);
-    expect(actionsOf(await engine.plan("", using(files("new"))))).toEqual({
+    expect(summarizeActions(await engine.plan("", using(files("new"))))).toEqual({
       'test_file.web__x["h1"]': "update config",
       'test_file.web__x["h2"]': "create create",
     });

@@ -6,10 +6,10 @@ import { rmSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { lockPath } from "../state/lock.ts";
-import { actionsOf, type TestEngine, testEngine } from "../testing/engine.ts";
+import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 import {
   circuit,
-  entries,
+  hostLogEntries,
   hostNames,
   hostsWithoutHandler,
   type Scenario,
@@ -31,7 +31,7 @@ async function withEngine(work: (engine: TestEngine) => Promise<void>): Promise<
 }
 
 async function expectNothingLeft(engine: TestEngine, text: string): Promise<void> {
-  expect(new Set(Object.values(actionsOf(await engine.plan(text))))).toEqual(new Set(["none"]));
+  expect(new Set(Object.values(summarizeActions(await engine.plan(text))))).toEqual(new Set(["none"]));
 }
 
 test("a step begins when the one before it is done on every host", async () => {
@@ -68,7 +68,7 @@ test("a failure stops the later steps and the handler of its host, and of no oth
           const written = first === undefined ? of.steps : first + (partly ? 1 : 0);
           const expected = Array.from({ length: written }, (_, i) => `write ${host}:/s${i}`);
           if (first === undefined) expected.push(`run ${host}:run`);
-          expect(entries(engine.hosts.log, host)).toEqual(expected);
+          expect(hostLogEntries(engine.hosts.log, host)).toEqual(expected);
         }
         const before = [...engine.hosts.log];
         engine.hosts.failing.clear();

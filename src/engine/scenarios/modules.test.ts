@@ -1,7 +1,7 @@
 /** Modules: their instances, values and addresses, and what depends on what through them. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { configurationOf } from "../testing/configuration.ts";
-import { actionsOf, type TestEngine, testEngine } from "../testing/engine.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
+import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
 beforeEach(() => {
@@ -10,7 +10,7 @@ beforeEach(() => {
 afterEach(() => engine.remove());
 
 const using = (text: string, modules: Readonly<Record<string, string>>) => ({
-  configuration: configurationOf(text, modules),
+  configuration: parseTestConfiguration(text, modules),
 });
 
 /** Writes a file on each of its hosts. */
@@ -53,7 +53,7 @@ output "path" {
 `;
 
 const plan = async (text: string, modules: Readonly<Record<string, string>>) =>
-  actionsOf(await engine.plan("", using(text, modules)));
+  summarizeActions(await engine.plan("", using(text, modules)));
 
 describe("instances", () => {
   test.each([
@@ -185,7 +185,7 @@ output "all" { value = module.second }
       value = test_file.one.revision
     }`;
     const planned = await engine.plan("", using(text, { "./m": module }));
-    expect(actionsOf(planned)).toEqual({
+    expect(summarizeActions(planned)).toEqual({
       "module.first.test_file.one": "create create",
       "module.second.test_file.one": "create create",
     });
@@ -353,7 +353,7 @@ describe("what is selected", () => {
 
   test("to be replaced", async () => {
     await engine.apply("", using(text, { "./files": files }));
-    const actions = actionsOf(
+    const actions = summarizeActions(
       await engine.plan("", { ...using(text, { "./files": files }), replace: [ya!] }),
     );
     expect(actions[ya!]).toBe("replace requested");

@@ -1,8 +1,8 @@
 /** `moved` and `removed` blocks: what is stored gets another address, or is only forgotten. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Address, Configuration } from "../../compiler/model.ts";
-import { configurationOf } from "../testing/configuration.ts";
-import { actionsOf, type TestEngine, testEngine } from "../testing/engine.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
+import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
 beforeEach(() => {
@@ -23,7 +23,7 @@ function moved(
   text: string,
   ...moves: readonly (readonly [string, string])[]
 ): { configuration: Configuration } {
-  const configuration = configurationOf(text);
+  const configuration = parseTestConfiguration(text);
   const range = { file: configuration.files[0]!, start: 0, end: 0 };
   return {
     configuration: {
@@ -47,7 +47,7 @@ describe("what moved, in a run about a part", () => {
     const plan = await engine.plan("", { ...moved(after, ...moves), ...target });
     expect(plan.changes.filter(({ movedFrom }) => movedFrom !== undefined)).toEqual([]);
     await engine.apply("", { ...moved(after, ...moves), ...target });
-    expect(actionsOf(await engine.plan(before))).toEqual({
+    expect(summarizeActions(await engine.plan(before))).toEqual({
       "test_file.a": "none",
       "test_file.b": "none",
       "test_file.other": "none",
@@ -57,7 +57,7 @@ describe("what moved, in a run about a part", () => {
   test("goes with what is in its way", async () => {
     await engine.apply(before);
     await engine.apply("", { ...moved(after, ...moves), target: ["test_file.b"] });
-    expect(actionsOf(await engine.plan(after))).toEqual({
+    expect(summarizeActions(await engine.plan(after))).toEqual({
       "test_file.b": "none",
       "test_file.c": "none",
       "test_file.other": "none",
@@ -89,7 +89,7 @@ describe("what moved", () => {
   ] as const)("%s stays as it is on its host", async (_, before, after, moves, now) => {
     await engine.apply(before);
     const plan = await engine.plan("", moved(after, ...moves));
-    expect(actionsOf(plan)).toEqual({ [now]: "none" });
+    expect(summarizeActions(plan)).toEqual({ [now]: "none" });
     expect(plan.changes[0]!.movedFrom).toMatch(/^test_file\.a/);
     await engine.apply("", moved(after, ...moves));
     expect(engine.hosts.log).toEqual([]);
@@ -154,9 +154,14 @@ describe("what is still configured", () => {
     await engine.apply(file("a") + file("b").replaceAll("/x", "/y"));
     const now = moved(file("b") + file("c").replaceAll("/x", "/y"), ["b", "c"], ["a", "b"]);
     expect(await engine.apply("", now)).toMatchObject({ created: 0, deleted: 0 });
-    expect(actionsOf(await engine.plan("", now))).toEqual({ "test_file.b": "none", "test_file.c": "none" });
+    expect(summarizeActions(await engine.plan("", now))).toEqual({
+      "test_file.b": "none",
+      "test_file.c": "none",
+    });
     const keyed = moved(each("k"), ["a", 'a["k"]']);
-    expect(actionsOf(await engine.plan("", keyed))).toMatchObject({ 'test_file.a["k"]': "create create" });
+    expect(summarizeActions(await engine.plan("", keyed))).toMatchObject({
+      'test_file.a["k"]': "create create",
+    });
   });
 });
 
@@ -166,7 +171,7 @@ test.each([
 ])("removed, with destroy = %s", async (destroy, counts, isThere) => {
   await engine.apply(file("a"));
   const { configuration } = moved("");
-  const { range } = configurationOf(file("a")).resources[0]!;
+  const { range } = parseTestConfiguration(file("a")).resources[0]!;
   const removed = [{ from: address("a"), destroy, range }];
   expect(await engine.apply("", { configuration: { ...configuration, removed } })).toMatchObject(counts);
   expect(engine.hosts.files.has("here:/x")).toBe(isThere);

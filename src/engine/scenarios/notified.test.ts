@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { compileFiles } from "../../compiler/testing/compile-files.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { startRun } from "../run.ts";
-import { actionsOf } from "../testing/engine.ts";
+import { summarizeActions } from "../testing/engine.ts";
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../testing/memory-hosts.ts";
 
 let fleet: MemoryHosts;
@@ -55,7 +55,9 @@ async function apply(text: string) {
   expect(run.diagnostics).toEqual([]);
   const { failed } = await run.apply();
   await run.close();
-  const planned = Object.entries(actionsOf(run.plan!)).filter(([address]) => address.includes("_action."));
+  const planned = Object.entries(summarizeActions(run.plan!)).filter(([address]) =>
+    address.includes("_action."),
+  );
   const ran = fleet.done.filter((line) => line.includes("service")).map((line) => line.slice(0, 2));
   // Whatever it runs for is done by then.
   expect(fleet.done.slice(fleet.done.length - ran.length).every((line) => line.includes("service"))).toBe(

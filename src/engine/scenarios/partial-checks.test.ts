@@ -5,7 +5,7 @@
  */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Plan } from "../plan.ts";
-import { configurationOf } from "../testing/configuration.ts";
+import { parseTestConfiguration } from "../testing/configuration.ts";
 import { type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
@@ -128,7 +128,7 @@ test("what has no instance has passed, and each condition has one place for all 
   const inner = `variable "n" {}\n${file("a", condition("precondition", "var.n < 2", "n"))}`;
   const text = `module "m" {\n source = "./m"\n for_each = { a = 1, b = 1 }\n n = each.value\n}
 resource "test_file" "none" {\n count = 0\n path = "/n"\n lifecycle {\n${condition("precondition", "path.module == path.root", "x")}}\n}\n`;
-  const more = { configuration: configurationOf(text, { "./m": inner }) };
+  const more = { configuration: parseTestConfiguration(text, { "./m": inner }) };
   expect(checksOf(await engine.plan("", more))).toEqual([
     'module.m.test_file.a pass: module.m["a"].test_file.a pass module.m["b"].test_file.a pass',
     "test_file.none pass:",

@@ -6,7 +6,7 @@ import { rmSync } from "node:fs";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { lockPath } from "../state/lock.ts";
-import { actionsOf, type TestEngine, testEngine } from "../testing/engine.ts";
+import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
 beforeEach(() => {
@@ -146,7 +146,9 @@ describe("create_before_destroy", () => {
     // What depends on it is not done, so what it depended on stays.
     expect(stored(engine)).toEqual(["a /a1", "b /b", "base /base2", "base /base1 deposed"]);
     engine.hosts.failing.clear();
-    expect(actionsOf(await engine.plan(chain("2")))).toMatchObject({ "test_file.a": "replace identity" });
+    expect(summarizeActions(await engine.plan(chain("2")))).toMatchObject({
+      "test_file.a": "replace identity",
+    });
     await engine.apply(chain("2"));
     expect(engine.hosts.log).toEqual(["write h:/a2", "write h:/b", "remove h:/a1", "remove h:/base1"]);
     expect(stored(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
@@ -253,7 +255,9 @@ describe("create_before_destroy", () => {
           expect((await engine.apply(chain("2"))).failed).toEqual([]);
           expect([...engine.hosts.files.keys()].sort()).toEqual(["h:/a2", "h:/b", "h:/base2"]);
           expect(stored(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
-          expect(new Set(Object.values(actionsOf(await engine.plan(chain("2")))))).toEqual(new Set(["none"]));
+          expect(new Set(Object.values(summarizeActions(await engine.plan(chain("2")))))).toEqual(
+            new Set(["none"]),
+          );
         } finally {
           engine.remove();
         }
@@ -299,7 +303,7 @@ describe("replace_triggered_by", () => {
           { kind: "dependency_updated", dependencies: ['test_file.t["x"]'] },
         ]);
       await engine.apply(text("two", trigger));
-      expect(new Set(Object.values(actionsOf(await engine.plan(text("two", trigger)))))).toEqual(
+      expect(new Set(Object.values(summarizeActions(await engine.plan(text("two", trigger)))))).toEqual(
         new Set(["none"]),
       );
     });
@@ -344,7 +348,9 @@ describe("ignore_changes", () => {
   test("all leaves everything as it is stored, blocks too", async () => {
     await engine.apply(text("one", "all"));
     const edited = text("two", "all", "/b").replace('"h"', '"g"');
-    expect(actionsOf(await engine.plan(edited, { refresh: false }))).toEqual({ "test_file.a": "none" });
+    expect(summarizeActions(await engine.plan(edited, { refresh: false }))).toEqual({
+      "test_file.a": "none",
+    });
   });
 
   test("does not hold for what failed to be made", async () => {
@@ -374,7 +380,7 @@ test("several instances are replaced when that is asked for, and a tainted one w
   await engine.apply(text);
   engine.hosts.failing.clear();
   const replace = ["test_file.a", "test_file.b"];
-  expect(actionsOf(await engine.plan(text, { replace }))).toEqual({
+  expect(summarizeActions(await engine.plan(text, { replace }))).toEqual({
     "test_file.a": "replace requested",
     "test_file.b": "replace requested",
     "test_file.c": "replace last_apply_failed",

@@ -1,7 +1,7 @@
 /** Runs that are about a part of the configuration: what is left out is neither read nor changed, and stays stored. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Plan } from "../plan.ts";
-import { actionsOf, type TestEngine, testEngine } from "../testing/engine.ts";
+import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
 beforeEach(() => {
@@ -48,7 +48,7 @@ output "b" {
 
 /** Addresses of what the plan changes, without types and circuit. */
 const changing = (plan: Plan): readonly string[] =>
-  Object.entries(actionsOf(plan))
+  Object.entries(summarizeActions(plan))
     .filter(([, action]) => action !== "none")
     .map(([address]) => address.replace(/^test_\w+\.(web__)?/, ""))
     .sort();

@@ -4,7 +4,7 @@ import { at } from "../../values/path.ts";
 import { isMarked, isUnknown, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 import type { VariableInput } from "../evaluate/variables/input-value.ts";
-import { actionsOf, type TestEngine, testEngine } from "../testing/engine.ts";
+import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
 
 let engine: TestEngine;
 beforeEach(() => {
@@ -28,7 +28,10 @@ describe("what is not known while planning", () => {
     expect(plan.changes.map(({ address }) => address)).toEqual(["test_file.a", "test_file.b"]);
     expect(await engine.apply(text)).toMatchObject({ created: 2, failed: [] });
     expect(engine.hosts.files.get("here:/b")).toBe("rev r1");
-    expect(actionsOf(await engine.plan(text))).toEqual({ "test_file.a": "none", "test_file.b": "none" });
+    expect(summarizeActions(await engine.plan(text))).toEqual({
+      "test_file.a": "none",
+      "test_file.b": "none",
+    });
   });
 
   test("may turn out to be what it was: then nothing is done", async () => {
@@ -36,7 +39,7 @@ describe("what is not known while planning", () => {
     const stable = text.replace("rev ${test_file.a.revision}", "${substr(test_file.a.revision, 0, 1)}");
     await engine.apply(stable);
     const changed = stable.replace('content = "a"', 'content = "b"');
-    expect(actionsOf(await engine.plan(changed))["test_file.b"]).toBe("update config");
+    expect(summarizeActions(await engine.plan(changed))["test_file.b"]).toBe("update config");
     const revision = engine.state().resources[1]!.instances[0]!.attributes.revision;
     expect(await engine.apply(changed)).toMatchObject({ updated: 1, failed: [] });
     expect(engine.hosts.log).toEqual(["write here:/a"]);
@@ -111,16 +114,16 @@ describe("sensitive values", () => {
     const again = await engine.plan(text.replace("token ${var.token}", "not secret"));
     for (const name of ["content", "sha"])
       expect(isMarked(getPath(again.changes[0]!.before, at(name))!, "sensitive")).toBe(true);
-    expect(actionsOf(await engine.plan(text))).toEqual({ "test_file.a": "none" });
+    expect(summarizeActions(await engine.plan(text))).toEqual({ "test_file.a": "none" });
   });
 
   test("keep what hosts say about them out of messages, and nothing else does", async () => {
     const more = `${text}${file("b", 'path = "/b"\nsecret = var.token')}${file("c", 'path = "/c"\nssh { address = var.token }')}`;
     await engine.apply(more);
-    expect([...engine.hosts.quiet]).toEqual(["here:/a"]);
-    engine.hosts.quiet.clear();
+    expect([...engine.hosts.sensitiveApplies]).toEqual(["here:/a"]);
+    engine.hosts.sensitiveApplies.clear();
     await engine.apply("");
-    expect([...engine.hosts.quiet]).toEqual(["here:/a"]);
+    expect([...engine.hosts.sensitiveApplies]).toEqual(["here:/a"]);
   });
 
   test("are not shown by an output that does not say so", async () => {
@@ -198,7 +201,7 @@ describe("meta-arguments", () => {
     await engine.apply(text(3));
     expect(engine.state().resources[0]!.instances.map(({ index_key }) => index_key)).toEqual([0, 1, 2]);
     expect(engine.state().outputs.all!.value).toEqual(["/0", "/1", "/2"]);
-    expect(actionsOf(await engine.plan(text(2)))).toEqual({
+    expect(summarizeActions(await engine.plan(text(2)))).toEqual({
       "test_file.a[2]": "delete removed",
       "test_file.a[0]": "none",
       "test_file.a[1]": "none",
@@ -219,9 +222,11 @@ describe("meta-arguments", () => {
   test("ignore_changes leaves an argument as it is stored", async () => {
     const text = file("a", 'path = "/a"\ncontent = "one"\nlifecycle {\n ignore_changes = [content]\n}');
     await engine.apply(text);
-    expect(actionsOf(await engine.plan(text.replace("one", "two")))).toEqual({ "test_file.a": "none" });
+    expect(summarizeActions(await engine.plan(text.replace("one", "two")))).toEqual({
+      "test_file.a": "none",
+    });
     engine.hosts.files.set("here:/a", "by hand");
-    expect(actionsOf(await engine.plan(text))).toEqual({ "test_file.a": "none" });
+    expect(summarizeActions(await engine.plan(text))).toEqual({ "test_file.a": "none" });
   });
 });
 
@@ -232,7 +237,10 @@ describe("an object that another address holds", () => {
   test("is not deleted when its step is renamed", async () => {
     await engine.apply(text("old"));
     const plan = await engine.plan(text("new"));
-    expect(actionsOf(plan)).toEqual({ "test_file.old": "delete removed", "test_file.new": "create create" });
+    expect(summarizeActions(plan)).toEqual({
+      "test_file.old": "delete removed",
+      "test_file.new": "create create",
+    });
     expect(plan.changes.map(({ decision }) => decision.keeps)).toEqual(["shared", undefined]);
     expect(plan.diagnostics.map(({ summary, detail }) => `${summary}: ${detail}`)).toEqual([
       expect.stringMatching(
@@ -260,7 +268,7 @@ describe("an object that another address holds", () => {
 test("an instance is replaced when that is asked for", async () => {
   const text = file("a", 'path = "/a"');
   await engine.apply(text);
-  expect(actionsOf(await engine.plan(text, { replace: ["test_file.a"] }))).toEqual({
+  expect(summarizeActions(await engine.plan(text, { replace: ["test_file.a"] }))).toEqual({
     "test_file.a": "replace requested",
   });
   expect(await engine.apply(text, { replace: ["test_file.a"] })).toMatchObject({ replaced: 1 });
@@ -295,7 +303,7 @@ describe("refresh only", () => {
     engine.hosts.files.set("here:/a", "by hand");
     engine.hosts.files.delete("here:/b");
     const plan = await engine.plan(text, { mode: "refresh-only" });
-    expect(actionsOf(plan)).toEqual({ "test_file.a": "none drift", "test_file.b": "none gone" });
+    expect(summarizeActions(plan)).toEqual({ "test_file.a": "none drift", "test_file.b": "none gone" });
     expect(plan.stateChanged).toBe(true);
     expect(plan.changes[0]!.decision.drift.map(({ before, after }) => [before!.data, after!.data])).toEqual([
       ["x", "by hand"],
@@ -419,7 +427,7 @@ describe("a step with keys of its own", () => {
       },
     ]);
     const plan = await engine.plan(text("two"));
-    expect(actionsOf(plan)).toMatchObject({
+    expect(summarizeActions(plan)).toMatchObject({
       'test_file.web__a["h2/y"]': "update config",
       'test_action.web__run["h1"]': "none",
       'test_action.web__run["h2"]': "replace triggers",

@@ -11,7 +11,7 @@ import {
 } from "../../values/address.ts";
 import type { Loaded, LoadedResource } from "../evaluate/load.ts";
 import { circuitNames, type Subject, subjectOf } from "../evaluate/resources/subject.ts";
-import { type StepPath, stepPath } from "./step-pattern.ts";
+import { parseStepPath, type StepPath } from "./step-pattern.ts";
 
 /** The part of a state that a selection needs: instances and their dependencies, by resource address. */
 export interface StoredResources {
@@ -32,7 +32,7 @@ export interface Candidate extends Pick<Subject, "address" | "circuit" | "role">
   readonly tags: readonly string[];
 }
 
-export function candidateOf(address: string, loaded: Loaded): Candidate {
+export function createCandidate(address: string, loaded: Loaded): Candidate {
   const configured = loaded.resources.get(address);
   const { circuit, member, role } = subjectOf(configured?.resource, address, undefined);
   const circuits = circuit === undefined ? [] : circuitNames(circuit);
@@ -41,14 +41,14 @@ export function candidateOf(address: string, loaded: Loaded): Candidate {
     circuit,
     role,
     configured,
-    addresses: addressesOf(address),
+    addresses: listSelectableAddresses(address),
     circuits,
-    path: member === undefined ? [] : stepPath(`${circuits.at(-1)}/${member}`),
+    path: member === undefined ? [] : parseStepPath(`${circuits.at(-1)}/${member}`),
     tags: configured?.resource.origin?.tags ?? [],
   };
 }
 
-function addressesOf(resource: string): readonly string[] {
+function listSelectableAddresses(resource: string): readonly string[] {
   if (!resource.startsWith("module.")) return [resource];
   const { modules = [] } = parseAddress(resource) ?? {};
   let [module, withoutKeys] = ["", ""];

@@ -5,25 +5,25 @@
 import { parseAddress, withKey } from "../../values/address.ts";
 import { type Subject, subjectOf } from "../evaluate/resources/subject.ts";
 import type { Candidate } from "./candidates.ts";
-import type { Hosts } from "./reach.ts";
-import { stepMatcher } from "./step-pattern.ts";
+import type { HostScope } from "./reach.ts";
+import { createStepMatcher } from "./step-pattern.ts";
 
 export interface Criterion {
   /** Returns the hosts on which instances of a resource can match. */
-  hosts(candidate: Candidate): Hosts;
-  fits(candidate: Candidate, subject: Subject): boolean;
+  hosts(candidate: Candidate): HostScope;
+  matches(candidate: Candidate, subject: Subject): boolean;
 }
 
-const ofResource = (test: (candidate: Candidate) => boolean): Criterion => ({
+const resourceCriterion = (test: (candidate: Candidate) => boolean): Criterion => ({
   hosts: (candidate) => (test(candidate) ? "all" : []),
-  fits: test,
+  matches: test,
 });
 
 export const byCircuit = (names: readonly string[]): Criterion =>
-  ofResource(({ circuits }) => circuits.some((name) => names.includes(name)));
+  resourceCriterion(({ circuits }) => circuits.some((name) => names.includes(name)));
 
 export const byTag = (names: readonly string[]): Criterion =>
-  ofResource(({ tags }) => tags.some((name) => names.includes(name)));
+  resourceCriterion(({ tags }) => tags.some((name) => names.includes(name)));
 
 export function byAddress(names: readonly string[]): Criterion {
   const named = new Set(names);
@@ -36,15 +36,15 @@ export function byAddress(names: readonly string[]): Criterion {
         .map((name) => subjectOf(configured?.resource, address, parseAddress(name)?.key).host);
       return !isWhole(candidate) && hosts.every((host) => host !== undefined) ? hosts : "all";
     },
-    fits: (candidate, { address }) => named.has(address) || isWhole(candidate),
+    matches: (candidate, { address }) => named.has(address) || isWhole(candidate),
   };
 }
 
 export function byStep(patterns: readonly string[]): Criterion {
-  const matchers = patterns.map(stepMatcher);
+  const matchers = patterns.map(createStepMatcher);
   return {
     hosts: ({ path }) => (matchers.some((fits) => fits(path, true)) ? "all" : []),
-    fits({ path }, { ownKey: key }) {
+    matches({ path }, { ownKey: key }) {
       const keyed = key === undefined ? path : path.with(-1, { ...path.at(-1)!, key: withKey("", key) });
       return matchers.some((fits) => fits(keyed, false));
     },
@@ -60,9 +60,9 @@ export const allOf = (criteria: readonly Criterion[]): Criterion => ({
     const narrower = criteria.map((one) => one.hosts(candidate)).filter((hosts) => hosts !== "all");
     return narrower.find((hosts) => hosts.length === 0) ?? narrower[0] ?? "all";
   },
-  fits: (candidate, subject) => criteria.every((one) => one.fits(candidate, subject)),
+  matches: (candidate, subject) => criteria.every((one) => one.matches(candidate, subject)),
 });
 
 /** Checks whether all instances of a resource match a criterion, regardless of their keys. */
-export const fitsWholly = (criterion: Criterion, candidate: Candidate): boolean =>
-  criterion.fits(candidate, subjectOf(candidate.configured?.resource, candidate.address, undefined));
+export const matchesAllInstances = (criterion: Criterion, candidate: Candidate): boolean =>
+  criterion.matches(candidate, subjectOf(candidate.configured?.resource, candidate.address, undefined));

@@ -4,10 +4,10 @@
  */
 import { expect, test } from "vitest";
 import { memoryProject, thingStep, unitHandler } from "../testing/memory-project.ts";
-import { wrongLimit } from "./names.ts";
+import { validateLimit } from "./names.ts";
 
 const notify = "notify = [handler.reload]";
-const waits = "depends_on = [handler.reload]";
+const dependsOnReload = "depends_on = [handler.reload]";
 const reload = unitHandler("reload", 0);
 const rollout = (setting: string): string => `rollout {\n${setting}\n}\n`;
 const role = (name: string, more = "", v = "var.v"): string =>
@@ -15,11 +15,11 @@ const role = (name: string, more = "", v = "var.v"): string =>
 const migrate = thingStep("migrate", "run_once = true") + thingStep("app");
 
 function project(members: string, inRole = "") {
-  const made = memoryProject(["a", "b", "dev.1"]);
+  const testProject = memoryProject(["a", "b", "dev.1"]);
   const hosts = '{ a = "a", b = { address = "b", groups = ["dev-db"] }, "dev.1" = "dev.1" }';
-  made.write(`circuit "c" {\nhosts = ${hosts}\n${members}}\n`);
-  made.write(`variable "v" {}\ncircuit "role" {\n${inRole}}\n`, "role/main.circuit.hcl");
-  return made;
+  testProject.write(`circuit "c" {\nhosts = ${hosts}\n${members}}\n`);
+  testProject.write(`variable "v" {}\ncircuit "role" {\n${inRole}}\n`, "role/main.circuit.hcl");
+  return testProject;
 }
 
 test.each([
@@ -57,9 +57,9 @@ const withFacts =
   thingStep("named", 'tags = ["x"]', "host.facts.hostname") + thingStep("plain", 'tags = ["y"]');
 
 test("#57529: provides facts to a step that is selected by tag", async () => {
-  const made = project(withFacts);
-  await made.apply("one", { tags: ["x"] });
-  expect([...made.hosts.get("b")!.things]).toEqual([["named", "b"]]);
+  const testProject = project(withFacts);
+  await testProject.apply("one", { tags: ["x"] });
+  expect([...testProject.hosts.get("b")!.things]).toEqual([["named", "b"]]);
 });
 
 test.each([{ tags: ["y"] }, { skipTags: ["x"] }])(
@@ -71,36 +71,37 @@ test.each([{ tags: ["y"] }, { skipTags: ["x"] }])(
 );
 
 test("#10758: keeps the position of a handler in a module that is selected by tag", async () => {
-  const made = project(
+  const testProject = project(
     role("app", 'tags = ["x"]'),
-    thingStep("start", notify) + thingStep("end", waits) + reload,
+    thingStep("start", notify) + thingStep("end", dependsOnReload) + reload,
   );
-  expect((await made.apply("one", { tags: ["x"] })).on("a")).toBe("start unit0 end");
+  expect((await testProject.apply("one", { tags: ["x"] })).on("a")).toBe("start unit0 end");
 });
 
 test("#41313: runs a handler once at its usual position when the step that depends on it is disabled", async () => {
-  const members = thingStep("start", notify) + thingStep("check", `when = host.name == "a"\n${waits}`);
+  const members =
+    thingStep("start", notify) + thingStep("check", `when = host.name == "a"\n${dependsOnReload}`);
   const { on } = await project(members + thingStep("end") + reload).apply("one");
   expect([on("a"), on("b")]).toEqual(["start unit0 check end", "start unit0 end"]);
 });
 
 test("#82531: runs a module's handler for each call of the module", async () => {
   const start = `step "start" {\n${notify}\nthing {\nname = var.v\ncontent = "x"\n}\n}\n`;
-  const made = project(role("one", "", '"first"') + role("two", "", '"second"'), start + reload);
-  expect((await made.apply("one")).on("a")).toBe("first unit0 second unit0");
+  const testProject = project(role("one", "", '"first"') + role("two", "", '"second"'), start + reload);
+  expect((await testProject.apply("one")).on("a")).toBe("first unit0 second unit0");
 });
 
 test("#82267: continues after a whole batch fails if max_failures allows it", async () => {
-  const made = project(rollout('max_failures = "100%"') + thingStep("app"));
-  for (const host of ["a", "b"]) made.hosts.get(host)!.fails = "put";
-  expect((await made.apply("one")).hosts).toEqual(["dev.1"]);
+  const testProject = project(rollout('max_failures = "100%"') + thingStep("app"));
+  for (const host of ["a", "b"]) testProject.hosts.get(host)!.fails = "put";
+  expect((await testProject.apply("one")).hosts).toEqual(["dev.1"]);
 });
 
 test("#56265: counts an unreachable host as failed", async () => {
-  const made = project(rollout("batch = 1") + thingStep("app"));
-  await made.apply("one");
-  made.hosts.get("b")!.isDown = true;
-  const { hosts, outcome } = await made.apply("two");
+  const testProject = project(rollout("batch = 1") + thingStep("app"));
+  await testProject.apply("one");
+  testProject.hosts.get("b")!.isDown = true;
+  const { hosts, outcome } = await testProject.apply("two");
   expect([hosts, outcome?.failed.map(({ host }) => host)]).toEqual([["a"], ["b"]]);
 });
 
@@ -110,6 +111,6 @@ test("#32906: matches a pattern against both host names and group names", async 
 });
 
 test("#85278: rejects a limit that contains only separators instead of selecting all hosts", async () => {
-  expect(wrongLimit(",")).toContain("must not contain an empty host pattern");
+  expect(validateLimit(",")).toContain("must not contain an empty host pattern");
   expect((await project(thingStep("app")).apply("one", { limit: [":"] })).plan).toBeUndefined();
 });

@@ -5,10 +5,10 @@ import type { SelectionNames } from "./names.ts";
 
 const call = (name: string, more: string, from = "."): string =>
   `module "${name}" {\nsource = "${from}/${name}"\nv = var.v\n${more}\n}\n`;
-const called = (name: string, members: string): string =>
+const circuitModule = (name: string, members: string): string =>
   `variable "v" {}\ncircuit "${name}" {\n${members}}\n`;
 
-function fresh() {
+function createProject() {
   const project = memoryProject(["h1", "h2"]);
   project.write(`circuit "web" {
     hosts = { h1 = "h1", h2 = { address = "h2", groups = ["canary"] } }
@@ -20,10 +20,10 @@ function fresh() {
   const sites = call("site", 'for_each = toset(["blog", "shop"])\nname = each.key\ntags = ["sites"]', "..");
   const members = thingStep("package") + thingStep("config", "notify = [handler.reload]") + sites;
   const versions = "{ for host, one in conn3x_thing.server__package : host => one.content }";
-  project.write(called("server", members + unitHandler("reload", 0)), "nginx/main.circuit.hcl");
+  project.write(circuitModule("server", members + unitHandler("reload", 0)), "nginx/main.circuit.hcl");
   project.write(`output "versions" {\nvalue = ${versions}\n}\n`, "nginx/outputs.tf");
   const root = 'step "root" {\nthing {\nname = var.name\ncontent = var.v\n}\n}\n';
-  project.write(`variable "name" {}\n${called("site", root)}`, "site/main.circuit.hcl");
+  project.write(`variable "name" {}\n${circuitModule("site", root)}`, "site/main.circuit.hcl");
   return project;
 }
 
@@ -41,19 +41,19 @@ test.each<[SelectionNames, string]>([
   [{ exclude: ["nginx/config", 'site["blog"]'] }, "base package shop report motd unit1"],
   [{}, "base package config blog shop unit0 report motd unit1"],
 ])("with %j, applies these steps to a new or existing canary host: %s", async (names, expected) => {
-  const project = fresh();
-  const chosen = async (v: string) => {
+  const project = createProject();
+  const applySelection = async (v: string) => {
     const { problems, on } = await project.apply(v, { ...names, limit: ["canary"] });
     return [problems, on("h1"), on("h2")];
   };
-  expect(await chosen("one")).toEqual([[], "", expected]);
-  expect(await chosen("one")).toEqual([[], "", ""]);
+  expect(await applySelection("one")).toEqual([[], "", expected]);
+  expect(await applySelection("one")).toEqual([[], "", ""]);
   expect((await project.apply("one")).problems).toEqual([]);
-  expect(await chosen("two")).toEqual([[], "", expected]);
+  expect(await applySelection("two")).toEqual([[], "", expected]);
 });
 
 test("suggests the closest match for a misspelled step path", async () => {
-  expect((await fresh().apply("one", { step: ["web/ngnix/config"] })).problems).toEqual([
+  expect((await createProject().apply("one", { step: ["web/ngnix/config"] })).problems).toEqual([
     expect.stringContaining("Did you mean web/nginx/config?"),
   ]);
 });

@@ -39,38 +39,39 @@ export interface SelectionNames {
 }
 
 /** Extracts the selection options from a larger options object, and fills in their defaults. */
-export const selectionNames = (given: SelectionNames): Required<SelectionNames> => ({
-  target: given.target ?? [],
-  circuit: given.circuit ?? [],
-  step: given.step ?? [],
-  tags: given.tags ?? [],
-  skipTags: given.skipTags ?? [],
-  exclude: given.exclude ?? [],
-  limit: given.limit ?? [],
-  skipped: given.skipped ?? [],
-  withEarlier: given.withEarlier ?? false,
+export const normalizeSelection = (options: SelectionNames): Required<SelectionNames> => ({
+  target: options.target ?? [],
+  circuit: options.circuit ?? [],
+  step: options.step ?? [],
+  tags: options.tags ?? [],
+  skipTags: options.skipTags ?? [],
+  exclude: options.exclude ?? [],
+  limit: options.limit ?? [],
+  skipped: options.skipped ?? [],
+  withEarlier: options.withEarlier ?? false,
 });
 
 /** Checks whether any selection option restricts the run. */
 export const isSelective = (names: SelectionNames): boolean =>
-  Object.values(selectionNames(names)).some((list) => Array.isArray(list) && list.length > 0);
+  Object.values(normalizeSelection(names)).some((list) => Array.isArray(list) && list.length > 0);
 
 /**
  * Checks whether `step` or `tags` is set. These options select individual steps without the steps that precede them.
  */
-export const isExact = ({ step = [], tags = [] }: SelectionNames): boolean => step.length + tags.length > 0;
+export const selectsIndividualSteps = ({ step = [], tags = [] }: SelectionNames): boolean =>
+  step.length + tags.length > 0;
 
 /** Checks whether a selection can omit a step while including a later step on the same host. */
 export const mayLeaveGaps = (names: SelectionNames): boolean =>
-  isExact(names) || (names.skipTags?.length ?? 0) + (names.exclude?.length ?? 0) > 0;
+  selectsIndividualSteps(names) || (names.skipTags?.length ?? 0) + (names.exclude?.length ?? 0) > 0;
 
 /** Splits comma-separated option values into a flat list of patterns. */
-export const patternsIn = (options: readonly string[]): readonly string[] =>
+export const splitPatterns = (options: readonly string[]): readonly string[] =>
   options.flatMap((option) => splitOutsideQuotes(option, ","));
 
 /** Returns an error message if a `-limit` value contains an empty pattern, which must not be mistaken for all hosts. */
-export const wrongLimit = (text: string): string | undefined =>
-  patternsIn([text]).some((pattern) => namesIn(pattern) === "")
+export const validateLimit = (text: string): string | undefined =>
+  splitPatterns([text]).some((pattern) => namesIn(pattern) === "")
     ? `must not contain an empty host pattern, but is ${JSON.stringify(text)}`
     : undefined;
 

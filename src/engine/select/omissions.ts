@@ -5,12 +5,12 @@
 import { isOfHost } from "../evaluate/hosts/host-pattern.ts";
 import type { Inventory } from "../evaluate/hosts/inventory.ts";
 import { type Candidate, isFacts } from "./candidates.ts";
-import { byAddress, byStep, byTag, type Criterion, fitsWholly } from "./criteria.ts";
+import { byAddress, byStep, byTag, type Criterion, matchesAllInstances } from "./criteria.ts";
 import type { SelectionNames } from "./names.ts";
-import { Reach, type Relation, type Relations } from "./reach.ts";
+import { ReachableSet, type Relation, type Relations } from "./reach.ts";
 
 /** The input for computing a selection: the selection options, and the resources and hosts that they can match. */
-export interface Choosing {
+export interface SelectionContext {
   readonly names: Required<SelectionNames>;
   readonly candidates: readonly Candidate[];
   readonly relations: Relations;
@@ -18,20 +18,20 @@ export interface Choosing {
   readonly destroys: boolean;
 }
 
-interface Omissions {
+interface Exclusions {
   /** The resources whose instances are all excluded. */
-  readonly wholly: ReadonlySet<Candidate>;
+  readonly resources: ReadonlySet<Candidate>;
   /** Checks whether an instance of any other resource is excluded. */
-  readonly fits: Criterion["fits"];
+  readonly matches: Criterion["matches"];
 }
 
-export function omissionsOf(choosing: Choosing): Omissions {
-  const [steps, hosts] = [excludedSteps(choosing), excludedHosts(choosing)];
-  const skipped = byTag(choosing.names.skipTags);
-  const tagged = choosing.candidates.filter((candidate) => fitsWholly(skipped, candidate));
+export function computeExclusions(context: SelectionContext): Exclusions {
+  const [steps, hosts] = [computeStepExclusions(context), computeHostExclusions(context)];
+  const skipped = byTag(context.names.skipTags);
+  const tagged = context.candidates.filter((candidate) => matchesAllInstances(skipped, candidate));
   return {
-    wholly: withUnneeded([...tagged, ...steps.wholly, ...hosts.wholly], choosing),
-    fits: (candidate, subject) => hosts.fits(candidate, subject) || steps.fits(candidate, subject),
+    resources: addUnusedResources([...tagged, ...steps.resources, ...hosts.resources], context),
+    matches: (candidate, subject) => hosts.matches(candidate, subject) || steps.matches(candidate, subject),
   };
 }
 
@@ -39,23 +39,23 @@ export function omissionsOf(choosing: Choosing): Omissions {
  * Returns the relation along which exclusions propagate. They normally propagate to resources that refer to the
  * excluded one. A destroy reverses the direction, so that a remaining resource keeps its dependencies.
  */
-const spreading = ({ destroys, relations }: Choosing): Relation =>
+const getExclusionRelation = ({ destroys, relations }: SelectionContext): Relation =>
   destroys ? relations.used : relations.users;
 
 /** Returns the steps and addresses that `-exclude` matches, and the resources to which the exclusion propagates. */
-function excludedSteps(choosing: Choosing): Omissions {
-  const { names, candidates } = choosing;
+function computeStepExclusions(context: SelectionContext): Exclusions {
+  const { names, candidates } = context;
   const criteria = [byAddress(names.exclude), byStep(names.exclude)];
-  const spread = new Reach(
+  const spread = new ReachableSet(
     criteria.flatMap((one) => candidates.map((candidate) => [candidate, one.hosts(candidate)] as const)),
-    spreading(choosing),
+    getExclusionRelation(context),
   );
-  const isWhollyOut = (candidate: Candidate): boolean =>
-    spread.has(candidate, undefined) || criteria.some((one) => fitsWholly(one, candidate));
+  const isFullyExcluded = (candidate: Candidate): boolean =>
+    spread.has(candidate, undefined) || criteria.some((one) => matchesAllInstances(one, candidate));
   return {
-    wholly: new Set(candidates.filter(isWhollyOut)),
-    fits: (candidate, subject) =>
-      spread.has(candidate, subject.host) || criteria.some((one) => one.fits(candidate, subject)),
+    resources: new Set(candidates.filter(isFullyExcluded)),
+    matches: (candidate, subject) =>
+      spread.has(candidate, subject.host) || criteria.some((one) => one.matches(candidate, subject)),
   };
 }
 
@@ -63,25 +63,25 @@ function excludedSteps(choosing: Choosing): Omissions {
  * Returns the exclusions that result from excluded or skipped hosts. A circuit that contains such a host loses only
  * that host. A resource outside those circuits is excluded entirely if it needs the host's instances.
  */
-function excludedHosts(choosing: Choosing): Omissions {
-  const { names, candidates, inventory } = choosing;
+function computeHostExclusions(context: SelectionContext): Exclusions {
+  const { names, candidates, inventory } = context;
   const skipped = new Set(names.skipped);
   const isExcluded = (host: string): boolean =>
     skipped.has(host) || names.exclude.some((pattern) => isOfHost(pattern, host, inventory.groupsOf(host)));
   const hosts = inventory.hosts.filter(isExcluded);
-  const relation = spreading(choosing);
+  const relation = getExclusionRelation(context);
   const elsewhere = candidates.flatMap((from) =>
     relation(from).filter((to) =>
       hosts.some((host) => inventory.has(from.circuit, host) && !inventory.has(to.circuit, host)),
     ),
   );
-  const spread = new Reach(
+  const spread = new ReachableSet(
     elsewhere.map((candidate) => [candidate, "all"]),
     relation,
   );
   return {
-    wholly: new Set([...elsewhere, ...candidates.filter((candidate) => spread.has(candidate, undefined))]),
-    fits: (_, { host }) => host !== undefined && isExcluded(host),
+    resources: new Set([...elsewhere, ...candidates.filter((candidate) => spread.has(candidate, undefined))]),
+    matches: (_, { host }) => host !== undefined && isExcluded(host),
   };
 }
 
@@ -89,17 +89,17 @@ function excludedHosts(choosing: Choosing): Omissions {
  * Extends the excluded resources with handlers that no remaining step notifies, and with facts that no remaining
  * resource uses.
  */
-function withUnneeded(
+function addUnusedResources(
   omitted: readonly Candidate[],
-  { names, candidates, relations }: Choosing,
+  { names, candidates, relations }: SelectionContext,
 ): ReadonlySet<Candidate> {
   const all = new Set(omitted);
-  const areOut = (some: readonly Candidate[]): boolean => some.every((candidate) => all.has(candidate));
+  const areExcluded = (some: readonly Candidate[]): boolean => some.every((candidate) => all.has(candidate));
   for (const handler of candidates) {
     const notifiers = relations.notifiers(handler);
-    if (notifiers.length > 0 && areOut(notifiers)) all.add(handler);
+    if (notifiers.length > 0 && areExcluded(notifiers)) all.add(handler);
   }
   if (names.skipTags.length + names.exclude.length === 0) return all;
-  for (const facts of candidates.filter(isFacts)) if (areOut(relations.users(facts))) all.add(facts);
+  for (const facts of candidates.filter(isFacts)) if (areExcluded(relations.users(facts))) all.add(facts);
   return all;
 }

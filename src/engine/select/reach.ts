@@ -2,7 +2,7 @@
 import { storedDependencies } from "../state/stored-dependencies.ts";
 import type { Candidate, StoredResources } from "./candidates.ts";
 
-export type Hosts = "all" | readonly string[];
+export type HostScope = "all" | readonly string[];
 
 /** A function that returns the resources that are related to a given resource. */
 export type Relation = (from: Candidate) => readonly Candidate[];
@@ -24,19 +24,24 @@ export interface Relations {
  *
  * @param candidates the resources, keyed by address
  */
-export function relationsOf(candidates: ReadonlyMap<string, Candidate>, state: StoredResources): Relations {
-  const meant = storedDependencies(new Set(candidates.keys()));
+export function buildRelations(
+  candidates: ReadonlyMap<string, Candidate>,
+  state: StoredResources,
+): Relations {
+  const resolveDependency = storedDependencies(new Set(candidates.keys()));
   const all = (addresses: Iterable<string> = []) =>
     [...addresses].flatMap((one) => candidates.get(one) ?? []);
   const earlier: Relation = ({ address, configured }) => {
     const instances = [...(state.resources.get(address)?.instances.values() ?? [])];
     const stored = [...new Set(instances.flatMap(({ dependencies }) => dependencies))];
-    return all(new Set([...(configured?.allAfter ?? []), ...stored.flatMap((one) => meant(address, one))]));
+    return all(
+      new Set([...(configured?.allAfter ?? []), ...stored.flatMap((one) => resolveDependency(address, one))]),
+    );
   };
   const used: Relation = ({ configured }) => all(configured?.uses);
   const notifiers: Relation = ({ configured }) => all(configured?.notifiers);
-  const notified = reversed(notifiers, candidates);
-  const later = reversed(earlier, candidates);
+  const notified = invertRelation(notifiers, candidates);
+  const later = invertRelation(earlier, candidates);
   // The `notify` list of a removed step is no longer available, so select all handlers of its circuit. Only those that
   // the step notified will run.
   const handlersAfter: Relation = ({ circuit, role }) =>
@@ -48,14 +53,14 @@ export function relationsOf(candidates: ReadonlyMap<string, Candidate>, state: S
     earlier,
     later,
     used,
-    users: reversed(used, candidates),
+    users: invertRelation(used, candidates),
     notifiers,
     notified: (step) => (step.configured === undefined ? handlersAfter(step) : notified(step)),
   };
 }
 
 /** Returns the inverse of a relation, which is computed on first use. */
-function reversed(relation: Relation, candidates: ReadonlyMap<string, Candidate>): Relation {
+function invertRelation(relation: Relation, candidates: ReadonlyMap<string, Candidate>): Relation {
   let sources: Map<Candidate, Candidate[]> | undefined;
   return (to) => {
     if (sources === undefined) {
@@ -67,7 +72,7 @@ function reversed(relation: Relation, candidates: ReadonlyMap<string, Candidate>
 }
 
 /** A set of reachable resources, each on specific hosts or on all hosts. */
-export class Reach {
+export class ReachableSet {
   readonly #hosts = new Map<Candidate, "all" | Set<string>>();
 
   /**
@@ -75,7 +80,7 @@ export class Reach {
    * itself reachable. An edge within a circuit keeps the same hosts, and an edge into another circuit reaches all
    * hosts.
    */
-  constructor(seeds: Iterable<readonly [Candidate, Hosts]>, relation: Relation) {
+  constructor(seeds: Iterable<readonly [Candidate, HostScope]>, relation: Relation) {
     const pending = [...seeds];
     for (const [from, hosts] of pending) {
       if (hosts !== "all" && hosts.length === 0) continue;
@@ -91,7 +96,7 @@ export class Reach {
   }
 
   /** Adds hosts to a resource, and returns the hosts that were not already present. */
-  #add(candidate: Candidate, hosts: Hosts): Hosts {
+  #add(candidate: Candidate, hosts: HostScope): HostScope {
     const known = this.#hosts.get(candidate) ?? new Set<string>();
     if (known === "all") return [];
     const added = hosts === "all" ? hosts : hosts.filter((host) => !known.has(host));

@@ -29,17 +29,17 @@ export function runOnceWarnings(
   loaded: Loaded,
   names: SelectionNames,
 ): readonly Diagnostic[] {
-  const once = [...loaded.resources.values()].filter(
+  const runOnceSteps = [...loaded.resources.values()].filter(
     ({ resource: { origin } }) =>
       origin?.runOnce === true && origin.role === "step" && origin.kind !== "facts",
   );
-  if (mode !== "normal" || once.length === 0) return [];
+  if (mode !== "normal" || runOnceSteps.length === 0) return [];
   const changing = new Set(
     changes.filter(({ decision }) => decision.action !== "none").map((one) => one.circuit),
   );
   const planned = new Set(changes.map(({ address }) => address));
   const world = createWorld({ ...loaded.surroundings, fixed: new Map() }, nothingKnown, () => undefined);
-  return once.flatMap((step) => {
+  return runOnceSteps.flatMap((step) => {
     const { resource, module } = step;
     const { expansion } = expandResource(resource, world.scope({}, undefined, module));
     const [key] = expansion === undefined ? [] : keysOf(expansion);
@@ -57,7 +57,7 @@ export function runOnceWarnings(
             `The selected hosts will be applied without this step. If they depend on it, apply ${host} first.`,
           );
     }
-    const other = appliesElsewhere(step, host, loaded, world);
+    const other = findOtherEnabledHost(step, host, loaded, world);
     if (other === undefined) return [];
     return warning(
       "where its condition is false",
@@ -70,7 +70,7 @@ export function runOnceWarnings(
  * Finds another host on which a step's `when` is true, if it is false on the step's own host. Only values that are
  * known without reading a host are considered.
  */
-function appliesElsewhere(
+function findOtherEnabledHost(
   { resource: { body, origin }, module }: LoadedResource,
   host: string,
   { circuits }: Loaded,

@@ -10,13 +10,13 @@ import { createWorld } from "../evaluate/names/world.ts";
 import { expandResource, keysOf } from "../evaluate/resources/expansion.ts";
 import { nothingKnown } from "../evaluate/resources/resource-values.ts";
 import { type Subject, subjectOf } from "../evaluate/resources/subject.ts";
-import { type Coverage, narrowedPlan, type Plan } from "../plan.ts";
-import { type Candidate, candidateOf, isFacts, type StoredResources } from "./candidates.ts";
+import { type Coverage, narrowPlan, type Plan } from "../plan.ts";
+import { type Candidate, createCandidate, isFacts, type StoredResources } from "./candidates.ts";
 import { allOf, byAddress, byCircuit, byStep, byTag, type Criterion } from "./criteria.ts";
-import { isExact, isSelective, type SelectionNames, selectionNames } from "./names.ts";
-import { type Choosing, omissionsOf } from "./omissions.ts";
-import { Reach, type Relation, relationsOf } from "./reach.ts";
-import { type SeenInstance, unknownNames } from "./unknown-names.ts";
+import { isSelective, normalizeSelection, type SelectionNames, selectsIndividualSteps } from "./names.ts";
+import { computeExclusions, type SelectionContext } from "./omissions.ts";
+import { buildRelations, ReachableSet, type Relation } from "./reach.ts";
+import { checkSelectionNames, type TestedInstance } from "./unknown-names.ts";
 
 export interface Selection {
   /** Whether the selection can exclude any instance. */
@@ -35,7 +35,7 @@ export interface Selection {
   narrow(plan: Plan): Plan;
 }
 
-const everything: Selection = {
+const fullSelection: Selection = {
   isPartial: false,
   includes: () => true,
   unknownNames: () => [],
@@ -48,30 +48,36 @@ const everything: Selection = {
  *
  * @param known the hosts and their groups, if the caller has more information than the configuration alone provides
  */
-export function selectionOf(
-  given: SelectionNames,
+export function createSelection(
+  options: SelectionNames,
   loaded: Loaded,
   state: StoredResources,
   mode: Plan["mode"],
   known?: Inventory,
 ): Selection {
-  if (!isSelective(given)) return everything;
-  const names = selectionNames(given);
+  if (!isSelective(options)) return fullSelection;
+  const names = normalizeSelection(options);
   const addresses = new Set([...loaded.resources.keys(), ...state.resources.keys()]);
-  const byResource = new Map([...addresses].map((address) => [address, candidateOf(address, loaded)]));
+  const byResource = new Map([...addresses].map((address) => [address, createCandidate(address, loaded)]));
   const candidates = [...byResource.values()];
   const inventory = known ?? inventoryOf(loaded);
-  const relations = relationsOf(byResource, state);
-  const isChosen = chooser({ names, candidates, relations, inventory, destroys: mode === "destroy" });
-  const seen = new Map<string, SeenInstance>();
+  const relations = buildRelations(byResource, state);
+  const isChosen = createSelectionPredicate({
+    names,
+    candidates,
+    relations,
+    inventory,
+    destroys: mode === "destroy",
+  });
+  const seen = new Map<string, TestedInstance>();
   const coverage = () => ({
-    ...coverageOf([...seen.values()]),
+    ...computeCoverage([...seen.values()]),
     ...(names.skipped.length > 0 && { skipped: names.skipped }),
   });
   return {
     isPartial: true,
     includes(resource, subject) {
-      const candidate = byResource.get(resource) ?? candidateOf(resource, loaded);
+      const candidate = byResource.get(resource) ?? createCandidate(resource, loaded);
       const instance = seen.get(subject.address) ?? {
         candidate,
         subject,
@@ -80,9 +86,9 @@ export function selectionOf(
       seen.set(subject.address, instance);
       return instance.chosen;
     },
-    unknownNames: () => unknownNames(names, candidates, [...seen.values()], inventory),
+    unknownNames: () => checkSelectionNames(names, candidates, [...seen.values()], inventory),
     coverage,
-    narrow: (plan) => narrowedPlan(plan, coverage(), (address) => seen.get(address)?.chosen !== false),
+    narrow: (plan) => narrowPlan(plan, coverage(), (address) => seen.get(address)?.chosen !== false),
   };
 }
 
@@ -90,7 +96,7 @@ export function selectionOf(
  * Passes every configured instance to a selection. Commands that do not plan need this, so that instances which are not
  * in the state yet count as valid names.
  */
-export function offerConfigured(selection: Selection, loaded: Loaded): void {
+export function registerConfiguredInstances(selection: Selection, loaded: Loaded): void {
   if (!selection.isPartial) return;
   const world = createWorld({ ...loaded.surroundings, fixed: new Map() }, nothingKnown, () => undefined);
   for (const [address, { resource, module }] of loaded.resources) {
@@ -104,46 +110,46 @@ export function offerConfigured(selection: Selection, loaded: Loaded): void {
  * Returns a predicate that checks whether an instance is selected. An explicit exclusion wins over inclusion as a
  * dependency.
  */
-function chooser(choosing: Choosing): Criterion["fits"] {
-  const { names, candidates, inventory } = choosing;
+function createSelectionPredicate(context: SelectionContext): Criterion["matches"] {
+  const { names, candidates, inventory } = context;
   const { target, circuit, step, tags, limit } = names;
   const criteria = [
     ...(target.length === 0 ? [] : [byAddress(target)]),
     ...(circuit.length === 0 ? [] : [byCircuit(circuit)]),
     ...(step.length === 0 ? [] : [byStep(step)]),
     // Destroying the steps with one tag must not also destroy the steps tagged "always".
-    ...(tags.length === 0 ? [] : [byTag(choosing.destroys ? tags : [...tags, "always"])]),
+    ...(tags.length === 0 ? [] : [byTag(context.destroys ? tags : [...tags, "always"])]),
   ];
   const named = allOf(criteria);
-  const omitted = omissionsOf(choosing);
-  const isOpen = (candidate: Candidate): boolean => !omitted.wholly.has(candidate);
-  const seeds = criteria.length === 0 ? [] : candidates.filter(isOpen);
-  const relations = bringing(choosing);
-  const along = new Reach(
+  const omitted = computeExclusions(context);
+  const isAllowed = (candidate: Candidate): boolean => !omitted.resources.has(candidate);
+  const seeds = criteria.length === 0 ? [] : candidates.filter(isAllowed);
+  const relations = getInclusionRelations(context);
+  const dependencies = new ReachableSet(
     seeds.map((candidate) => [candidate, named.hosts(candidate)]),
-    (from) => relations.flatMap((relation) => relation(from)).filter(isOpen),
+    (from) => relations.flatMap((relation) => relation(from)).filter(isAllowed),
   );
   return (candidate, subject) => {
     const { host } = subject;
     // `-limit` does not apply to data sources, because they have no circuit host and no stored value to fall back on.
     const isLimited = limit.length > 0 && candidate.configured?.resource.mode !== "data";
     if (isLimited && (host === undefined || !isLeft(limit, host, inventory.groupsOf(host)))) return false;
-    if (!isOpen(candidate) || omitted.fits(candidate, subject)) return false;
-    return along.has(candidate, host) || named.fits(candidate, subject);
+    if (!isAllowed(candidate) || omitted.matches(candidate, subject)) return false;
+    return dependencies.has(candidate, host) || named.matches(candidate, subject);
   };
 }
 
 /** Returns the relations through which a selected resource adds other resources to the selection. */
-function bringing({ names, relations, destroys }: Choosing): readonly Relation[] {
+function getInclusionRelations({ names, relations, destroys }: SelectionContext): readonly Relation[] {
   const order = destroys ? relations.later : relations.earlier;
-  if (!isExact(names)) return [order];
+  if (!selectsIndividualSteps(names)) return [order];
   const needed = destroys ? [relations.users] : [relations.used, relations.notified];
   return names.withEarlier ? [...needed, order] : needed;
 }
 
-function coverageOf(seen: readonly SeenInstance[]): Coverage {
-  const share = (nameOf: (instance: SeenInstance) => string | undefined) => {
-    const count = (some: readonly SeenInstance[]) => new Set(some.flatMap((one) => nameOf(one) ?? [])).size;
+function computeCoverage(seen: readonly TestedInstance[]): Coverage {
+  const share = (nameOf: (instance: TestedInstance) => string | undefined) => {
+    const count = (some: readonly TestedInstance[]) => new Set(some.flatMap((one) => nameOf(one) ?? [])).size;
     return { chosen: count(seen.filter(({ chosen }) => chosen)), all: count(seen) };
   };
   return {

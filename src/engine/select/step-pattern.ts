@@ -13,7 +13,7 @@ export type StepPath = readonly {
 }[];
 
 /** Parses a step path or pattern, such as `web/site["blog"]/root`, into segments. */
-export const stepPath = (text: string): StepPath =>
+export const parseStepPath = (text: string): StepPath =>
   splitOutsideQuotes(text, "/").map((part) => {
     const [, name = part, key = ""] = /^(.*?)(\[".*"\])$/s.exec(part) ?? [];
     return { name, key };
@@ -25,18 +25,18 @@ export const stepPath = (text: string): StepPath =>
  *
  * @returns a predicate whose `anyOwnKey` argument ignores the step's own key, for matching a whole resource
  */
-export function stepMatcher(pattern: string): (path: StepPath, anyOwnKey: boolean) => boolean {
-  const parts = stepPath(pattern);
+export function createStepMatcher(pattern: string): (path: StepPath, anyOwnKey: boolean) => boolean {
+  const parts = parseStepPath(pattern);
   return (path, anyOwnKey) => {
-    const fitsFrom = (start: number): boolean =>
+    const matchesFrom = (start: number): boolean =>
       parts.every(({ name: glob, key }, offset) => {
         const segment = path[start + offset];
         if (segment === undefined || !matches(glob, segment.name)) return false;
         return key === "" || (anyOwnKey && segment === path.at(-1)) || key === segment.key;
       });
-    return path.some((_, start) => start + parts.length > 1 && fitsFrom(start));
+    return path.some((_, start) => start + parts.length > 1 && matchesFrom(start));
   };
 }
 
 /** Formats a step path as a string such as `web/nginx/site`. */
-export const stepPathText = (path: StepPath): string => path.map(({ name, key }) => name + key).join("/");
+export const formatStepPath = (path: StepPath): string => path.map(({ name, key }) => name + key).join("/");

@@ -8,46 +8,54 @@ import type { Inventory } from "../evaluate/hosts/inventory.ts";
 import { hostProblem, nothingNamed, unknownGroups, withGroups } from "../evaluate/hosts/unknown-host.ts";
 import type { Subject } from "../evaluate/resources/subject.ts";
 import type { Candidate } from "./candidates.ts";
-import { byAddress, byCircuit, byStep, byTag, type Criterion, fitsWholly } from "./criteria.ts";
+import { byAddress, byCircuit, byStep, byTag, type Criterion, matchesAllInstances } from "./criteria.ts";
 import type { SelectionNames } from "./names.ts";
-import { stepPathText } from "./step-pattern.ts";
+import { formatStepPath } from "./step-pattern.ts";
 
-export interface SeenInstance {
+export interface TestedInstance {
   readonly candidate: Candidate;
   readonly subject: Subject;
   readonly chosen: boolean;
 }
 
-export function unknownNames(
+export function checkSelectionNames(
   { target, circuit, step, tags, skipTags, exclude, limit }: Required<SelectionNames>,
   candidates: readonly Candidate[],
-  seen: readonly SeenInstance[],
+  seen: readonly TestedInstance[],
   inventory: Inventory,
 ): readonly Diagnostic[] {
-  const fitsNothing = (by: (names: readonly string[]) => Criterion) => (name: string) => {
+  const matchesNothing = (by: (names: readonly string[]) => Criterion) => (name: string) => {
     const criterion = by([name]);
     return (
-      !candidates.some((candidate) => fitsWholly(criterion, candidate)) &&
-      !seen.some(({ candidate, subject }) => criterion.fits(candidate, subject))
+      !candidates.some((candidate) => matchesAllInstances(criterion, candidate)) &&
+      !seen.some(({ candidate, subject }) => criterion.matches(candidate, subject))
     );
   };
   const all = (names: "addresses" | "circuits" | "tags") => candidates.flatMap((one) => one[names]);
   const addresses = () => [...all("addresses"), ...seen.map(({ subject }) => subject.address)];
   const hosts = [...new Set([...inventory.hosts, ...seen.flatMap(({ subject }) => subject.host ?? [])])];
-  const excludedHosts = exclude.filter(fitsNothing(byAddress)).filter(fitsNothing(byStep));
+  const excludedHosts = exclude.filter(matchesNothing(byAddress)).filter(matchesNothing(byStep));
   return [
-    ...target.filter(fitsNothing(byAddress)).map((name) => nothingNamed("address", name, addresses())),
-    ...circuit.filter(fitsNothing(byCircuit)).map((name) => nothingNamed("circuit", name, all("circuits"))),
+    ...target.filter(matchesNothing(byAddress)).map((name) => nothingNamed("address", name, addresses())),
+    ...circuit
+      .filter(matchesNothing(byCircuit))
+      .map((name) => nothingNamed("circuit", name, all("circuits"))),
     ...step
-      .filter(fitsNothing(byStep))
-      .map((name) => nothingNamed("step or handler", name, stepNames(name, candidates), rangeAdvice(name))),
+      .filter(matchesNothing(byStep))
+      .map((name) =>
+        nothingNamed("step or handler", name, listStepSuggestions(name, candidates), rangeAdvice(name)),
+      ),
     ...[...tags, ...skipTags]
-      .filter(fitsNothing(byTag))
+      .filter(matchesNothing(byTag))
       .map((name) => nothingNamed("tag", name, all("tags"))),
-    ...limitProblems(limit, hosts, inventory),
+    ...checkLimitPatterns(limit, hosts, inventory),
     ...excludedHosts.flatMap((name) => {
       if (hostProblem(name, hosts, inventory) === undefined) return [];
-      const known = [...addresses(), ...stepNames(name, candidates), ...withGroups(hosts, inventory)];
+      const known = [
+        ...addresses(),
+        ...listStepSuggestions(name, candidates),
+        ...withGroups(hosts, inventory),
+      ];
       return [
         unknownGroups(name, inventory) ??
           nothingNamed("address, step or host", name, known, rangeAdvice(name)),
@@ -57,15 +65,15 @@ export function unknownNames(
 }
 
 /** Returns the step paths to suggest for a pattern, shortened to the pattern's number of segments. */
-function stepNames(pattern: string, candidates: readonly Candidate[]): readonly string[] {
+function listStepSuggestions(pattern: string, candidates: readonly Candidate[]): readonly string[] {
   const parts = pattern.split("/").length;
   return candidates.flatMap(({ path }) =>
-    path.slice(1).map((_, i) => stepPathText(path.slice(0, i + 2).slice(-parts))),
+    path.slice(1).map((_, i) => formatStepPath(path.slice(0, i + 2).slice(-parts))),
   );
 }
 
 /** Returns errors for `-limit` patterns that match no host, either individually or in combination. */
-export function limitProblems(
+export function checkLimitPatterns(
   patterns: readonly string[],
   hosts: readonly string[],
   inventory: Inventory,

@@ -21,32 +21,31 @@ import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
  * @param modules the HCL of all directly or indirectly called modules, keyed by `source`
  * @throws Error if a block is invalid
  */
-export function configurationOf(text: string, modules: Readonly<Record<string, string>> = {}): Configuration {
-  return configurationIn("main.tf", text, modules);
+export function parseTestConfiguration(
+  text: string,
+  modules: Readonly<Record<string, string>> = {},
+): Configuration {
+  return parseModule("main.tf", text, modules);
 }
 
-function configurationIn(
-  name: string,
-  text: string,
-  modules: Readonly<Record<string, string>>,
-): Configuration {
+function parseModule(name: string, text: string, modules: Readonly<Record<string, string>>): Configuration {
   const file = new SourceFile(name, text);
   const { body, diagnostics, comments } = parseFile(file);
   const blocks = body.items.filter((item) => item.kind === "block");
   const of = (type: string): readonly Block[] => blocks.filter((block) => block.type === type);
   const declared = <T>(type: string, declare: (block: Block, report: Report) => T | undefined): T[] =>
-    of(type).flatMap((block) => declare(block, refuse) ?? []);
+    of(type).flatMap((block) => declare(block, throwDiagnostic) ?? []);
   const called = new Map(
     Object.entries(modules).map(([source, module]) => [
       source,
-      () => configurationIn(`${source}/main.tf`, module, modules),
+      () => parseModule(`${source}/main.tf`, module, modules),
     ]),
   );
   const sources = of("module").map((block) => readModuleSource(block) ?? "");
   const known = new Map(
     [...new Set(sources)].flatMap((source) => {
-      const made = called.get(source);
-      return made === undefined ? [] : [[source, made()] as const];
+      const loadModule = called.get(source);
+      return loadModule === undefined ? [] : [[source, loadModule()] as const];
     }),
   );
   return {
@@ -54,15 +53,15 @@ function configurationIn(
     files: [file],
     sources: [{ file, body, comments }],
     circuits: [],
-    resources: of("resource").map(resourceOf),
-    variables: named(of("variable").map(variableOf)),
-    locals: named(
+    resources: of("resource").map(parseResource),
+    variables: indexByName(of("variable").map(parseVariable)),
+    locals: indexByName(
       of("locals").flatMap(({ body: { items } }) =>
         items.filter(isAttribute).map(({ name, expression, ...range }) => ({ name, expression, range })),
       ),
     ),
-    outputs: named(declared("output", declareOutput)),
-    modules: named(declared("module", (block, report) => declareModule(block, known, report))),
+    outputs: indexByName(declared("output", declareOutput)),
+    modules: indexByName(declared("module", (block, report) => declareModule(block, known, report))),
     moved: declared("moved", declareMoved),
     removed: declared("removed", declareRemoved),
     imports: declared("import", declareImport),
@@ -75,38 +74,40 @@ function configurationIn(
   };
 }
 
-const refuse: Report = ({ summary, detail }) => {
+const throwDiagnostic: Report = ({ summary, detail }) => {
   throw new Error(`${summary}: ${detail}`);
 };
 
 const isAttribute = (item: Attribute | Block): item is Attribute => item.kind === "attribute";
 
-const named = <T extends { readonly name: string }>(list: readonly T[]): ReadonlyMap<string, T> =>
+const indexByName = <T extends { readonly name: string }>(list: readonly T[]): ReadonlyMap<string, T> =>
   new Map(list.map((item) => [item.name, item]));
 
-const find = ({ body }: Block, name: string): Expression | undefined =>
+const findArgument = ({ body }: Block, name: string): Expression | undefined =>
   body.items.filter(isAttribute).find((item) => item.name === name)?.expression;
 
 const isTrue = (expression: Expression | undefined): boolean =>
   expression?.kind === "keyword" && expression.value === true;
 
-const meta = new Set(["for_each", "count", "depends_on", "lifecycle"]);
+const metaArguments = new Set(["for_each", "count", "depends_on", "lifecycle"]);
 
-function resourceOf(block: Block): Resource {
+function parseResource(block: Block): Resource {
   const [type = "", name = ""] = block.labels.map(({ value }) => value);
-  const items = block.body.items.filter((item) => !meta.has(item.kind === "block" ? item.type : item.name));
-  const dependsOn = find(block, "depends_on");
+  const items = block.body.items.filter(
+    (item) => !metaArguments.has(item.kind === "block" ? item.type : item.name),
+  );
+  const dependsOn = findArgument(block, "depends_on");
   const lifecycle = block.body.items.find((item) => item.kind === "block" && item.type === "lifecycle");
   const [circuit, member] = name.split("__");
-  const role = find(block, "triggers") === undefined ? "step" : "handler";
+  const role = findArgument(block, "triggers") === undefined ? "step" : "handler";
   return {
     type,
     name,
     address: `${type}.${name}`,
-    forEach: find(block, "for_each"),
-    count: find(block, "count"),
+    forEach: findArgument(block, "for_each"),
+    count: findArgument(block, "count"),
     body: { ...block.body, items },
-    dependsOn: dependsOn?.kind === "tuple" ? dependsOn.items.map(addressIn) : [],
+    dependsOn: dependsOn?.kind === "tuple" ? dependsOn.items.map(parseDependencyAddress) : [],
     lifecycle: lifecycle?.kind === "block" ? lifecycle.body : undefined,
     origin:
       circuit === undefined || member === undefined
@@ -116,24 +117,30 @@ function resourceOf(block: Block): Resource {
   };
 }
 
-function addressIn(expression: Expression): string {
+function parseDependencyAddress(expression: Expression): string {
   if (expression.kind !== "attributeAccess" || expression.object.kind !== "variable")
     throw new Error("an address");
   return `${expression.object.name}.${expression.name}`;
 }
 
-function variableOf(block: Block): Variable {
+function parseVariable(block: Block): Variable {
   return {
     name: block.labels[0]!.value,
-    type: find(block, "type"),
-    default: find(block, "default"),
+    type: findArgument(block, "type"),
+    default: findArgument(block, "default"),
     description: "",
-    sensitive: isTrue(find(block, "sensitive")),
-    ephemeral: isTrue(find(block, "ephemeral")),
-    nullable: find(block, "nullable") === undefined || isTrue(find(block, "nullable")),
+    sensitive: isTrue(findArgument(block, "sensitive")),
+    ephemeral: isTrue(findArgument(block, "ephemeral")),
+    nullable: findArgument(block, "nullable") === undefined || isTrue(findArgument(block, "nullable")),
     validations: block.body.items.flatMap((item) =>
       item.kind === "block" && item.type === "validation"
-        ? [{ condition: find(item, "condition")!, message: find(item, "error_message")!, range: item.header }]
+        ? [
+            {
+              condition: findArgument(item, "condition")!,
+              message: findArgument(item, "error_message")!,
+              range: item.header,
+            },
+          ]
         : [],
     ),
     range: block.header,

@@ -10,7 +10,7 @@ import type { Event } from "../event.ts";
 import type { Plan } from "../plan.ts";
 import { type Run, startRun } from "../run.ts";
 import type { RunOptions } from "../run-options.ts";
-import { configurationOf } from "./configuration.ts";
+import { parseTestConfiguration } from "./configuration.ts";
 import { type FakeHosts, fakeHosts, fakeProvider } from "./fake-provider.ts";
 
 export interface TestEngine {
@@ -58,7 +58,7 @@ export function testEngine(): TestEngine {
   const start = (text: string, more: Partial<RunOptions> = {}): Promise<Run> => {
     events.length = 0;
     return startRun({
-      configuration: configurationOf(text),
+      configuration: parseTestConfiguration(text),
       provider: fakeProvider(hosts),
       variables: [],
       statePath,
@@ -70,8 +70,8 @@ export function testEngine(): TestEngine {
       ...more,
     });
   };
-  const planned = (run: Run): Plan => {
-    if (run.plan === undefined) throw new Error(reported(run).join("\n"));
+  const requirePlan = (run: Run): Plan => {
+    if (run.plan === undefined) throw new Error(formatDiagnostics(run).join("\n"));
     return run.plan;
   };
   return {
@@ -82,17 +82,17 @@ export function testEngine(): TestEngine {
     async plan(text, more) {
       const run = await start(text, more);
       await run.close();
-      return planned(run);
+      return requirePlan(run);
     },
     async problems(text, more) {
       const run = await start(text, more);
       await run.close();
       if (run.plan !== undefined) throw new Error("there was a plan");
-      return reported(run);
+      return formatDiagnostics(run);
     },
     async apply(text, more) {
       const run = await start(text, more);
-      planned(run);
+      requirePlan(run);
       hosts.log.length = 0;
       events.length = 0;
       const outcome = await run.apply();
@@ -104,11 +104,11 @@ export function testEngine(): TestEngine {
   };
 }
 
-const reported = ({ diagnostics }: Run): readonly string[] =>
+const formatDiagnostics = ({ diagnostics }: Run): readonly string[] =>
   diagnostics.map(({ summary, detail }) => `${summary}: ${detail}`);
 
 /** Returns the action and reasons of each planned instance as a string, keyed by address. */
-export const actionsOf = ({ changes }: Plan): Record<string, string> =>
+export const summarizeActions = ({ changes }: Plan): Record<string, string> =>
   Object.fromEntries(
     changes.map(({ address, decision: { action, reasons } }) => [
       address,

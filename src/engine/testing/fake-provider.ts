@@ -84,15 +84,15 @@ export interface FakeHosts {
   /** The operations performed so far, in order: `write`, `remove`, `run` or `forget`. */
   readonly log: string[];
   /** Called before each apply. */
-  beforeApply: (what: string) => void | Promise<void>;
+  beforeApply: (target: string) => void | Promise<void>;
   /** The login addresses of the read requests so far. */
   readonly logins: (string | undefined)[];
   /** The applies that were flagged as sensitive and must not quote host output, as `ADDRESS:PATH` or `ADDRESS:NAME`. */
-  readonly quiet: Set<string>;
+  readonly sensitiveApplies: Set<string>;
   /** The private data that each plan request for a create contained, keyed by path. */
   readonly priorPrivate: Map<string, string>;
   /** The number of revisions generated so far. */
-  minted: number;
+  revisionCount: number;
 }
 
 export const fakeHosts = (): FakeHosts => ({
@@ -102,73 +102,75 @@ export const fakeHosts = (): FakeHosts => ({
   log: [],
   beforeApply: () => undefined,
   logins: [],
-  quiet: new Set(),
+  sensitiveApplies: new Set(),
   priorPrivate: new Map(),
-  minted: 0,
+  revisionCount: 0,
 });
 
 type Fields = ReadonlyMap<string, Value>;
 
 const fields = (object: Value): Fields => object.data as Fields;
 const text = (object: Value, name: string): string => String(fields(object).get(name)?.data ?? "");
-const addressOf = (object: Value): string => {
+const getHostAddress = (object: Value): string => {
   const block = fields(object).get("ssh");
   return block === undefined || isNull(block) ? "here" : text(block, "address");
 };
-const none = new Uint8Array();
+const emptyPrivate = new Uint8Array();
 
 export function fakeProvider(hosts: FakeHosts): Provider {
-  const mint = (): Value => stringValue(`r${++hosts.minted}`);
+  const nextRevision = (): Value => stringValue(`r${++hosts.revisionCount}`);
   return {
     schema: { provider: { description: "", attributes: {}, blocks: {} }, resources, dataSources: new Map() },
     validateDataConfig: () => [],
     readData: async ({ config }) => ({ state: config, diagnostics: [] }),
     validateProviderConfig: () => [],
     configure: () => [],
-    validateResourceConfig: (_type, config) => invalidPath(config),
+    validateResourceConfig: (_type, config) => validatePath(config),
     upgradeState(type, _version, json) {
       const read = fromJson(parseJson(json), schemaType(resources.get(type)!));
       return "value" in read
         ? { value: objectValue(fields(read.value)), diagnostics: [] }
         : { diagnostics: [errorDiagnostic("invalid-stored-object", "Bad object", read.error)] };
     },
-    async readResource({ type, current, login, private: secret }) {
+    async readResource({ type, current, login, private: privateData }) {
       hosts.logins.push(login === undefined ? undefined : text(login, "address"));
-      if (type === "test_action") return { state: current, private: secret, diagnostics: [] };
-      const host = (login && text(login, "address")) || addressOf(current);
+      if (type === "test_action") return { state: current, private: privateData, diagnostics: [] };
+      const host = (login && text(login, "address")) || getHostAddress(current);
       if (hosts.down.has(host)) {
         const diagnostics = [
           warningDiagnostic("host-unreachable", "Host is unreachable", `${host} is down.`),
         ];
-        return { state: current, private: secret, diagnostics, unread: true };
+        return { state: current, private: privateData, diagnostics, unread: true };
       }
       const content = hosts.files.get(`${host}:${text(current, "path")}`);
-      if (content === undefined) return { state: nullValue(current.type), private: none, diagnostics: [] };
-      if (content === text(current, "content")) return { state: current, private: secret, diagnostics: [] };
+      if (content === undefined)
+        return { state: nullValue(current.type), private: emptyPrivate, diagnostics: [] };
+      if (content === text(current, "content"))
+        return { state: current, private: privateData, diagnostics: [] };
       return {
-        state: withFields(current, { content: stringValue(content), sha: shaOf(content) }),
-        private: secret,
+        state: withFields(current, { content: stringValue(content), sha: fakeHash(content) }),
+        private: privateData,
         diagnostics: [],
       };
     },
     async planResource(request) {
       const decided = plan(request);
-      const isDown = !isNull(request.config) && hosts.down.has(addressOf(request.config));
-      const answer = isDown ? { ...decided, unseen: true } : decided;
-      if (!isNull(request.prior)) return answer;
+      const isDown = !isNull(request.config) && hosts.down.has(getHostAddress(request.config));
+      const response = isDown ? { ...decided, unseen: true } : decided;
+      if (!isNull(request.prior)) return response;
       const path = text(request.config, "path");
       hosts.priorPrivate.set(path, Buffer.from(request.priorPrivate).toString());
-      return { ...answer, private: Buffer.from(`plan of ${path}`) };
+      return { ...response, private: Buffer.from(`plan of ${path}`) };
     },
     lookForExisting: async () => ({}),
     async applyResource(request) {
       const object = isNull(request.planned) ? request.prior : request.planned;
-      const what = `${addressOf(object)}:${text(object, request.type === "test_file" ? "path" : "name")}`;
-      if (request.sensitive === true) hosts.quiet.add(what);
-      await hosts.beforeApply(what);
+      const target = `${getHostAddress(object)}:${text(object, request.type === "test_file" ? "path" : "name")}`;
+      if (request.sensitive === true) hosts.sensitiveApplies.add(target);
+      await hosts.beforeApply(target);
       return request.type === "test_file"
-        ? applyFile(hosts, request, what, mint)
-        : applyAction(hosts, request, what, mint);
+        ? applyFile(hosts, request, target, nextRevision)
+        : applyAction(hosts, request, target, nextRevision);
     },
     async importResource(type, id) {
       const [host = "", path = ""] = id.split(":");
@@ -186,8 +188,8 @@ export function fakeProvider(hosts: FakeHosts): Provider {
         content: stringValue(content),
         secret: nullValue(stringType),
         id: stringValue(path),
-        sha: shaOf(content),
-        revision: mint(),
+        sha: fakeHash(content),
+        revision: nextRevision(),
         ssh: block,
       });
       return { imported: [{ type, state, private: Buffer.from("imported") }], diagnostics: [] };
@@ -197,7 +199,7 @@ export function fakeProvider(hosts: FakeHosts): Provider {
   };
 }
 
-function invalidPath(config: Value): readonly Diagnostic[] {
+function validatePath(config: Value): readonly Diagnostic[] {
   const path = fields(config).get("path");
   if (typeof path?.data !== "string" || path.data.startsWith("/")) return [];
   return [
@@ -207,7 +209,7 @@ function invalidPath(config: Value): readonly Diagnostic[] {
   ];
 }
 
-const shaOf = (content: string): Value => stringValue(`sha(${content})`);
+const fakeHash = (content: string): Value => stringValue(`sha(${content})`);
 
 const withFields = (object: Value, changes: Record<string, Value>): Value =>
   objectValue(new Map([...fields(object), ...Object.entries(changes)]));
@@ -221,7 +223,7 @@ const decision = (action: Decision["action"], kind?: ReasonKind): Decision => ({
 });
 
 function plan({ type, prior, config, unsettled = false }: PlanRequest): PlanResponse {
-  const answer = (
+  const response = (
     planned: Value,
     decided: Decision,
     requiresReplace: readonly Path[] = [],
@@ -229,10 +231,10 @@ function plan({ type, prior, config, unsettled = false }: PlanRequest): PlanResp
     planned,
     decision: decided,
     requiresReplace,
-    private: none,
+    private: emptyPrivate,
     diagnostics: [],
   });
-  if (isNull(config)) return answer(config, decision("delete", "removed"));
+  if (isNull(config)) return response(config, decision("delete", "removed"));
   const unknownRevision = unknownValue(stringType);
   const content = fields(config).get("content");
   const computed: Record<string, Value> =
@@ -240,70 +242,77 @@ function plan({ type, prior, config, unsettled = false }: PlanRequest): PlanResp
       ? {}
       : {
           id: fields(config).get("path")!,
-          sha: isUnknown(content) ? unknownValue(stringType) : shaOf(text(config, "content")),
+          sha: isUnknown(content) ? unknownValue(stringType) : fakeHash(text(config, "content")),
         };
   const wanted = withFields(config, computed);
   if (isNull(prior))
-    return answer(withFields(wanted, { revision: unknownRevision }), decision("create", "create"));
-  const kept = withFields(wanted, { revision: fields(prior).get("revision")! });
-  if (valuesEqual(kept, prior) && !unsettled) return answer(prior, decision("none"));
+    return response(withFields(wanted, { revision: unknownRevision }), decision("create", "create"));
+  const withPriorRevision = withFields(wanted, { revision: fields(prior).get("revision")! });
+  if (valuesEqual(withPriorRevision, prior) && !unsettled) return response(prior, decision("none"));
   if (type === "test_action") {
     if (valuesEqual(fields(config).get("triggers")!, fields(prior).get("triggers")!))
-      return answer(kept, decision("update", "config"));
-    return answer(withFields(wanted, { revision: unknownRevision }), decision("replace", "triggers"), [
+      return response(withPriorRevision, decision("update", "config"));
+    return response(withFields(wanted, { revision: unknownRevision }), decision("replace", "triggers"), [
       [{ attribute: "triggers" }],
     ]);
   }
   const updated = withFields(wanted, { revision: unknownRevision });
   if (text(config, "path") === text(prior, "path"))
-    return answer(updated, decision("update", valuesEqual(kept, prior) ? "last_apply_failed" : "config"));
-  return answer(updated, decision("replace", "identity"), [[{ attribute: "path" }]]);
+    return response(
+      updated,
+      decision("update", valuesEqual(withPriorRevision, prior) ? "last_apply_failed" : "config"),
+    );
+  return response(updated, decision("replace", "identity"), [[{ attribute: "path" }]]);
 }
 
-const done = (state: Value): ApplyResponse => ({ state, private: new Uint8Array([7]), diagnostics: [] });
-const failedApply = (state: Value, what: string): ApplyResponse => ({
+const successfulApply = (state: Value): ApplyResponse => ({
   state,
-  private: none,
-  diagnostics: [errorDiagnostic("test-failure", "It failed", `${what} failed.`)],
+  private: new Uint8Array([7]),
+  diagnostics: [],
+});
+const failedApply = (state: Value, target: string): ApplyResponse => ({
+  state,
+  private: emptyPrivate,
+  diagnostics: [errorDiagnostic("test-failure", "It failed", `${target} failed.`)],
 });
 
 /** Returns the planned object, with a new revision if the planned revision is unknown. */
-const complete = (planned: Value, mint: () => Value): Value =>
-  isUnknown(fields(planned).get("revision")!) ? withFields(planned, { revision: mint() }) : planned;
+const withRevision = (planned: Value, nextRevision: () => Value): Value =>
+  isUnknown(fields(planned).get("revision")!) ? withFields(planned, { revision: nextRevision() }) : planned;
 
 function applyFile(
   hosts: FakeHosts,
   { prior, planned }: ApplyRequest,
-  what: string,
-  mint: () => Value,
+  target: string,
+  nextRevision: () => Value,
 ): ApplyResponse {
-  const failing = hosts.down.has(what.split(":")[0]!) ? "wholly" : hosts.failing.get(what);
-  if (failing === "wholly") return failedApply(prior, what);
+  const failing = hosts.down.has(target.split(":")[0]!) ? "wholly" : hosts.failing.get(target);
+  if (failing === "wholly") return failedApply(prior, target);
   if (isNull(planned)) {
-    hosts.log.push(`remove ${what}`);
-    hosts.files.delete(what);
-    return done(planned);
+    hosts.log.push(`remove ${target}`);
+    hosts.files.delete(target);
+    return successfulApply(planned);
   }
   if (!isWhollyKnown(fields(planned).get("content")!)) throw new Error("unknown content was to be applied");
-  hosts.log.push(`write ${what}`);
-  hosts.files.set(what, text(planned, "content"));
-  const state = complete(planned, mint);
-  return failing === "partly" ? failedApply(state, what) : done(state);
+  hosts.log.push(`write ${target}`);
+  hosts.files.set(target, text(planned, "content"));
+  const state = withRevision(planned, nextRevision);
+  return failing === "partly" ? failedApply(state, target) : successfulApply(state);
 }
 
 function applyAction(
   hosts: FakeHosts,
   { prior, planned }: ApplyRequest,
-  what: string,
-  mint: () => Value,
+  target: string,
+  nextRevision: () => Value,
 ): ApplyResponse {
   if (isNull(planned)) {
-    hosts.log.push(`forget ${what}`);
-    return done(planned);
+    hosts.log.push(`forget ${target}`);
+    return successfulApply(planned);
   }
   if (isNull(prior)) {
-    if (hosts.failing.has(what)) return failedApply(prior, what);
-    hosts.log.push(`run ${what}`);
+    if (hosts.failing.has(target)) return failedApply(prior, target);
+    hosts.log.push(`run ${target}`);
   }
-  return done(complete(planned, mint));
+  return successfulApply(withRevision(planned, nextRevision));
 }

@@ -34,12 +34,12 @@ export function circuit({ hosts, steps }: Scenario, content: string): string {
 export const hostNames = ({ hosts }: Scenario): readonly string[] =>
   Array.from({ length: hosts }, (_, i) => `h${i}`);
 /** Returns the log entries for one host. */
-export const entries = (log: readonly string[], host: string): readonly string[] =>
+export const hostLogEntries = (log: readonly string[], host: string): readonly string[] =>
   log.filter((line) => line.includes(` ${host}:`));
 
 /** Returns the hosts on which the handler did not run after the last file was written. */
 export const hostsWithoutHandler = (log: readonly string[], of: Scenario): readonly string[] =>
   hostNames(of).filter((host) => {
-    const lines = entries(log, host).filter((line) => !line.startsWith("forget"));
+    const lines = hostLogEntries(log, host).filter((line) => !line.startsWith("forget"));
     return lines.some((line) => line.startsWith("write")) && lines.at(-1) !== `run ${host}:run`;
   });

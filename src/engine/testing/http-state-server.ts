@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type RequestListener } from "node:h
 import { createServer as createTlsServer, type ServerOptions } from "node:https";
 import type { AddressInfo } from "node:net";
 
-export interface SeenRequest {
+export interface RecordedRequest {
   readonly method: string;
   /** The request path, including the query string. */
   readonly path: string;
@@ -15,25 +15,25 @@ export interface SeenRequest {
 export interface HttpStateServer {
   /** The URL of the state: `http://127.0.0.1:PORT/state`, or its `https` equivalent. */
   readonly address: string;
-  readonly seen: SeenRequest[];
+  readonly requests: RecordedRequest[];
   state: string | undefined;
   /** The lock information as the client sent it, or undefined if the state is unlocked. */
   lock: string | undefined;
   /** An optional hook that overrides the response to a request. It returns undefined to use the default response. */
-  answer: ((request: SeenRequest) => Answer | undefined) | undefined;
+  respond: ((request: RecordedRequest) => StubResponse | undefined) | undefined;
   /** The settings for a `backend "http"` block that uses this server. */
   readonly settings: string;
   close(): Promise<void>;
 }
 
-export interface Answer {
+export interface StubResponse {
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
   /** Whether to close the connection instead of responding. */
-  readonly breaks?: true;
+  readonly closesConnection?: true;
   /** Whether to leave the connection open without ever responding. */
-  readonly silent?: true;
+  readonly hangs?: true;
 }
 
 /**
@@ -46,21 +46,26 @@ export async function startHttpStateServer(tls?: ServerOptions): Promise<HttpSta
     const parts: Buffer[] = [];
     for await (const part of request) parts.push(part);
     const { method = "", url = "", headers } = request;
-    const seen = { method, path: url, headers, body: Buffer.concat(parts).toString("utf8") };
-    kept.seen.push(seen);
-    const { breaks, silent, status = 200, ...answer } = kept.answer?.(seen) ?? usual(kept, seen);
+    const recorded = { method, path: url, headers, body: Buffer.concat(parts).toString("utf8") };
+    stateServer.requests.push(recorded);
+    const {
+      closesConnection: breaks,
+      hangs: silent,
+      status = 200,
+      ...stub
+    } = stateServer.respond?.(recorded) ?? handleRequest(stateServer, recorded);
     if (breaks) request.socket.destroy();
-    else if (!silent) response.writeHead(status, answer.headers).end(answer.body);
+    else if (!silent) response.writeHead(status, stub.headers).end(stub.body);
   };
   const server = tls === undefined ? createServer(listener) : createTlsServer(tls, listener);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const address = `${tls === undefined ? "http" : "https"}://127.0.0.1:${(server.address() as AddressInfo).port}/state`;
-  const kept: HttpStateServer = {
+  const stateServer: HttpStateServer = {
     address,
-    seen: [],
+    requests: [],
     state: undefined,
     lock: undefined,
-    answer: undefined,
+    respond: undefined,
     settings: `address = "${address}"\nlock_address = "${address}"\nunlock_address = "${address}"`,
     close: () =>
       new Promise((resolve) => {
@@ -68,30 +73,34 @@ export async function startHttpStateServer(tls?: ServerOptions): Promise<HttpSta
         server.closeAllConnections();
       }),
   };
-  return kept;
+  return stateServer;
 }
 
-function usual(kept: HttpStateServer, { method, path, headers, body }: SeenRequest): Answer {
+function handleRequest(
+  stateServer: HttpStateServer,
+  { method, path, headers, body }: RecordedRequest,
+): StubResponse {
   const sum = headers["content-md5"];
   if (body !== "" && sum !== createHash("md5").update(body).digest("base64")) return { status: 400 };
-  const id = new URL(path, kept.address).searchParams.get("ID");
-  const holder = kept.lock === undefined ? undefined : (JSON.parse(kept.lock) as { ID: string }).ID;
-  const held = (status: number): Answer => ({ status, body: kept.lock ?? "" });
+  const id = new URL(path, stateServer.address).searchParams.get("ID");
+  const holder =
+    stateServer.lock === undefined ? undefined : (JSON.parse(stateServer.lock) as { ID: string }).ID;
+  const lockedResponse = (status: number): StubResponse => ({ status, body: stateServer.lock ?? "" });
   switch (method) {
     case "GET":
-      return kept.state === undefined ? { status: 404 } : { body: kept.state };
+      return stateServer.state === undefined ? { status: 404 } : { body: stateServer.state };
     case "POST":
-      if (holder !== undefined && id !== holder) return held(409);
-      kept.state = body;
+      if (holder !== undefined && id !== holder) return lockedResponse(409);
+      stateServer.state = body;
       return {};
     case "LOCK":
-      if (kept.lock !== undefined) return held(423);
-      kept.lock = body;
+      if (stateServer.lock !== undefined) return lockedResponse(423);
+      stateServer.lock = body;
       return {};
     case "UNLOCK":
       // A forced unlock has no body and releases any lock.
-      if (body !== "" && holder !== (JSON.parse(body) as { ID: string }).ID) return held(409);
-      kept.lock = undefined;
+      if (body !== "" && holder !== (JSON.parse(body) as { ID: string }).ID) return lockedResponse(409);
+      stateServer.lock = undefined;
       return {};
     default:
       return { status: 405 };

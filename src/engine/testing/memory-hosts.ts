@@ -86,8 +86,8 @@ export const memoryKinds: ReadonlyMap<string, Kind> = new Map(
 );
 
 /** Simulates the output of `systemctl show` for the units in a script. Every unit is running and can be reloaded. */
-const running = (asked: string): string => {
-  const units = [...new Set(asked.match(/\bunit\d+\b/g))];
+const simulateSystemctlShow = (command: string): string => {
+  const units = [...new Set(command.match(/\bunit\d+\b/g))];
   return [
     "systemd\nlinks",
     ...units.map(
@@ -113,7 +113,7 @@ export interface MemoryHosts {
   /** The changes made so far, in order, such as `h0 put t0 x`, `h0 run last` or `h0 service unit0`. */
   readonly done: string[];
   /** The reads made so far, in order, such as `h0 look t0 t1`. */
-  readonly looked: string[];
+  readonly reads: string[];
   /** Creates a new provider for one run. */
   provider(): Provider;
 }
@@ -123,30 +123,30 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
     addresses.map((address): [string, MemoryHost] => [address, { things: new Map(), isDown: false }]),
   );
   const done: string[] = [];
-  const looked: string[] = [];
-  const answer = (address: string, asked: string): string => {
+  const reads: string[] = [];
+  const execute = (address: string, command: string): string => {
     const { things } = hosts.get(address)!;
-    const [verb, name, content] = asked.split(" ");
+    const [verb, name, content] = command.split(" ");
     switch (verb) {
       case "look":
-        looked.push(`${address} ${asked}`);
+        reads.push(`${address} ${command}`);
         return JSON.stringify(Object.fromEntries(things));
       case "put":
         things.set(name!, content!);
-        done.push(`${address} ${asked}`);
+        done.push(`${address} ${command}`);
         return "";
       case "drop":
         things.delete(name!);
-        done.push(`${address} ${asked}`);
+        done.push(`${address} ${command}`);
         return "";
       case "run":
-        done.push(`${address} ${asked}`);
+        done.push(`${address} ${command}`);
         return "";
       default:
         // Actions have no object on a host (C10), but planning a reload reads the status of the service.
-        if (asked.includes("systemctl show")) return running(asked);
-        if (asked === askFacts.text) return `uname ${address} 6.1 x86_64\nreboot no\n`;
-        if (!asked.includes("/etc/machine-id")) throw new Error(`asked for ${asked}`);
+        if (command.includes("systemctl show")) return simulateSystemctlShow(command);
+        if (command === askFacts.text) return `uname ${address} 6.1 x86_64\nreboot no\n`;
+        if (!command.includes("/etc/machine-id")) throw new Error(`asked for ${command}`);
         return "";
     }
   };
@@ -164,13 +164,13 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
     return {
       login: resolveLogin(login),
       counters: { flushes: 0, requests: 0, channels: 0 },
-      ask: (asked) => respond(() => answer(address, asked.text)),
-      act: (asked) => respond(() => answer(address, asked.text), asked.text),
+      ask: (command) => respond(() => execute(address, command.text)),
+      act: (command) => respond(() => execute(address, command.text), command.text),
       // Only service actions use a separate channel here. Their units have names like `unit0`, and monitoring a unit is
       // a no-op.
-      run: (asked) => {
-        if (!asked.script.includes("daemon-reload")) return respond(() => "", "watch");
-        const doing = `service ${/\bunit\d+\b/.exec(asked.script)![0]}`;
+      run: (command) => {
+        if (!command.script.includes("daemon-reload")) return respond(() => "", "watch");
+        const doing = `service ${/\bunit\d+\b/.exec(command.script)![0]}`;
         return respond(() => {
           done.push(`${address} ${doing}`);
           return "";
@@ -186,7 +186,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
   return {
     hosts,
     done,
-    looked,
+    reads,
     provider: () => {
       const sessions = new Map<string, Session>();
       const pool = (login: Login): Session => {

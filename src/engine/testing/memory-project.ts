@@ -58,7 +58,7 @@ export function memoryProject(addresses: readonly string[]) {
       on: (host: string): string =>
         done.flatMap(([where, , name]) => (where === host ? [name] : [])).join(" "),
       /** The names of the objects that were read. */
-      read: new Set(fleet.looked.splice(0).flatMap((line) => line.split(" ").slice(2))),
+      read: new Set(fleet.reads.splice(0).flatMap((line) => line.split(" ").slice(2))),
     };
   };
   return { hosts: fleet.hosts, write, apply };

@@ -23,14 +23,16 @@ export interface PostgresServer {
   close(): Promise<void>;
 }
 
-const versions = "/usr/lib/postgresql";
+const versionsDirectory = "/usr/lib/postgresql";
 
 /**
  * Returns the directory of the PostgreSQL binaries. Prints a warning and returns undefined if they are not installed.
  */
 export function findPostgres(): string | undefined {
-  const [newest] = existsSync(versions) ? readdirSync(versions).sort((a, b) => Number(b) - Number(a)) : [];
-  const programs = newest === undefined ? undefined : join(versions, newest, "bin");
+  const [newest] = existsSync(versionsDirectory)
+    ? readdirSync(versionsDirectory).sort((a, b) => Number(b) - Number(a))
+    : [];
+  const programs = newest === undefined ? undefined : join(versionsDirectory, newest, "bin");
   if (programs !== undefined && existsSync(join(programs, "initdb"))) return programs;
   console.warn("Skipping the pg backend tests: PostgreSQL is not installed (apt-get install postgresql)");
   return undefined;
@@ -38,7 +40,7 @@ export function findPostgres(): string | undefined {
 
 export async function startPostgres(programs: string): Promise<PostgresServer> {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-postgres-"));
-  const account = accountFor();
+  const account = getServerAccount();
   if (account !== undefined) chownSync(directory, account.uid, account.gid);
   const password = "pass word/1";
   writeFileSync(join(directory, "password"), password, { mode: 0o644 });
@@ -56,13 +58,13 @@ export async function startPostgres(programs: string): Promise<PostgresServer> {
     "UTF8",
   ];
   run(join(programs, "initdb"), [...options, `--pwfile=${join(directory, "password")}`], account);
-  const port = await freePort();
+  const port = await findFreePort();
   const sockets = join(directory, "sockets");
   mkdirSync(sockets);
   if (account !== undefined) chownSync(sockets, account.uid, account.gid);
   const settings = { port, listen_addresses: "127.0.0.1", unix_socket_directories: sockets, fsync: "off" };
-  const words = Object.entries(settings).flatMap(([name, value]) => ["-c", `${name}=${value}`]);
-  const server = spawn(join(programs, "postgres"), ["-D", data, ...words], {
+  const settingArguments = Object.entries(settings).flatMap(([name, value]) => ["-c", `${name}=${value}`]);
+  const server = spawn(join(programs, "postgres"), ["-D", data, ...settingArguments], {
     ...account,
     cwd: directory,
     stdio: ["ignore", "ignore", "pipe"],
@@ -96,7 +98,7 @@ export async function startPostgres(programs: string): Promise<PostgresServer> {
 }
 
 /** Returns the IDs of the user `nobody` if this process runs as root, because PostgreSQL refuses to run as root. */
-function accountFor(): { readonly uid: number; readonly gid: number } | undefined {
+function getServerAccount(): { readonly uid: number; readonly gid: number } | undefined {
   if (process.getuid?.() !== 0) return undefined;
   const [, uid, gid] = /^nobody:[^:]*:(\d+):(\d+):/m.exec(readFileSync("/etc/passwd", "utf8")) ?? [];
   return { uid: Number(uid), gid: Number(gid) };
@@ -105,7 +107,7 @@ function accountFor(): { readonly uid: number; readonly gid: number } | undefine
 function run(
   program: string,
   args: readonly string[],
-  account: ReturnType<typeof accountFor>,
+  account: ReturnType<typeof getServerAccount>,
   env: NodeJS.ProcessEnv = {},
 ): void {
   const { status, stderr, error } = spawnSync(program, args, {
@@ -117,7 +119,7 @@ function run(
   if (status !== 0) throw error ?? new Error(stderr);
 }
 
-function freePort(): Promise<number> {
+function findFreePort(): Promise<number> {
   return new Promise((resolve) => {
     const server = createServer().listen(0, "127.0.0.1", () => {
       const { port } = server.address() as AddressInfo;

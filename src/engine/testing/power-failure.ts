@@ -17,11 +17,11 @@ export type Folder = ReadonlyMap<string, Buffer>;
  * keeps directory entries. `additions` loses everything except removals, because a file system may reorder changes. A
  * real failure falls between these extremes.
  */
-export type Loss = "all" | "contents" | "additions";
+export type LossMode = "all" | "contents" | "additions";
 
-export const losses: readonly Loss[] = ["all", "contents", "additions"];
+export const lossModes: readonly LossMode[] = ["all", "contents", "additions"];
 
-interface Watched {
+interface FileTracker {
   readonly files: Files;
   /** The contents of each file at its last flush, keyed by file identity. */
   readonly contents: Map<string, Buffer>;
@@ -35,25 +35,25 @@ interface Watched {
   changed: () => void;
 }
 
-let watched: Watched | undefined;
+let activeTracker: FileTracker | undefined;
 
-function theWatched(): Watched {
-  if (watched === undefined) throw new Error("files are not watched");
-  return watched;
+function getTracker(): FileTracker {
+  if (activeTracker === undefined) throw new Error("files are not watched");
+  return activeTracker;
 }
 
 /** Returns the number of `fdatasync` calls so far. */
-export const flushes = (): number => theWatched().flushes;
+export const countFlushes = (): number => getTracker().flushes;
 
 /** Registers a callback that runs whenever the data that would survive a power failure changes. */
 export function onChange(call: () => void): void {
-  theWatched().changed = call;
+  getTracker().changed = call;
 }
 
 /** Returns the files in a directory that would survive a power failure now. */
-export function leftAfterPowerFailure(folder: string, loss: Loss): Folder {
-  const { files, contents, names } = theWatched();
-  const now = namesIn(files, folder);
+export function listSurvivingFiles(folder: string, loss: LossMode): Folder {
+  const { files, contents, names } = getTracker();
+  const now = readDirectoryEntries(files, folder);
   const flushed = names.get(identity(files, folder)) ?? new Map<string, string>();
   const left = [...(loss === "contents" ? now : flushed)].filter(
     ([name]) => loss !== "additions" || now.has(name),
@@ -63,7 +63,7 @@ export function leftAfterPowerFailure(folder: string, loss: Loss): Folder {
 
 /** Returns a copy of `node:fs` that tracks flushes and renames. */
 export function watchFiles(files: Files): Files {
-  const own: Watched = {
+  const tracker: FileTracker = {
     files,
     contents: new Map(),
     names: new Map(),
@@ -71,17 +71,17 @@ export function watchFiles(files: Files): Files {
     flushes: 0,
     changed: () => undefined,
   };
-  watched = own;
+  activeTracker = tracker;
   const openSync: Files["openSync"] = (path, ...more) => {
     const file = files.openSync(path, ...more);
-    own.paths.set(file, String(path));
+    tracker.paths.set(file, String(path));
     return file;
   };
   const fdatasync = (file: number, callback: (error: Error | null) => void): void => {
-    const flushed = own.paths.get(file)!;
+    const flushed = tracker.paths.get(file)!;
     // Data that is written during the flush is not guaranteed to be durable, so capture the contents first.
-    const keep = keeping(own, flushed);
-    own.flushes++;
+    const keep = prepareFlush(tracker, flushed);
+    tracker.flushes++;
     setImmediate(() => {
       keep();
       callback(null);
@@ -89,32 +89,32 @@ export function watchFiles(files: Files): Files {
   };
   const open: Files["promises"]["open"] = async (path, ...more) => {
     const handle = await files.promises.open(path, ...more);
-    handle.sync = async () => keeping(own, String(path))();
+    handle.sync = async () => prepareFlush(tracker, String(path))();
     return handle;
   };
   const rename: Files["promises"]["rename"] = async (from, to) => {
     await files.promises.rename(from, to);
-    own.changed();
+    tracker.changed();
   };
   const promises = { ...files.promises, open, rename };
   return { ...files, openSync, fdatasync: fdatasync as Files["fdatasync"], promises };
 }
 
 /** Captures the current contents of a file or directory, and returns a function that marks them as durable. */
-function keeping(own: Watched, path: string): () => void {
-  const { files, contents, names } = own;
+function prepareFlush(tracker: FileTracker, path: string): () => void {
+  const { files, contents, names } = tracker;
   const key = identity(files, path);
   if (files.statSync(path).isDirectory()) {
-    const list = namesIn(files, path);
+    const list = readDirectoryEntries(files, path);
     return () => {
       names.set(key, list);
-      own.changed();
+      tracker.changed();
     };
   }
   const content = files.readFileSync(path);
   return () => {
     contents.set(key, content);
-    own.changed();
+    tracker.changed();
   };
 }
 
@@ -124,5 +124,5 @@ function identity(files: Files, path: string): string {
   return `${ino} ${birthtimeNs}`;
 }
 
-const namesIn = (files: Files, folder: string): ReadonlyMap<string, string> =>
+const readDirectoryEntries = (files: Files, folder: string): ReadonlyMap<string, string> =>
   new Map(files.readdirSync(folder).map((name) => [name, identity(files, `${folder}/${name}`)]));

@@ -4,7 +4,7 @@ import { openStore } from "../state/open-store.ts";
 import type { StateInstance } from "../state/state.ts";
 import type { StateBackend } from "../state/state-backend.ts";
 
-export const lockTerms = { operation: "OperationTypeApply", timeout: 0 };
+export const lockOptions = { operation: "OperationTypeApply", timeout: 0 };
 
 /** Returns an instance of `conn3x_file.a` with the given key. */
 export const storedInstance = (key: string): StateInstance => ({
@@ -19,11 +19,11 @@ export const storedInstance = (key: string): StateInstance => ({
 });
 
 /** Locks the state, stores one instance per key, and releases the lock. Returns the resulting diagnostics. */
-export async function storeAt(
+export async function storeInstances(
   backend: StateBackend,
   ...keys: readonly string[]
 ): Promise<readonly Diagnostic[]> {
-  const { lock, problem } = await backend.lock(lockTerms);
+  const { lock, problem } = await backend.lock(lockOptions);
   if (lock === undefined) throw new Error(problem.detail);
   const opened = await openStore(backend);
   if (opened.store === undefined) return [opened.problem, ...(await lock.release())];
@@ -32,7 +32,7 @@ export async function storeAt(
 }
 
 /** Returns the instance keys in a serialized state. */
-export const keysIn = (text: string | undefined): readonly string[] =>
+export const listInstanceKeys = (text: string | undefined): readonly string[] =>
   JSON.parse(text!).resources.flatMap(({ instances }: { instances: readonly { index_key: string }[] }) =>
     instances.map(({ index_key }) => index_key),
   );

@@ -14,8 +14,8 @@ import {
   embeddedEngine,
   type Plan,
   type PlanPart,
-  patternsIn,
   type SelectionNames,
+  splitPatterns,
   type VariableInput,
 } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
@@ -109,7 +109,7 @@ async function openRun(
     embeddedEngine.startRun({
       project: { configuration, variables, variableOptions: [], statePath: undefined },
       connections: { sessions, provider: createProvider({ sessions }), ...(signal && { signal }) },
-      selection: { ...options, limit: patternsIn(options.limit ?? []) },
+      selection: { ...options, limit: splitPatterns(options.limit ?? []) },
       operation: "OperationTypeApply",
       mode,
       refresh,

@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { loadConfiguration } from "../../../src/compiler/index.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
-import { effectOf } from "../../../src/engine/json/effect.ts";
+import { classifyEffect } from "../../../src/engine/json/effect.ts";
 import { startRun } from "../../../src/engine/run.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { unmarkDeep } from "../../../src/values/marks.ts";
@@ -284,7 +284,7 @@ test("when turns false: the plan says what stays, and a directory that is not em
   role("m", holder + inside("goes") + inside("stays", 'on_remove = "keep"') + step("ran"));
   await apply(web(call("m", "run_once = true")));
   const { changes, failed } = await apply(web(call("m", "run_once = true", "when = false")));
-  expect(changes.map(effectOf)).toEqual(["removed", "removed", "kept", "forgotten"]);
+  expect(changes.map(classifyEffect)).toEqual(["removed", "removed", "kept", "forgotten"]);
   expect({ failed, left: readdirSync(join(directory, "d")) }).toEqual({ failed: [], left: ["stays"] });
 });
 

@@ -9,7 +9,7 @@ import { pgSettings } from "../../../src/engine/state/backend/pg-settings.ts";
 import type { Settings } from "../../../src/engine/state/backend/settings.ts";
 import { peekState } from "../../../src/engine/state/peek.ts";
 import { BackendError, type StateBackend } from "../../../src/engine/state/state-backend.ts";
-import { lockTerms } from "../../../src/engine/testing/store-at.ts";
+import { lockOptions } from "../../../src/engine/testing/store-at.ts";
 
 const closing: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -85,7 +85,7 @@ describe("an HTTP server", () => {
 
   test("that says much about a lock is left much earlier", async () => {
     const backend = await httpAt((_, response) => endless(response.writeHead(423)));
-    expect((await backend.lock(lockTerms)).problem?.detail).toMatch(/the response is larger than 1 MiB/);
+    expect((await backend.lock(lockOptions)).problem?.detail).toMatch(/the response is larger than 1 MiB/);
   });
 
   test("that drips has a limit for all of its tries", async () => {
@@ -148,7 +148,7 @@ describe("an HTTP server", () => {
       );
       await expect(backend.write(backend.encode(['{"secret": 1}']))).rejects.toThrow(wrong);
       await expect(backend.write(backend.encode(["{}"]))).rejects.toThrow(BackendError);
-      expect((await backend.lock(lockTerms)).problem?.detail).toMatch(wrong);
+      expect((await backend.lock(lockOptions)).problem?.detail).toMatch(wrong);
       expect(stolen).toEqual([]);
     },
   );

@@ -10,7 +10,7 @@ import { lockPath } from "../../../src/engine/state/lock.ts";
 import { testEngine } from "../../../src/engine/testing/engine.ts";
 import type { FakeHosts } from "../../../src/engine/testing/fake-provider.ts";
 import { circuit, hostsWithoutHandler } from "../../../src/engine/testing/handled-circuit.ts";
-import { leftAfterPowerFailure, losses } from "../../../src/engine/testing/power-failure.ts";
+import { listSurvivingFiles, lossModes } from "../../../src/engine/testing/power-failure.ts";
 
 vi.mock("node:fs", async (original) => {
   const { watchFiles } = await import("../../../src/engine/testing/power-failure.ts");
@@ -25,14 +25,14 @@ const scenario = fc.record({
 
 test("when the power fails no handler is lost", async () => {
   await fc.assert(
-    fc.asyncProperty(scenario, fc.nat(12), fc.constantFrom(...losses), async (of, survives, loss) => {
+    fc.asyncProperty(scenario, fc.nat(12), fc.constantFrom(...lossModes), async (of, survives, loss) => {
       const engine = testEngine();
       try {
         await engine.apply(circuit(of, "one"));
         const run = await engine.start(circuit(of, "two"), { parallelism: of.parallelism });
         engine.hosts.log.length = 0;
         const folder = dirname(engine.statePath);
-        const left = await atCall(survives, engine.hosts, run, () => leftAfterPowerFailure(folder, loss));
+        const left = await atCall(survives, engine.hosts, run, () => listSurvivingFiles(folder, loss));
         const before = [...engine.hosts.log];
         engine.hosts.beforeApply = () => undefined;
         const statePath = join(folder, "after", basename(engine.statePath));

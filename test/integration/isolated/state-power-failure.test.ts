@@ -11,10 +11,10 @@ import { openStore } from "../../../src/engine/state/open-store.ts";
 import type { StateInstance } from "../../../src/engine/state/state.ts";
 import type { StateStore } from "../../../src/engine/state/store.ts";
 import {
+  countFlushes,
   type Folder,
-  flushes,
-  leftAfterPowerFailure,
-  losses,
+  listSurvivingFiles,
+  lossModes,
   onChange,
 } from "../../../src/engine/testing/power-failure.ts";
 
@@ -72,8 +72,8 @@ test("whenever the power fails, what was durable is there, and the journal fits 
       const failures: { readonly left: Folder; readonly atLeast: number; readonly atMost: number }[] = [];
       let [put, durable] = [0, 0];
       const fail = (): void => {
-        for (const loss of losses) {
-          const left = leftAfterPowerFailure(join(path, ".."), loss);
+        for (const loss of lossModes) {
+          const left = listSurvivingFiles(join(path, ".."), loss);
           failures.push({ left, atLeast: durable, atMost: put });
         }
       };
@@ -107,15 +107,15 @@ test("whenever the power fails, what was durable is there, and the journal fits 
 test("all who wait share a flush, and who comes while it is under way the next one", async () => {
   const store = await open(newPath());
   store.put("conn3x_file", "a", instance("0"));
-  const before = flushes();
+  const before = countFlushes();
   const waiting = Array.from({ length: 64 }, () => store.durable());
   await Promise.resolve();
   await Promise.resolve();
-  expect(flushes() - before).toBe(1);
+  expect(countFlushes() - before).toBe(1);
   store.put("conn3x_file", "a", instance("1"));
   waiting.push(...Array.from({ length: 64 }, () => store.durable()));
   await Promise.all(waiting);
-  expect(flushes() - before).toBe(2);
+  expect(countFlushes() - before).toBe(2);
   await store.close();
 });
 
@@ -128,6 +128,6 @@ test("who waits while a flush is under way waits for what he wrote", async () =>
   await Promise.resolve();
   store.put("conn3x_file", "a", instance("1"));
   await Promise.all([first, store.durable()]);
-  expect(await found(leftAfterPowerFailure(join(path, ".."), "all"))).toEqual(["0", "1"]);
+  expect(await found(listSurvivingFiles(join(path, ".."), "all"))).toEqual(["0", "1"]);
   await store.close();
 });

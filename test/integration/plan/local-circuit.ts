@@ -14,7 +14,7 @@ import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider, type Provider } from "../../../src/core/index.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import type { Plan, Run } from "../../../src/engine/index.ts";
-import { look } from "../../../src/engine/look.ts";
+import { detectDrift } from "../../../src/engine/look.ts";
 import { startRun } from "../../../src/engine/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
@@ -62,7 +62,7 @@ export function localCircuit(hosts: readonly string[] = ["h1"], wrap = (provider
     shown: async (steps: string, mode?: Plan["mode"]) =>
       renderPlan(await plan(steps, mode), { ...plainStyle, format: "circuits" }).replaceAll(root, "ROOT"),
     diagnostics: (steps: string) => running(steps, "normal", ({ diagnostics }) => diagnostics),
-    drift: async (steps: string) => planOf(await look(options(steps))),
+    drift: async (steps: string) => planOf(await detectDrift(options(steps))),
     apply: (steps: string, mode: Plan["mode"] = "normal") =>
       running(steps, mode, async (run, record) => {
         const [planned, outcome] = [planOf(run), await run.apply()];

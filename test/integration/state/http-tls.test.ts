@@ -78,7 +78,7 @@ describe("the server", () => {
     ["alone", /is self-signed/],
   ])("with the certificate %s is not trusted without", async (name, expected) => {
     expect(await read(keys(name), {})).toMatch(expected);
-    expect(server?.seen).toEqual([]);
+    expect(server?.requests).toEqual([]);
     await server?.close();
     expect(await read(keys(name), { skip_cert_verification: true })).toBe(7);
   });
@@ -92,12 +92,12 @@ describe("the server", () => {
     const open = await startHttpStateServer();
     try {
       server = await startHttpStateServer(keys("server"));
-      server.answer = () => ({ status: 307, headers: { location: open.address } });
+      server.respond = () => ({ status: 307, headers: { location: open.address } });
       const address = server.address.replace(/^http:/, "https:");
       const settings = settingsFor(address, { client_ca_certificate_pem: pem("authority.pem") });
       const { problem } = await peekState(httpBackend(settings));
       expect(problem?.detail).toContain("the server redirected to an unencrypted http: address");
-      expect(open.seen).toEqual([]);
+      expect(open.requests).toEqual([]);
     } finally {
       await open.close();
     }
@@ -122,14 +122,14 @@ describe("a server that wants a certificate", () => {
 
   test("refuses none", async () => {
     expect(await read(strict(), ca())).toBe("the server requires a valid client certificate.");
-    expect(server?.seen).toEqual([]);
+    expect(server?.requests).toEqual([]);
   });
 
   // With TLS 1.3 a server may just close the connection, which might pass.
   test("refuses that of somebody else", async () => {
     const said = await read(strict(), { ...ca(), ...client("alone"), retry_max: 0 });
     expect(said).toMatch(/^the server (closed the connection|requires a valid client certificate)\.$/);
-    expect(server?.seen).toEqual([]);
+    expect(server?.requests).toEqual([]);
   });
 });
 

@@ -11,7 +11,12 @@ import { openStore } from "../../../src/engine/state/open-store.ts";
 import { peekState } from "../../../src/engine/state/peek.ts";
 import type { StateBackend } from "../../../src/engine/state/state-backend.ts";
 import { findPostgres, type PostgresServer, startPostgres } from "../../../src/engine/testing/postgres.ts";
-import { keysIn, lockTerms, storeAt, storedInstance } from "../../../src/engine/testing/store-at.ts";
+import {
+  listInstanceKeys,
+  lockOptions,
+  storedInstance,
+  storeInstances,
+} from "../../../src/engine/testing/store-at.ts";
 
 const programs = findPostgres();
 let server: PostgresServer;
@@ -45,7 +50,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
 
   test("the table is made as OpenTofu makes it, and the row is written", async () => {
     expect(await store(backend(), "x")).toEqual([]);
-    expect(keysIn((await stored())!)).toEqual(["x"]);
+    expect(listInstanceKeys((await stored())!)).toEqual(["x"]);
     const columns = await witness.query(
       "SELECT column_name, data_type, column_default FROM information_schema.columns WHERE table_schema = 'terraform_remote_state' AND table_name = 'states' ORDER BY ordinal_position",
     );
@@ -55,7 +60,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
       ["data", "text", null],
     ]);
     expect(await store(backend(), "y")).toEqual([]);
-    expect(keysIn((await stored())!)).toEqual(["x", "y"]);
+    expect(listInstanceKeys((await stored())!)).toEqual(["x", "y"]);
   });
 
   test("who only looks makes nothing", async () => {
@@ -66,16 +71,16 @@ describe.skipIf(programs === undefined)("with a server", () => {
   test("a lock keeps others out, and says in which session it is", async () => {
     await store(backend(), "x");
     const first = backend();
-    const { lock } = await first.lock(lockTerms);
+    const { lock } = await first.lock(lockOptions);
     process.chdir(tmpdir());
     const second = backend();
     try {
-      const { problem } = await second.lock(lockTerms);
+      const { problem } = await second.lock(lockOptions);
       expect(problem?.summary).toBe("Error acquiring the state lock");
       expect(problem?.detail).toMatch(/user: +keeper.*application: +conn3x.*pg_terminate_backend\(\d+\)/s);
       expect((await second.forceUnlock("x"))?.detail).toMatch(/pg_terminate_backend\(\d+\)/);
       await lock!.release();
-      const again = await second.lock(lockTerms);
+      const again = await second.lock(lockOptions);
       expect(await again.lock!.release()).toEqual([]);
     } finally {
       await first.close();
@@ -89,11 +94,11 @@ describe.skipIf(programs === undefined)("with a server", () => {
     const creation = creationLock("terraform_remote_state", "states");
     await witness.query("SELECT pg_advisory_lock($1)", [creation]);
     const at = backend();
-    expect((await at.lock(lockTerms)).problem?.summary).toBe("Error acquiring the state lock");
+    expect((await at.lock(lockOptions)).problem?.summary).toBe("Error acquiring the state lock");
     await witness.query("SELECT pg_advisory_unlock($1)", [creation]);
     await store(backend(), "x");
     await witness.query("SELECT pg_advisory_lock(id) FROM terraform_remote_state.states");
-    expect((await at.lock(lockTerms)).problem?.summary).toBe("Error acquiring the state lock");
+    expect((await at.lock(lockOptions)).problem?.summary).toBe("Error acquiring the state lock");
     await witness.query("SELECT pg_advisory_unlock_all()");
     await at.close();
     // Nothing of ours stayed locked.
@@ -105,7 +110,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
   test("when the connection is lost nothing is written without the lock; what was done is kept and stored later", async () => {
     await store(backend(), "x");
     const at = backend();
-    const { lock } = await at.lock(lockTerms);
+    const { lock } = await at.lock(lockOptions);
     const { store: opened } = await openStore(at);
     opened!.put("conn3x_file", "a", storedInstance("y"));
     await witness.query(
@@ -113,12 +118,12 @@ describe.skipIf(programs === undefined)("with a server", () => {
     );
     const said = await opened!.close();
     expect(said.map(({ summary }) => summary)).toEqual(["Failed to save state"]);
-    expect(keysIn(readFileSync("errored.tfstate", "utf8"))).toEqual(["x", "y"]);
+    expect(listInstanceKeys(readFileSync("errored.tfstate", "utf8"))).toEqual(["x", "y"]);
     await lock!.release();
     await at.close();
-    expect(keysIn((await stored())!)).toEqual(["x"]);
+    expect(listInstanceKeys((await stored())!)).toEqual(["x"]);
     expect(await store(backend())).toEqual([]);
-    expect(keysIn((await stored())!)).toEqual(["x", "y"]);
+    expect(listInstanceKeys((await stored())!)).toEqual(["x", "y"]);
     expect(readdirSync(".conn3x")).toEqual([]);
   });
 
@@ -132,7 +137,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
 
   test("what is skipped is not made", async () => {
     const at = backend({ skip_table_creation: true, skip_index_creation: true });
-    expect((await at.lock(lockTerms)).problem?.detail).toMatch(
+    expect((await at.lock(lockOptions)).problem?.detail).toMatch(
       /PostgreSQL reported "relation .* does not exist"/,
     );
     await at.close();
@@ -171,7 +176,7 @@ const refuse = (problem: { readonly detail: string }): never => {
 
 async function store(at: StateBackend, ...keys: readonly string[]) {
   try {
-    return await storeAt(at, ...keys);
+    return await storeInstances(at, ...keys);
   } finally {
     await at.close();
   }

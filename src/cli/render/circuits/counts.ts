@@ -6,7 +6,7 @@
 import type { Colors } from "picocolors/types";
 import { wrap } from "../../../diagnostics/visible.ts";
 import type { Plan, PlannedChange } from "../../../engine/index.ts";
-import { type Effect, effectOf } from "../../../engine/json/index.ts";
+import { classifyEffect, type Effect } from "../../../engine/json/index.ts";
 import { hostCount, hostsOf, unreadHosts, unreadText } from "../unread-hosts.ts";
 import { appearances, plannedLabel } from "./marks.ts";
 import type { Result } from "./results.ts";
@@ -42,7 +42,7 @@ export const countsText = (plan: Plan, { colors, width }: CountsOptions): string
 export const countSentences = (plan: Plan): string => `${sentences(plan.changes)}${coverageText(plan)}`;
 
 function sentences(changes: readonly PlannedChange[]): string {
-  const effects = changes.map((change) => ({ change, effect: effectOf(change) }));
+  const effects = changes.map((change) => ({ change, effect: classifyEffect(change) }));
   const imported = changes.filter(({ importing }) => importing !== undefined).length;
   const text = counts(effects, imported, planned);
   return `${text || "no changes on any host."}${unreadText(unreadHosts(changes), hostsOf(changes).size)}`;

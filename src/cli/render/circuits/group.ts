@@ -4,7 +4,7 @@
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
-import { effectOf } from "../../../engine/json/index.ts";
+import { classifyEffect } from "../../../engine/json/index.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { memberText } from "../../../values/step-name.ts";
@@ -68,7 +68,7 @@ export function planListing(changes: readonly PlannedChange[], tense: Tense = "f
   const named = new Map(changes.map((change) => [change.address, change]));
   const causes = removedCauses(changes);
   const describe = (change: PlannedChange, whole: boolean): Description => {
-    const effect = effectOf(change);
+    const effect = classifyEffect(change);
     if (effect === "none") return unremarkable(change);
     const name = (address: string): string => nameFrom(change, named.get(address), address);
     return {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { effectOf } from "../../../engine/json/effect.ts";
+import { classifyEffect } from "../../../engine/json/effect.ts";
 import { boolValue } from "../../../values/value.ts";
 import { change } from "../testing/planned.ts";
 
@@ -11,5 +11,5 @@ test.for([
     before: { skipped: boolValue(skipped) },
     decision: { action: "delete", reasons: [{ kind: "removed" }] },
   });
-  expect(effectOf(deletion)).toBe(effect);
+  expect(classifyEffect(deletion)).toBe(effect);
 });

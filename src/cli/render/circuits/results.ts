@@ -2,7 +2,7 @@
  * @module What became of each planned change in an apply, in the words of the plan.
  */
 import type { ApplyOutcome, Event, Plan, PlannedChange } from "../../../engine/index.ts";
-import { type Effect, effectOf } from "../../../engine/json/index.ts";
+import { classifyEffect, type Effect } from "../../../engine/json/index.ts";
 
 /**
  * - `done`: it had its effect
@@ -49,10 +49,10 @@ export class ApplyRecord {
 }
 
 const isHalfReplaced = (change: PlannedChange, last: Completion | undefined): boolean =>
-  effectOf(change) === "replaced" && last?.action === "delete" && last.kept !== true;
+  classifyEffect(change) === "replaced" && last?.action === "delete" && last.kept !== true;
 
 function finished(change: PlannedChange, last: Completion | undefined): Result {
-  const effect = effectOf(change);
+  const effect = classifyEffect(change);
   if (wasUnneeded(change, effect, last)) return { change, status: "unneeded", effect: "none" };
   return { change, status: "done", effect: effect === "removed" && last?.kept === true ? "kept" : effect };
 }

@@ -8,9 +8,9 @@ import { unpack } from "../../../values/packed.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
-import type { SeriesWork, WorkToOrder } from "../work.ts";
+import type { StepBatchTask, TaskGraphInput } from "../work.ts";
 
-interface Series {
+interface StepBatch {
   readonly family: string;
   /** The address of the first resource in the step batch. */
   readonly head: string;
@@ -29,22 +29,25 @@ interface Series {
  * @returns a map from the first resource of each step batch to all of the batch's instances in order. The batch's other
  *   resources map to empty lists.
  */
-export function findSeries(
-  work: WorkToOrder,
+export function findStepBatches(
+  work: TaskGraphInput,
   withWork: ReadonlyMap<string, readonly PlannedInstance[]>,
 ): ReadonlyMap<string, readonly PlannedInstance[]> {
   if (work.series === undefined) return new Map();
-  const open = new Map<string, Series>();
-  const all = new Set<Series>();
+  const open = new Map<string, StepBatch>();
+  const all = new Set<StepBatch>();
   for (const [address, loaded] of work.loaded.resources) {
     const circuit = loaded.resource.origin?.circuit;
     if (circuit === undefined || work.fleets.get(circuit)?.onFailure === "stop") continue;
     const instances = withWork.get(address) ?? [];
     const last = open.get(circuit);
     open.delete(circuit);
-    const family = instances.length === 0 ? last?.family : familyOf(work, loaded, instances);
+    const family = instances.length === 0 ? last?.family : getStepFamily(work, loaded, instances);
     if (family === undefined) continue;
-    const series = last?.family === family && follows(last, loaded, instances) ? last : begin(family, loaded);
+    const series =
+      last?.family === family && canJoinStepBatch(last, loaded, instances)
+        ? last
+        : startStepBatch(family, loaded);
     open.set(circuit, series);
     all.add(series);
     series.covered.add(address);
@@ -63,7 +66,7 @@ export function findSeries(
 }
 
 /** Splits the instances of a step batch into one task per host. */
-export function seriesTasks(all: readonly PlannedInstance[]): readonly SeriesWork[] {
+export function createStepBatchTasks(all: readonly PlannedInstance[]): readonly StepBatchTask[] {
   const byHost = [...groupBy(all, ({ subject }) => subject.host).values()];
   return byHost.map((instances) => ({
     does: "series",
@@ -73,7 +76,7 @@ export function seriesTasks(all: readonly PlannedInstance[]): readonly SeriesWor
   }));
 }
 
-const begin = (family: string, { resource, allAfter }: LoadedResource): Series => ({
+const startStepBatch = (family: string, { resource, allAfter }: LoadedResource): StepBatch => ({
   family,
   head: resource.address,
   covered: new Set(allAfter),
@@ -85,8 +88,8 @@ const begin = (family: string, { resource, allAfter }: LoadedResource): Series =
  * Returns the step family that all instances of a resource share. Returns undefined if they differ, or if the engine
  * must evaluate something between this step and the next.
  */
-function familyOf(
-  { series }: WorkToOrder,
+function getStepFamily(
+  { series }: TaskGraphInput,
   { resource, lifecycle }: LoadedResource,
   instances: readonly PlannedInstance[],
 ): string | undefined {
@@ -103,8 +106,8 @@ function familyOf(
  * Checks whether a resource can join a step batch. The resource must add no new dependencies, and must not refer to the
  * batch's changes on another host.
  */
-function follows(
-  { head, covered, changing, hosts }: Series,
+function canJoinStepBatch(
+  { head, covered, changing, hosts }: StepBatch,
   { after, allAfter }: LoadedResource,
   instances: readonly PlannedInstance[],
 ): boolean {

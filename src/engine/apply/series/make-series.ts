@@ -5,52 +5,65 @@
 import type { SeriesListener } from "../../../core/index.ts";
 import { defect } from "../../../diagnostics/defect.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
-import { type Acting, fail, recordBegin, recordUpdate, started, stopped } from "../acting.ts";
-import { type FinalPlan, unchangedPlan } from "../final-plan.ts";
-import { applyRequest, conclude, currentSelf } from "../make-instance.ts";
-import type { SeriesWork } from "../work.ts";
+import {
+  type ApplyContext,
+  emitApplyStart,
+  failInstance,
+  getStopReason,
+  journalCreate,
+  journalUpdate,
+} from "../acting.ts";
+import { type FinalPlan, reuseOriginalPlan } from "../final-plan.ts";
+import { buildApplyRequest, handleApplyResponse, resolveCurrentSelf } from "../make-instance.ts";
+import type { StepBatchTask } from "../work.ts";
 
 /**
  * The maximum number of instances to send together. It limits the wait after the first Ctrl-C, and the number of
  * journal entries that a killed run leaves open.
  */
-const mostTogether = 32;
+const maxBatchSize = 32;
 /** The minimum number of instances to read ahead, which applies after attempts that sent nothing. */
-const fewestAhead = 4;
+const minReadAhead = 4;
 
 /**
  * Applies one host's instances of a step batch.
  *
- * @param makeAlone applies a single instance or reports why it is skipped, and never rejects
+ * @param applyAlone applies a single instance or reports why it is skipped, and never rejects
  */
-export async function makeSeries(
-  acting: Acting,
-  { instances, hosts }: SeriesWork,
-  makeAlone: (instance: PlannedInstance) => Promise<void>,
+export async function applyStepBatch(
+  context: ApplyContext,
+  { instances, hosts }: StepBatchTask,
+  applyAlone: (instance: PlannedInstance) => Promise<void>,
 ): Promise<void> {
-  const share = Math.max(1, Math.floor(acting.parallelism / hosts));
-  let ahead = mostTogether;
+  const share = Math.max(1, Math.floor(context.parallelism / hosts));
+  let ahead = maxBatchSize;
   for (let next = 0; next < instances.length; ) {
-    const { sent, left } = await makeTogether(acting, mayBegin(acting, instances.slice(next, next + ahead)));
-    for (const instance of left) await makeAlone(instance);
+    const { sent, left } = await sendBatch(
+      context,
+      takeUnblocked(context, instances.slice(next, next + ahead)),
+    );
+    for (const instance of left) await applyAlone(instance);
     // Instances that cannot be batched, such as large files, still run concurrently with other instances of their step.
     const { resource } = instances[next]!;
     const alone =
       sent > 0 ? [] : instances.slice(next, next + share).filter((one) => one.resource === resource);
-    await Promise.all(alone.map(makeAlone));
+    await Promise.all(alone.map(applyAlone));
     next += sent + alone.length;
     // Instances that were read ahead but not sent must be read again, so scale the window to the number that were sent.
-    ahead = Math.min(mostTogether, Math.max(fewestAhead, Math.ceil(ahead * 0.75), 4 * sent));
+    ahead = Math.min(maxBatchSize, Math.max(minReadAhead, Math.ceil(ahead * 0.75), 4 * sent));
   }
 }
 
 /** Returns the instances that precede the first one that must be skipped. */
-function mayBegin(acting: Acting, instances: readonly PlannedInstance[]): readonly PlannedInstance[] {
-  const { isolation } = acting;
+function takeUnblocked(
+  context: ApplyContext,
+  instances: readonly PlannedInstance[],
+): readonly PlannedInstance[] {
+  const { isolation } = context;
   const end = instances.findIndex(
     (one) =>
-      isolation.isOut(one) ||
-      (stopped(acting) ?? isolation.holdsBack(one, one.loaded!.allAfter)) !== undefined,
+      isolation.isFailedOrSkipped(one) ||
+      (getStopReason(context) ?? isolation.getSkipReason(one, one.loaded!.allAfter)) !== undefined,
   );
   return end < 0 ? instances : instances.slice(0, end);
 }
@@ -61,15 +74,15 @@ function mayBegin(acting: Acting, instances: readonly PlannedInstance[]): readon
  * @returns `sent`, the number of leading instances that the provider accepted, and `left`, the accepted instances that
  *   never started on the host
  */
-async function makeTogether(acting: Acting, instances: readonly PlannedInstance[]) {
+async function sendBatch(context: ApplyContext, instances: readonly PlannedInstance[]) {
   const left: PlannedInstance[] = [];
   if (instances.length < 2) return { sent: 0, left };
-  const plans = instances.map(unchangedPlan);
+  const plans = instances.map(reuseOriginalPlan);
   let withdrawals: readonly (() => void)[] = [];
-  let endFirst: ReturnType<typeof started> | undefined;
-  let answered = 0;
+  let endFirst: ReturnType<typeof emitApplyStart> | undefined;
+  let responseCount = 0;
   const start = (one: PlannedInstance) =>
-    started(acting, one, one.decision.action === "update" ? "update" : "create");
+    emitApplyStart(context, one, one.decision.action === "update" ? "update" : "create");
   const ended: SeriesListener["ended"] = (i, response) => {
     const instance = instances[i]!;
     if (response === undefined) {
@@ -77,24 +90,29 @@ async function makeTogether(acting: Acting, instances: readonly PlannedInstance[
       left.push(instance);
     } else {
       // For every instance but the first, the response is the earliest evidence that it started.
-      const making = { instance, self: currentSelf(acting, instance), plan: plans[i]! };
-      conclude(acting, { ...making, ended: i === 0 ? endFirst! : start(instance) }, response);
+      const instanceApply = { instance, self: resolveCurrentSelf(context, instance), plan: plans[i]! };
+      handleApplyResponse(
+        context,
+        { ...instanceApply, emitEnd: i === 0 ? endFirst! : start(instance) },
+        response,
+      );
     }
-    answered++;
+    responseCount++;
   };
   const begin = async (count: number): Promise<boolean> => {
-    withdrawals = instances.slice(0, count).map((one, i) => journal(acting, one, plans[i]!));
-    await acting.store.durable();
-    if (stopped(acting) === undefined) endFirst = start(instances[0]!);
+    withdrawals = instances.slice(0, count).map((one, i) => journalStart(context, one, plans[i]!));
+    await context.store.durable();
+    if (getStopReason(context) === undefined) endFirst = start(instances[0]!);
     else for (const i of withdrawals.keys()) ended(i, undefined);
     return endFirst !== undefined;
   };
   try {
-    const requests = instances.map((one, i) => applyRequest(acting, one, plans[i]!));
-    await acting.provider.series!.apply(requests, { begin, ended });
+    const requests = instances.map((one, i) => buildApplyRequest(context, one, plans[i]!));
+    await context.provider.series!.apply(requests, { begin, ended });
   } catch (error) {
     // The journal entries of these instances stay open, as if the process had been killed.
-    for (const one of instances.slice(answered, withdrawals.length || 1)) fail(acting, one, [defect(error)]);
+    for (const one of instances.slice(responseCount, withdrawals.length || 1))
+      failInstance(context, one, [defect(error)]);
   }
   return { sent: withdrawals.length, left };
 }
@@ -104,11 +122,11 @@ async function makeTogether(acting: Acting, instances: readonly PlannedInstance[
  *
  * @returns a function that removes the entry, unless an earlier run had already left it open
  */
-function journal(acting: Acting, instance: PlannedInstance, plan: FinalPlan): () => void {
-  const { store } = acting;
+function journalStart(context: ApplyContext, instance: PlannedInstance, plan: FinalPlan): () => void {
+  const { store } = context;
   const { resource, key, decision } = instance;
   const wasOpen = store.begun.has(resource, key) || store.begun.isUpdating(resource, key);
-  (decision.action === "update" ? recordUpdate : recordBegin)(acting, instance, plan);
+  (decision.action === "update" ? journalUpdate : journalCreate)(context, instance, plan);
   return () => {
     if (!wasOpen) store.settle(resource, key);
   };

@@ -5,54 +5,55 @@
  */
 import type { Decided } from "../../plan/decided.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
-import type { Work } from "../work.ts";
+import type { ApplyTask } from "../work.ts";
 
-export interface Watches {
+export interface ServiceWatches {
   /**
    * Runs a task after the service watches that it depends on have finished.
    *
-   * @param carryOut runs the task and never rejects. It receives `onWatching` if the next handler may start early.
+   * @param runTask runs the task and never rejects. It receives `onWatching` if the next handler may start early.
    * @returns a promise that resolves when the task has finished or is only monitoring its service
    */
-  around(work: Work, carryOut: (onWatching?: () => void) => Promise<void>): Promise<void>;
+  runAfterWatches(work: ApplyTask, runTask: (onWatching?: () => void) => Promise<void>): Promise<void>;
   /** Resolves when all service watches have finished. */
-  over(): Promise<unknown>;
+  waitForAll(): Promise<unknown>;
 }
 
-export function createWatches(decided: Pick<Decided, "others" | "fleets">): Watches {
-  const followed = followedHandlers(decided);
+export function createServiceWatches(decided: Pick<Decided, "others" | "fleets">): ServiceWatches {
+  const followed = findFollowedHandlers(decided);
   /**
    * For each handler resource, one of its instances and a promise that resolves when all of its watches have finished.
    */
   const open = new Map<string, { readonly handler: PlannedInstance; readonly over: Promise<unknown> }>();
   return {
-    async around(work, carryOut) {
-      for (const { handler, over } of open.values()) if (waitsFor(work, handler)) await over;
-      if (work.does !== "make" || !followed.has(work.instance)) return carryOut();
+    async runAfterWatches(work, runTask) {
+      for (const { handler, over } of open.values()) if (mustWaitFor(work, handler)) await over;
+      if (work.does !== "make" || !followed.has(work.instance)) return runTask();
       const handler = work.instance;
       return new Promise((resolve) => {
-        const over = Promise.all([open.get(handler.resource)?.over, carryOut(resolve).then(resolve)]);
+        const over = Promise.all([open.get(handler.resource)?.over, runTask(resolve).then(resolve)]);
         open.set(handler.resource, { handler, over });
       });
     },
-    over: () => Promise.all([...open.values()].map(({ over }) => over)),
+    waitForAll: () => Promise.all([...open.values()].map(({ over }) => over)),
   };
 }
 
-const areAlike = (a: PlannedInstance, b: PlannedInstance): boolean =>
+const isSameCircuitAndType = (a: PlannedInstance, b: PlannedInstance): boolean =>
   a.type.name === b.type.name && a.subject.circuit === b.subject.circuit;
 
-function waitsFor(work: Work, handler: PlannedInstance): boolean {
+function mustWaitFor(work: ApplyTask, handler: PlannedInstance): boolean {
   if (work.does === "open" || work.does === "retire") return true;
   const { instance } = work;
   if (!instance.loaded?.allAfter.includes(handler.resource)) return false;
   return (
-    !areAlike(instance, handler) || instance.accesses.some(({ resource }) => resource === handler.resource)
+    !isSameCircuitAndType(instance, handler) ||
+    instance.accesses.some(({ resource }) => resource === handler.resource)
   );
 }
 
 /** Returns the handlers that are directly followed on their host by another handler of the same kind. */
-function followedHandlers({
+function findFollowedHandlers({
   others,
   fleets,
 }: Pick<Decided, "others" | "fleets">): ReadonlySet<PlannedInstance> {
@@ -66,7 +67,7 @@ function followedHandlers({
     if (instance.decision.action === "none" || fleet?.onFailure === "stop" || fleet?.order === "host")
       continue;
     const before = latest.get(`${circuit}/${host}`);
-    if (before?.subject.role === "handler" && areAlike(before, instance)) followed.add(before);
+    if (before?.subject.role === "handler" && isSameCircuitAndType(before, instance)) followed.add(before);
     latest.set(`${circuit}/${host}`, instance);
   }
   return followed;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { patternsIn, wrongLimit } from "../../select/names.ts";
+import { splitPatterns, validateLimit } from "../../select/names.ts";
 import { isLeft, isOfHost, matches, patternAdvice } from "./host-pattern.ts";
 
 test.each([
@@ -29,18 +29,18 @@ test.each([
 });
 
 test("splits comma-separated patterns, with or without spaces", () => {
-  expect(patternsIn(["web1, db*", "mail"])).toEqual(["web1", "db*", "mail"]);
+  expect(splitPatterns(["web1, db*", "mail"])).toEqual(["web1", "db*", "mail"]);
 });
 
 test.each(["", " ", "web1,", ",web1", "web1,,db1", "!", "web1,& "])(
   "rejects the limit %j because it contains an empty pattern",
   (text) => {
-    expect(wrongLimit(text)).toContain("must not contain an empty host pattern");
+    expect(validateLimit(text)).toContain("must not contain an empty host pattern");
   },
 );
 
 test("accepts a limit that consists of names and patterns", () => {
-  expect(wrongLimit("web1, db*")).toBe(undefined);
+  expect(validateLimit("web1, db*")).toBe(undefined);
 });
 
 test.each([

@@ -9,7 +9,7 @@ import { findReferences, type Reference } from "../../../lang/eval/references.ts
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
-import { dependencyOrder } from "../../graph/order.ts";
+import { sortTopologically } from "../../graph/order.ts";
 import { isMeaningRoot } from "../hosts/host-instances.ts";
 import {
   type CalledModule,
@@ -89,7 +89,7 @@ export function referenceIndex(root: ModuleInstance, problems: Problems): Refere
       ranges.set(name, range);
     }
   }
-  const { names, cycle } = dependencyOrder(direct);
+  const { names, cycle } = sortTopologically(direct);
   if (cycle !== undefined) reportCycle(cycle, ranges, problems);
   const all = throughValues(own, direct, names);
   const isEmpty = (name: string) => (all.get(name)?.size ?? 0) === 0;

@@ -27,8 +27,13 @@ import { dynamicType, type Type } from "../../../values/type.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
 import type { Loaded } from "../../evaluate/load.ts";
-import { dependencyOrder } from "../../graph/order.ts";
-import { type PlanValue, planValue, storedResources, unknownSchema } from "../../json/plan-values.ts";
+import { sortTopologically } from "../../graph/order.ts";
+import {
+  decodePlanValue,
+  listModuleResources,
+  type PlanValueTrees,
+  unknownSchema,
+} from "../../json/plan-values.ts";
 import { movedFrom } from "../../plan/stored/moved-host.ts";
 import { instanceRemovalReason } from "../../plan/stored/removal-reason.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
@@ -218,7 +223,7 @@ function observed(json: Json, source: PlanSource): PlannedChange {
 /** Returns a no-op change for every stored instance in which the refresh found no drift. */
 function asStored(json: Json, drifted: readonly Json[], source: PlanSource): readonly PlannedChange[] {
   const others = new Set(drifted.map((change) => textAt(change, "address")));
-  return storedResources(objectAt(objectAt(objectAt(json, "prior_state"), "values"), "root_module"))
+  return listModuleResources(objectAt(objectAt(objectAt(json, "prior_state"), "values"), "root_module"))
     .filter((stored) => textAt(stored, "mode") === "managed" && !others.has(textAt(stored, "address")))
     .map((stored) => {
       const parts = partsOf(stored);
@@ -256,11 +261,11 @@ function sidesOf(
  * Decodes the before or after value of a change. Attributes that would reveal a sensitive value, such as its digest,
  * are also marked as sensitive, because the engine does not mark them.
  */
-function sideOf(from: PlanValue, type: string, { schema }: PlanSource): Value {
+function sideOf(from: PlanValueTrees, type: string, { schema }: PlanSource): Value {
   const resource = isOurType(type) ? schema.resources.get(type) : undefined;
   // The schemas of other providers are not available, so the type is inferred from the JSON.
-  if (resource === undefined) return planValue(from, unknownSchema);
-  const marked = planValue(from, schemaType(resource));
+  if (resource === undefined) return decodePlanValue(from, unknownSchema);
+  const marked = decodePlanValue(from, schemaType(resource));
   return markPaths(marked, withFollowing(resource, unmarkDeep(marked).paths));
 }
 
@@ -270,8 +275,12 @@ const pathsOf = (json: Json): readonly (readonly Json[])[] =>
 function outputChange(name: string, change: Json, plan: Json): OutputChange {
   const sensitive = fieldOf(change, "after_sensitive");
   const unknown = fieldOf(change, "after_unknown");
-  const side = (known: Json | undefined, from: Omit<PlanValue, "known">, type: Type): Value | undefined =>
-    isAbsent(known) && from.unknown !== true ? undefined : planValue({ known, ...from }, type);
+  const side = (
+    known: Json | undefined,
+    from: Omit<PlanValueTrees, "known">,
+    type: Type,
+  ): Value | undefined =>
+    isAbsent(known) && from.unknown !== true ? undefined : decodePlanValue({ known, ...from }, type);
   const before = side(
     fieldOf(change, "before"),
     { sensitive: fieldOf(change, "before_sensitive") },
@@ -336,7 +345,7 @@ function orderIn(module: Json): readonly string[] {
   const dependencies = new Map(
     [...resources, ...calls].map(([address, block]) => [address, arrayAt(block, "depends_on").map(String)]),
   );
-  return dependencyOrder(dependencies).names.flatMap((name) =>
+  return sortTopologically(dependencies).names.flatMap((name) =>
     calls.has(name)
       ? orderIn(objectAt(calls.get(name), "module")).map((inner) => `${name}.${inner}`)
       : [name],

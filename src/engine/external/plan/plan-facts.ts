@@ -10,7 +10,7 @@ import type { Json, JsonObject } from "../../../values/json/json-tree.ts";
 import { arrayAt, fieldOf, numberAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { withMark } from "../../../values/marks.ts";
 import { dynamicType } from "../../../values/type.ts";
-import { planValue, storedResources } from "../../json/plan-values.ts";
+import { decodePlanValue, listModuleResources } from "../../json/plan-values.ts";
 import type { Plan, PriorInstance } from "../../plan.ts";
 import {
   type CheckResult,
@@ -102,7 +102,7 @@ export function variablesIn(
     const declared = variables.get(name);
     // For an ephemeral variable, the plan contains the default instead of the actual value.
     if (declared?.ephemeral === true) return [];
-    const value = planValue({ known: fieldOf(variable, "value") ?? null }, dynamicType);
+    const value = decodePlanValue({ known: fieldOf(variable, "value") ?? null }, dynamicType);
     return [[name, declared?.sensitive === true ? withMark(value, "sensitive") : value] as const];
   });
   return given.length === 0 ? {} : { variables: new Map(given) };
@@ -150,7 +150,9 @@ export function planTimeIn(json: Json): Pick<Plan, "planTime"> {
  * are excluded.
  */
 export function priorInstances(json: Json): ReadonlyMap<string, PriorInstance> {
-  const stored = storedResources(objectAt(objectAt(objectAt(json, "prior_state"), "values"), "root_module"));
+  const stored = listModuleResources(
+    objectAt(objectAt(objectAt(json, "prior_state"), "values"), "root_module"),
+  );
   return new Map(
     stored
       .filter((resource) => textAt(resource, "deposed_key") === undefined)

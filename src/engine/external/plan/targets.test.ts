@@ -4,12 +4,12 @@ import { dynamicType } from "../../../values/type.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { Plan } from "../../plan.ts";
 import { isSelective, type SelectionNames } from "../../select/names.ts";
-import { configurationOf } from "../../testing/configuration.ts";
+import { parseTestConfiguration } from "../../testing/configuration.ts";
 import { knownConfiguration } from "./known-configuration.ts";
 import { subjectsOf } from "./subjects.ts";
 import { beyondTargets, targetsOf } from "./targets.ts";
 
-const configuration = configurationOf(`
+const configuration = parseTestConfiguration(`
 resource "conn3x_file" "web__a" {
   for_each = toset(["h1", "h2"])
   path     = "/a"

@@ -17,8 +17,13 @@ import type { Loaded } from "../../evaluate/load.ts";
 import type { Subject } from "../../evaluate/resources/subject.ts";
 import type { Coverage, Plan, PlannedChange } from "../../plan.ts";
 import type { StoredResources } from "../../select/candidates.ts";
-import { isExact, isSelective, mayLeaveGaps, type SelectionNames } from "../../select/names.ts";
-import { selectionOf } from "../../select/selection.ts";
+import {
+  isSelective,
+  mayLeaveGaps,
+  type SelectionNames,
+  selectsIndividualSteps,
+} from "../../select/names.ts";
+import { createSelection } from "../../select/selection.ts";
 import { addressParts, resourceOf, type Subjects } from "./subjects.ts";
 
 export interface TargetOptions {
@@ -58,7 +63,7 @@ export function targetsOf(names: SelectionNames, plan: Json, options: TargetOpti
   const stored: StoredResources = {
     resources: new Map(instances.map(({ resource }) => [resource, { instances: new Map() }])),
   };
-  const selection = selectionOf(rest, options.configured, stored, options.mode, options.inventory);
+  const selection = createSelection(rest, options.configured, stored, options.mode, options.inventory);
   const chosen = new Set(
     instances.flatMap(({ resource, subject }) =>
       selection.includes(resource, subject) ? [subject.address] : [],
@@ -173,7 +178,7 @@ function stepsAlong(more: readonly PlannedChange[], names: SelectionNames): Diag
     return `${changes[0]!.member ?? resource}${where === "" ? "" : ` on ${where}`}`;
   });
   const advice =
-    isExact(names) && names.withEarlier !== true
+    selectsIndividualSteps(names) && names.withEarlier !== true
       ? "Add -with-earlier to include these steps"
       : "Exclude the steps that follow them too, apply them first";
   return errorDiagnostic(

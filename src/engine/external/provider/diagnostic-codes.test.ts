@@ -1,13 +1,13 @@
 import { expect, onTestFinished, test } from "vitest";
 import { toWireDiagnostics } from "../../../../provider/wire/diagnostics.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { configurationOf } from "../../testing/configuration.ts";
+import { parseTestConfiguration } from "../../testing/configuration.ts";
 import { subjectsOf } from "../plan/subjects.ts";
 import { diagnosticReader } from "../program/diagnostics.ts";
 import { recordDiagnosticCodes } from "./diagnostic-codes.ts";
 
 function startReader() {
-  const configuration = configurationOf("");
+  const configuration = parseTestConfiguration("");
   const codes = recordDiagnosticCodes();
   onTestFinished(codes.stop);
   return {

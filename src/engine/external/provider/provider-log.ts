@@ -23,7 +23,11 @@ import { isNull, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
 import type { PlannedChange } from "../../plan.ts";
-import { type DecisionText, decisionText, textDecision } from "../../saved/decision-text.ts";
+import {
+  deserializeDecision,
+  type SerializedDecision,
+  serializeDecision,
+} from "../../saved/decision-text.ts";
 import { createSecretObjects } from "../plan/secret-objects.ts";
 
 /** A record of the attached provider's calls, which also holds Conn3x's instructions for the apply. */
@@ -89,7 +93,7 @@ export interface LogTexts {
   readonly decisions: readonly {
     readonly prior: string;
     readonly planned: string;
-    readonly decision: DecisionText;
+    readonly decision: SerializedDecision;
   }[];
   readonly unread: readonly string[];
   readonly read: readonly string[];
@@ -136,7 +140,7 @@ export function createProviderLog(
     else others.push(entry);
   };
   for (const { prior, planned, decision } of remembered.decisions)
-    remember(prior, { planned, decision: textDecision(decision) });
+    remember(prior, { planned, decision: deserializeDecision(decision) });
   return {
     watch: (provider) => ({
       ...provider,
@@ -229,7 +233,7 @@ export function createProviderLog(
     hasUnknown: () => hasUnknown,
     texts: () => ({
       decisions: [...entries].flatMap(([prior, found]) =>
-        found.map(({ planned, decision }) => ({ prior, planned, decision: decisionText(decision) })),
+        found.map(({ planned, decision }) => ({ prior, planned, decision: serializeDecision(decision) })),
       ),
       unread: [...unread],
       read: [...read],

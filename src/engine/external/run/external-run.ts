@@ -13,7 +13,7 @@ import { unknownReplacements } from "../../plan/decide.ts";
 import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
 import { lostHosts } from "../../plan/stored/deletes.ts";
 import { importTargets } from "../../plan/stored/imports.ts";
-import { narrowedPlan, type Plan } from "../../plan.ts";
+import { narrowPlan, type Plan } from "../../plan.ts";
 import type { Run } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
@@ -127,7 +127,7 @@ function chosenPlan(
   if (hasErrors(refusals)) return { refusals };
   const shared = keepingShared({ ...made, changes }, log);
   const whole = options.refresh ? forgettingGone(shared, loaded, log) : shared;
-  const plan = narrowedPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
+  const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
   return {
     plan: { ...plan, diagnostics: [...plan.diagnostics, ...runOnceWarnings(plan, loaded, options)] },
     taken: { ...whole, changes: whole.changes.slice(0, made.changes.length) },

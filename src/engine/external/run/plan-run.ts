@@ -10,11 +10,11 @@ import type { Json } from "../../../values/json/json-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { schemaMarks } from "../../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue } from "../../../values/value.ts";
-import { holdsSecrets } from "../../apply/acting.ts";
+import { hasUndeclaredSecrets } from "../../apply/acting.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { EventSink } from "../../event.ts";
-import { isPlan } from "../../json/plan-values.ts";
+import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
 import type { Coverage, Plan } from "../../plan.ts";
 import type { SelectionNames } from "../../select/names.ts";
 import { buildPlan } from "../plan/build-plan.ts";
@@ -153,7 +153,7 @@ export async function planJsonOf(engine: ProgramRunner, file: string, mode: Plan
   const { status, stdout, stderr } = await engine.ask(["show", "-json", file]);
   if (engine.isStopped()) return { problems: [] };
   const json = status === 0 ? parsedPart(stdout, planParts(mode)) : undefined;
-  if (isPlan(json)) return { json };
+  if (hasSupportedFormatVersion(json)) return { json };
   const { product, path } = engine.program;
   const how = status === 0 ? "did not print a plan in a supported format" : `exited with status ${status}`;
   return {
@@ -213,7 +213,7 @@ function holdBackSecrets(changes: Plan["changes"], log: ProviderLog): void {
     if (schema === undefined || decision.action === "none") continue;
     const [prior, planned] = [unmarkDeep(before), unmarkDeep(after)];
     const known = { sensitive: schemaMarks(schema) };
-    if (!holdsSecrets(known, [...prior.paths, ...planned.paths])) continue;
+    if (!hasUndeclaredSecrets(known, [...prior.paths, ...planned.paths])) continue;
     if (!isNull(before)) log.holdBack(type, prior.value, planned.value);
     // The new object of a replacement is created with a null prior object.
     if (!isNull(after)) log.holdBack(type, nullValue(planned.value.type), planned.value);

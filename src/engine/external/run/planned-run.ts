@@ -3,7 +3,7 @@
  * plan.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { withDueHandlers } from "../../apply/due-handlers.ts";
+import { withPendingHandlers } from "../../apply/due-handlers.ts";
 import { withLateReads } from "../../apply/late-reads.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { Event } from "../../event.ts";
@@ -37,7 +37,7 @@ export function appliedOnce(
       });
       session.attached.beginApply();
       const streamed = await engineApply(session.engine, file, options, events);
-      const outcome = withDueHandlers(applyOutcome(plan, seen, streamed), plan, loaded);
+      const outcome = withPendingHandlers(applyOutcome(plan, seen, streamed), plan, loaded);
       return withLateReads(outcome, plan, session.attached.log.readAgain);
     },
     close: () => session.close().then(() => []),

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parseJson } from "../../../values/json/json-text.ts";
 import type { JsonObject } from "../../../values/json/json-tree.ts";
-import { configurationOf } from "../../testing/configuration.ts";
+import { parseTestConfiguration } from "../../testing/configuration.ts";
 import { subjectsOf } from "../plan/subjects.ts";
 import { rescueState } from "./rescued-state.ts";
 import { readUiLines } from "./ui-lines.ts";
@@ -15,7 +15,7 @@ const line = `{"@level":"info","@message":"Emergency state dump","@module":"tofu
 
 function dumped(): JsonObject {
   const lines = readUiLines({
-    subjects: subjectsOf(configurationOf("")),
+    subjects: subjectsOf(parseTestConfiguration("")),
     read: () => {
       throw new Error("no diagnostic");
     },

@@ -3,12 +3,12 @@ import type { Circuit, Configuration } from "../../../compiler/model.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
 import { inventoryOf } from "../../evaluate/hosts/inventory.ts";
-import { configurationOf } from "../../testing/configuration.ts";
+import { parseTestConfiguration } from "../../testing/configuration.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";
 import { changeOf, planOf } from "../testing/changes.ts";
 import { deviation, outOfTurn, type Stage, stagesOf, whyNot } from "./rollout.ts";
 
-const resources = configurationOf(`
+const resources = parseTestConfiguration(`
 resource "conn3x_file" "db__a" {
   for_each   = toset(["d1", "d2"])
   path       = "/a"

@@ -3,7 +3,7 @@
  * applied.
  */
 
-import { withDueHandlers } from "../../apply/due-handlers.ts";
+import { withPendingHandlers } from "../../apply/due-handlers.ts";
 import { withLateReads } from "../../apply/late-reads.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
 import type { Loaded } from "../../evaluate/load.ts";
@@ -53,5 +53,5 @@ export async function applyStaged(
     },
     applyStage: (own, sink) => engineApply(engine, path, options, keptEvents(own, log, sink)),
   });
-  return withLateReads(withDueHandlers(outcome, plan, loaded), plan, log.readAgain);
+  return withLateReads(withPendingHandlers(outcome, plan, loaded), plan, log.readAgain);
 }

@@ -2,7 +2,7 @@
 
 import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
 import type { Run } from "../../run.ts";
-import { stale } from "../../saved/recording.ts";
+import { stalePlanError } from "../../saved/recording.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";
 import { keepingShared } from "../plan/shared.ts";
@@ -22,7 +22,7 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
   const { facts, problem } = await readEnginePlan(path);
   if (problem !== undefined) return endedRun([problem]);
   if (facts?.plugins !== undefined && facts.plugins !== pluginChecksums())
-    return endedRun([stale("The plug-ins have changed since the plan was created.")]);
+    return endedRun([stalePlanError("The plug-ins have changed since the plan was created.")]);
   const log = createProviderLog(facts?.log);
   const { session, problems } = await openSession(options, { reads: false, log });
   if (session === undefined) return endedRun(problems);

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Event } from "../../event.ts";
-import { configurationOf } from "../../testing/configuration.ts";
+import { parseTestConfiguration } from "../../testing/configuration.ts";
 import { subjectsOf } from "../plan/subjects.ts";
 import { diagnosticReader } from "../program/diagnostics.ts";
 import { readUiLines } from "./ui-lines.ts";
 
-const configuration = configurationOf(`
+const configuration = parseTestConfiguration(`
 resource "conn3x_file" "web__a" {
   for_each = toset(["h1"])
   path     = "/a"

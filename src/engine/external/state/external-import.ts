@@ -6,7 +6,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { resourceNameOf } from "../../../values/address.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
-import { checkConfigured, importTarget } from "../../import-instance.ts";
+import { checkConfigured, parseImportTarget } from "../../import-instance.ts";
 import type { ImportTarget } from "../../plan/stored/imports.ts";
 import { knownConfiguration } from "../plan/known-configuration.ts";
 import { isOurType } from "../plan/subjects.ts";
@@ -30,7 +30,7 @@ export interface ExternalImportOptions extends SessionOptions, Omit<RunSettings,
 export async function importWithEngine(options: ExternalImportOptions): Promise<readonly Diagnostic[]> {
   const { configuration, inputs, address, id, statePath, lockTimeout } = options;
   const problems = new Problems();
-  const target = importTarget(options, problems);
+  const target = parseImportTarget(options, problems);
   if (target === undefined) return problems.all;
   const { loaded } = knownConfiguration(configuration, inputs);
   if (isOurs(target)) checkConfigured(target, loaded, problems);

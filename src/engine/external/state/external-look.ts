@@ -12,9 +12,9 @@ import { valueKey } from "../../../values/value-key.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { Subject } from "../../evaluate/resources/subject.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
-import { driftPlan } from "../../look.ts";
+import { buildDriftPlan } from "../../look.ts";
 import type { Refreshed } from "../../plan/stored/refresh.ts";
-import { narrowedPlan, type Plan } from "../../plan.ts";
+import { narrowPlan, type Plan } from "../../plan.ts";
 import type { SelectionNames } from "../../select/names.ts";
 import { readState } from "../../state/read-state.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
@@ -81,8 +81,8 @@ export async function externalLook(options: ExternalLookOptions): Promise<Looked
     if (problem !== undefined) return { plan: undefined, diagnostics: [...diagnostics, problem] };
     const found = { loaded, subjects: subjectsOf(configuration), log, reads };
     const { meant, isMissing } = chosenOf(stored, loaded, chosen.targets);
-    const plan = await driftPlan(refreshedFrom(meant, found), loaded, isMissing, diagnostics);
-    return { plan: narrowedPlan(plan, chosen.targets?.coverage, () => true), diagnostics };
+    const plan = await buildDriftPlan(refreshedFrom(meant, found), loaded, isMissing, diagnostics);
+    return { plan: narrowPlan(plan, chosen.targets?.coverage, () => true), diagnostics };
   } finally {
     await session.close();
   }

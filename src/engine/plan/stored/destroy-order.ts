@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../../values/group-by.ts";
 import type { Loaded } from "../../evaluate/load.ts";
-import { type Dependencies, dependencyOrder } from "../../graph/order.ts";
+import { type Dependencies, sortTopologically } from "../../graph/order.ts";
 import { storedDependencies } from "../../state/stored-dependencies.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
@@ -39,7 +39,7 @@ export const groupByResource = (
 const destroyedResources = (
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
   loaded: Loaded,
-): readonly string[] => [...dependencyOrder(whatCameBefore(byResource, loaded)).names].reverse();
+): readonly string[] => [...sortTopologically(whatCameBefore(byResource, loaded)).names].reverse();
 
 /**
  * Returns the creation dependencies between the given resources, merged from the state and the current configuration.

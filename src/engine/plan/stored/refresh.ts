@@ -20,7 +20,7 @@ import type { Problems } from "../../evaluate/problems.ts";
 import { type Subject, subjectOf } from "../../evaluate/resources/subject.ts";
 import { withoutSecrets } from "../../evaluate/without-secrets.ts";
 import { type EventSink, now } from "../../event.ts";
-import { eventId } from "../../event-id.ts";
+import { getEventId } from "../../event-id.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateInstance, StateResource } from "../../state/state.ts";
 import { storedInstance } from "../../state/stored-object.ts";
@@ -197,7 +197,7 @@ async function readInstance(
   problems: Problems,
 ): Promise<Refreshed | undefined> {
   const { subject, type, before, login } = unread;
-  const id = eventId(type, before, unread.marks);
+  const id = getEventId(type, before, unread.marks);
   events({ kind: "refresh_start", subject, id, at: now() });
   const response = await provider.readResource({
     type: type.name,

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type HttpStateServer, startHttpStateServer } from "../../testing/http-state-server.ts";
-import { keysIn, lockTerms, storeAt, storedInstance } from "../../testing/store-at.ts";
+import { listInstanceKeys, lockOptions, storedInstance, storeInstances } from "../../testing/store-at.ts";
 import { pushState } from "../edit.ts";
 import { openStore } from "../open-store.ts";
 import { peekState } from "../peek.ts";
@@ -37,28 +37,28 @@ function backend(more: Settings = {}, timeout = 5000): StateBackend {
   return httpBackend({ ...settings, transport: { ...settings.transport, timeout } });
 }
 
-const store = (...keys: readonly string[]) => storeAt(backend(), ...keys);
+const store = (...keys: readonly string[]) => storeInstances(backend(), ...keys);
 
-const asked = () => server.seen.map(({ method, path }) => `${method} ${path.replace(/ID=.*/, "ID=…")}`);
+const asked = () => server.requests.map(({ method, path }) => `${method} ${path.replace(/ID=.*/, "ID=…")}`);
 
 describe("what is asked", () => {
   test("state and lock, with sums, and the lock's id where it is written", async () => {
     expect(await store("x")).toEqual([]);
     expect(asked()).toEqual(["LOCK /state", "GET /state", "GET /state", "POST /state?ID=…", "UNLOCK /state"]);
-    const [lock, , , post, unlock] = server.seen;
+    const [lock, , , post, unlock] = server.requests;
     const { ID, Operation, Who, Path } = JSON.parse(lock!.body);
     expect({ Operation, Path }).toEqual({ Operation: "OperationTypeApply", Path: server.address });
     expect(Who).toMatch(/.@./);
     expect(post!.path).toBe(`/state?ID=${ID}`);
     expect(post!.headers).toMatchObject({ "content-type": "application/json" });
     expect(JSON.parse(unlock!.body).ID).toBe(ID);
-    expect(keysIn(server.state)).toEqual(["x"]);
+    expect(listInstanceKeys(server.state)).toEqual(["x"]);
     expect(readdirSync(".conn3x")).toEqual([]);
     expect(existsSync("errored.tfstate")).toBe(false);
   });
 
   test("with other methods, headers and a login", async () => {
-    server.answer = ({ method }) => (method === "GET" ? { status: 404 } : { status: 200 });
+    server.respond = ({ method }) => (method === "GET" ? { status: 404 } : { status: 200 });
     const at = backend({
       update_method: "PUT",
       lock_method: "POST",
@@ -67,11 +67,11 @@ describe("what is asked", () => {
       password: "p:w",
       headers: { "X-Team": "a" },
     });
-    const { lock } = await at.lock(lockTerms);
+    const { lock } = await at.lock(lockOptions);
     await at.write(at.encode(["{}"]));
     await lock!.release();
-    expect(server.seen.map(({ method }) => method)).toEqual(["POST", "PUT", "DELETE"]);
-    for (const { headers } of server.seen)
+    expect(server.requests.map(({ method }) => method)).toEqual(["POST", "PUT", "DELETE"]);
+    for (const { headers } of server.requests)
       expect(headers).toMatchObject({
         "x-team": "a",
         authorization: `Basic ${Buffer.from("me:p:w").toString("base64")}`,
@@ -81,11 +81,11 @@ describe("what is asked", () => {
   test("each address with the login in it, and with no other address's", async () => {
     const withLogin = (login: string) => server.address.replace("//", `//${login}@`);
     const at = backend({ address: withLogin("me:p%3Aw"), unlock_address: withLogin("you") });
-    const { lock } = await at.lock(lockTerms);
+    const { lock } = await at.lock(lockOptions);
     await at.write(at.encode(["{}"]));
     await lock!.release();
     const basic = (login: string) => `Basic ${Buffer.from(login).toString("base64")}`;
-    expect(server.seen.map(({ method, headers }) => [method, headers.authorization])).toEqual([
+    expect(server.requests.map(({ method, headers }) => [method, headers.authorization])).toEqual([
       ["LOCK", undefined],
       ["POST", basic("me:p:w")],
       ["UNLOCK", basic("you:")],
@@ -94,7 +94,7 @@ describe("what is asked", () => {
 
   test("nothing to lock with where there is no lock_address", async () => {
     const at = backend({ lock_address: "", unlock_address: "" });
-    const { lock } = await at.lock(lockTerms);
+    const { lock } = await at.lock(lockOptions);
     await at.write(at.encode(["{}"]));
     expect(await lock!.release()).toEqual([]);
     expect(asked()).toEqual(["POST /state"]);
@@ -105,7 +105,7 @@ describe("what is asked", () => {
     const at = backend({ address: `${address}?token=hidden` });
     expect(at.name).toBe(server.address);
     await at.read();
-    expect(server.seen[0]).toMatchObject({
+    expect(server.requests[0]).toMatchObject({
       path: "/state?token=hidden",
       headers: { authorization: `Basic ${Buffer.from("me:secret").toString("base64")}` },
     });
@@ -121,8 +121,9 @@ describe("the lock", () => {
   };
 
   test.each([409, 423])("of somebody else is told (status %d)", async (status) => {
-    server.answer = ({ method }) => (method === "LOCK" ? { status, body: JSON.stringify(other) } : undefined);
-    const { problem } = await backend().lock(lockTerms);
+    server.respond = ({ method }) =>
+      method === "LOCK" ? { status, body: JSON.stringify(other) } : undefined;
+    const { problem } = await backend().lock(lockOptions);
     expect(problem?.summary).toBe("Error acquiring the state lock");
     for (const part of ["abc", "plan", "her@there", "conn3x force-unlock abc"])
       expect(problem?.detail).toContain(part);
@@ -135,32 +136,32 @@ describe("the lock", () => {
     setTimeout(() => {
       server.lock = undefined;
     }, 300);
-    const { lock } = await backend().lock({ ...lockTerms, timeout: 10_000 });
+    const { lock } = await backend().lock({ ...lockOptions, timeout: 10_000 });
     expect(JSON.parse(server.lock!).ID).toBe(lock!.info.ID);
   });
 
   test("keeps out another run of this machine, whatever the server has", async () => {
-    const first = await backend({ lock_address: "" }).lock(lockTerms);
-    const { problem } = await backend({ lock_address: "" }).lock(lockTerms);
+    const first = await backend({ lock_address: "" }).lock(lockOptions);
+    const { problem } = await backend({ lock_address: "" }).lock(lockOptions);
     expect(problem?.summary).toBe("Error acquiring the state lock");
     await first.lock!.release();
   });
 
   test("is ours where the answer that said so was lost", async () => {
     let lost = false;
-    server.answer = ({ method, body }) => {
+    server.respond = ({ method, body }) => {
       if (method !== "LOCK" || lost) return undefined;
       lost = true;
       server.lock = body;
-      return { breaks: true };
+      return { closesConnection: true };
     };
-    const { lock } = await backend().lock(lockTerms);
+    const { lock } = await backend().lock(lockOptions);
     expect(lock).toBeDefined();
   });
 
   test("that cannot be released is told", async () => {
-    server.answer = ({ method }) => (method === "UNLOCK" ? { status: 500 } : undefined);
-    const { lock } = await backend().lock(lockTerms);
+    server.respond = ({ method }) => (method === "UNLOCK" ? { status: 500 } : undefined);
+    const { lock } = await backend().lock(lockOptions);
     expect(await lock!.release()).toEqual([
       expect.objectContaining({
         summary: "Error releasing the state lock",
@@ -192,16 +193,16 @@ describe("an answer that is no state", () => {
     ["another sum", { status: 200, body: "{}", headers: { "content-md5": "AAAA" } }, /Content-MD5/],
     ["nothing", { status: 200, body: "" }, undefined],
   ])("%s", async (_, answer, expected) => {
-    server.answer = () => answer;
+    server.respond = () => answer;
     const { file, problem } = await peekState(backend({ retry_max: 1 }));
     if (expected === undefined) return expect(file).toMatchObject({ serial: 0 });
     expect(`${problem?.summary}: ${problem?.detail}`).toMatch(expected);
     expect(problem?.detail).not.toContain("secret trace");
-    expect(server.seen.length).toBe(answer.status === 500 ? 2 : 1);
+    expect(server.requests.length).toBe(answer.status === 500 ? 2 : 1);
   });
 
   test("nothing at all", async () => {
-    server.answer = () => ({ silent: true });
+    server.respond = () => ({ hangs: true });
     const { problem } = await peekState(backend({ retry_max: 0 }, 200));
     expect(problem).toMatchObject({
       summary: "Failed to read state",
@@ -217,25 +218,25 @@ describe("an answer that is no state", () => {
 
   test("a failure that passes is no failure, after as long as the server wants", async () => {
     server.state = undefined;
-    server.answer = () =>
-      server.seen.length < 3 ? { status: 503, headers: { "retry-after": "0" } } : undefined;
+    server.respond = () =>
+      server.requests.length < 3 ? { status: 503, headers: { "retry-after": "0" } } : undefined;
     expect((await peekState(backend({ retry_max: 2, retry_wait_min: 9 }))).file).toBeDefined();
-    expect(server.seen.length).toBe(3);
+    expect(server.requests.length).toBe(3);
   });
 
   test("redirections are followed with the method, and to another server without the login", async () => {
     const login = { username: "me", password: "secret", headers: { "X-Key": "k" } };
-    server.answer = ({ path }) =>
+    server.respond = ({ path }) =>
       path === "/state" ? { status: 307, headers: { location: "/state?x=1" } } : undefined;
     const at = backend(login);
     await at.write(at.encode(["{}"]));
-    expect([server.seen[1]!.method, server.state]).toEqual(["POST", "{}"]);
-    expect(server.seen[1]!.headers).toMatchObject({ authorization: expect.anything(), "x-key": "k" });
+    expect([server.requests[1]!.method, server.state]).toEqual(["POST", "{}"]);
+    expect(server.requests[1]!.headers).toMatchObject({ authorization: expect.anything(), "x-key": "k" });
     const second = await startHttpStateServer();
-    server.answer = () => ({ status: 307, headers: { location: `${second.address}?x=1` } });
+    server.respond = () => ({ status: 307, headers: { location: `${second.address}?x=1` } });
     expect((await peekState(backend(login))).file).toBeDefined();
-    expect(second.seen[0]!.headers).not.toMatchObject({ authorization: expect.anything() });
-    expect(second.seen[0]!.headers).not.toMatchObject({ "x-key": expect.anything() });
+    expect(second.requests[0]!.headers).not.toMatchObject({ authorization: expect.anything() });
+    expect(second.requests[0]!.headers).not.toMatchObject({ "x-key": expect.anything() });
     await second.close();
   });
 });
@@ -245,16 +246,16 @@ describe("what cannot be stored", () => {
 
   test("is kept here, and the next run stores it", async () => {
     await store("x");
-    server.answer = ({ method }) => (method === "POST" ? failing : undefined);
+    server.respond = ({ method }) => (method === "POST" ? failing : undefined);
     const said = await store("y");
     expect(said.map(({ summary }) => summary)).toEqual(["Failed to save state"]);
     expect(said[0]!.detail).toMatch(/errored\.tfstate.*state push errored\.tfstate/s);
-    expect(keysIn(readFileSync("errored.tfstate", "utf8"))).toEqual(["x", "y"]);
+    expect(listInstanceKeys(readFileSync("errored.tfstate", "utf8"))).toEqual(["x", "y"]);
     expect(statSync("errored.tfstate").mode & 0o777).toBe(0o600);
     expect(server.lock).toBeUndefined();
 
-    server.answer = undefined;
-    expect(keysIn(server.state)).toEqual(["x"]);
+    server.respond = undefined;
+    expect(listInstanceKeys(server.state)).toEqual(["x"]);
     const kept = readFileSync("errored.tfstate");
     const { warnings } = await openStore(backend());
     expect(warnings).toMatchObject([
@@ -263,7 +264,7 @@ describe("what cannot be stored", () => {
         detail: expect.stringContaining("Delete errored.tfstate, which is no longer needed."),
       },
     ]);
-    expect(keysIn(server.state)).toEqual(["x", "y"]);
+    expect(listInstanceKeys(server.state)).toEqual(["x", "y"]);
     expect(readdirSync(".conn3x")).toEqual([]);
     expect(readFileSync("errored.tfstate").equals(kept)).toBe(true);
     // Said once: afterwards there is no journal.
@@ -272,9 +273,9 @@ describe("what cannot be stored", () => {
 
   test("is not called needless where it is another state, or none", async () => {
     await store("x");
-    server.answer = ({ method }) => (method === "POST" ? failing : undefined);
+    server.respond = ({ method }) => (method === "POST" ? failing : undefined);
     await store("y");
-    server.answer = undefined;
+    server.respond = undefined;
     const state = JSON.parse(readFileSync("errored.tfstate", "utf8"));
     const journal = readdirSync(".conn3x").map((name) => `.conn3x/${name}`);
     const before = [server.state, ...journal.map((path) => readFileSync(path))] as const;
@@ -290,15 +291,15 @@ describe("what cannot be stored", () => {
         writeFileSync(path, before[i + 1]!);
       });
       expect((await openStore(backend())).warnings).toEqual([]);
-      expect(keysIn(server.state)).toEqual(["x", "y"]);
+      expect(listInstanceKeys(server.state)).toEqual(["x", "y"]);
     }
   });
 
   test("is stored by a push, of whatever engine, and not once more", async () => {
     await store("x");
-    server.answer = ({ method }) => (method === "POST" ? failing : undefined);
+    server.respond = ({ method }) => (method === "POST" ? failing : undefined);
     await store("y");
-    server.answer = undefined;
+    server.respond = undefined;
     // OpenTofu counts the serial up.
     const pushed = JSON.parse(readFileSync("errored.tfstate", "utf8"));
     server.state = JSON.stringify({ ...pushed, serial: pushed.serial + 1 }, undefined, 1);
@@ -309,21 +310,21 @@ describe("what cannot be stored", () => {
 
   test("with conn3x state push, too", async () => {
     await store("x");
-    server.answer = ({ method }) => (method === "POST" ? failing : undefined);
+    server.respond = ({ method }) => (method === "POST" ? failing : undefined);
     await store("y");
-    server.answer = undefined;
+    server.respond = undefined;
     const text = readFileSync("errored.tfstate", "utf8");
     expect(
       await pushState({ path: backend(), operation: "state push", lockTimeout: 0 }, text, false),
     ).toEqual([]);
-    expect(keysIn(server.state)).toEqual(["x", "y"]);
+    expect(listInstanceKeys(server.state)).toEqual(["x", "y"]);
     expect(await store()).toEqual([]);
   });
 
   test("is not put over what another program has written meanwhile", async () => {
     await store("x");
     const at = backend();
-    const { lock } = await at.lock(lockTerms);
+    const { lock } = await at.lock(lockOptions);
     const { store: mine } = await openStore(at);
     mine!.put("conn3x_file", "a", storedInstance("y"));
     const theirs = JSON.stringify({
@@ -344,7 +345,7 @@ describe("what cannot be stored", () => {
 
 test("a server that keeps states in another form is understood", async () => {
   await store("x");
-  server.answer = ({ method, body }) => {
+  server.respond = ({ method, body }) => {
     if (method !== "POST") return undefined;
     // Members the other way round, laid out otherwise.
     server.state = JSON.stringify(Object.fromEntries(Object.entries(JSON.parse(body)).reverse()));
@@ -352,26 +353,26 @@ test("a server that keeps states in another form is understood", async () => {
   };
   expect(await store("y")).toEqual([]);
   expect(await store("z")).toEqual([]);
-  expect(keysIn(server.state)).toEqual(["x", "y", "z"]);
+  expect(listInstanceKeys(server.state)).toEqual(["x", "y", "z"]);
 });
 
 test("what a killed run did is in the journal, which counts at once and is stored by the next run", async () => {
   await store("x");
   const at = backend();
-  const { lock } = await at.lock(lockTerms);
+  const { lock } = await at.lock(lockOptions);
   const { store: killed } = await openStore(at);
   killed!.put("conn3x_file", "a", storedInstance("y"));
   await killed!.durable();
   // Killed: nothing is closed. Its lock goes as after its process.
   await lock!.release();
-  expect(keysIn(server.state)).toEqual(["x"]);
+  expect(listInstanceKeys(server.state)).toEqual(["x"]);
   const { file } = await peekState(backend());
   expect([...file!.resources.values()].flatMap(({ instances }) => [...instances.keys()])).toEqual(["x", "y"]);
   expect(await store()).toEqual([]);
-  expect(keysIn(server.state)).toEqual(["x", "y"]);
+  expect(listInstanceKeys(server.state)).toEqual(["x", "y"]);
 });
 
 test("what is thrown says it all", async () => {
-  server.answer = () => ({ status: 403 });
+  server.respond = () => ({ status: 403 });
   await expect(backend().read()).rejects.toBeInstanceOf(BackendError);
 });
