@@ -9,6 +9,7 @@ import { type Diagnostic, hasErrors, warningDiagnostic } from "../diagnostics/di
 import { createSessionPool } from "../host/ssh/index.ts";
 import { defaultWorkspace } from "../values/urn.ts";
 import { openConsole } from "./console.ts";
+import { detectDrift } from "./detect-drift.ts";
 import type {
   ConsoleRequest,
   Engine,
@@ -28,7 +29,6 @@ import { configurationsOf } from "./evaluate/modules/module-tree.ts";
 import { withoutReads } from "./event.ts";
 import { skipUnreachableHosts } from "./hosts.ts";
 import { importInstance } from "./import-instance.ts";
-import { detectDrift } from "./look.ts";
 import { type Run, startRun } from "./run.ts";
 import { defaultParallelism } from "./run-options.ts";
 import { readSavedPlan, type SavedPlan } from "./saved/saved-plan.ts";

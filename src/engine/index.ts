@@ -36,7 +36,7 @@ export {
   type EvaluateInRoot,
   createRootEvaluator,
   listSecretVariableStrings,
-} from "./configured-plan.ts";
+} from "./static-plan.ts";
 export { createHostNameLookup, selectHosts, type TargetHost } from "./hosts.ts";
 export { type GraphNode, buildResourceGraph } from "./resource-graph.ts";
 export { validateHosts } from "./validate.ts";

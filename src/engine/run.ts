@@ -1,7 +1,7 @@
 /** @module Creates and applies plans in the embedded engine. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { resourceAddress } from "../values/address.ts";
-import { applyPlan } from "./apply/act.ts";
+import { applyPlan } from "./apply/apply-plan.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
 import { type Loaded, load } from "./evaluate/load.ts";
 import { functionsFor } from "./evaluate/names/functions.ts";
@@ -21,7 +21,7 @@ import {
   onlyMoves,
 } from "./plan/stored/moves.ts";
 import type { Plan } from "./plan.ts";
-import { checkForDeadlock, checkForForeignResources } from "./refusals.ts";
+import { checkForDeadlock, checkForForeignResources } from "./run-checks.ts";
 import { getOptionsToSave, type RunOptions, withSavedOptions } from "./run-options.ts";
 import {
   createRecordingProvider,

@@ -9,7 +9,7 @@ import { evaluate } from "../lang/eval/evaluate.ts";
 import type { InstanceKey } from "../values/address.ts";
 import { isUnknown } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
-import { evaluateRetryPolicy } from "./apply/attempts.ts";
+import { evaluateRetryPolicy } from "./apply/retry-policy.ts";
 import { namingHosts } from "./evaluate/failing-hosts.ts";
 import { checkCircuitHosts, type UsableHosts, usableHosts } from "./evaluate/hosts/circuit-hosts.ts";
 import { checkRollout } from "./evaluate/hosts/fleet.ts";

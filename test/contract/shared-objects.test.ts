@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { reasonData } from "../../src/engine/json/action-words.ts";
+import { reasonData } from "../../src/engine/json/action-names.ts";
 import { type Embedded, openEmbedded } from "./embedded.ts";
 
 let embedded: Embedded;

@@ -17,8 +17,8 @@ import {
   reportAll,
   skipIfBlocked,
   storeInstance,
-} from "./acting.ts";
-import { listDependents } from "./work.ts";
+} from "./apply-context.ts";
+import { listDependents } from "./apply-task.ts";
 
 export async function destroyInstance(context: ApplyContext, instance: PlannedInstance): Promise<void> {
   if (skipIfBlocked(context, instance, context.deleteDependencies.get(instance.resource) ?? [])) return;

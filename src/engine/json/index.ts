@@ -2,7 +2,7 @@
  * @module The public interface of the JSON formats: plans, states and outputs as OpenTofu prints them, with Conn3x's additions.
  * Source: https://opentofu.org/docs/internals/json-format/
  */
-export { getUiReason, reasonData, uiActionNames } from "./action-words.ts";
+export { getUiReason, reasonData, uiActionNames } from "./action-names.ts";
 export { collectDeclarations, type Declarations, getProviderLogin } from "./declarations.ts";
 export { changesHost, classifyEffect, type Effect } from "./effect.ts";
 export { exactJson, objectJson, plainJson } from "./exact-json.ts";

@@ -14,7 +14,7 @@ import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 import { type Plan, type PlannedChange, planHasChanges } from "../plan.ts";
 import { stateToolVersion } from "../state/state.ts";
-import { getActionReason, getPlanActions, reasonData } from "./action-words.ts";
+import { getActionReason, getPlanActions, reasonData } from "./action-names.ts";
 import { checksData } from "./checks-json.ts";
 import { configurationJson } from "./configuration-json.ts";
 import { collectDeclarations, type Declarations } from "./declarations.ts";

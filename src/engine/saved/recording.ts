@@ -12,7 +12,12 @@ import type {
 } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, withStoredCode } from "../../diagnostics/diagnostic.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
-import { deserializeDecision, deserializeValue, serializeDecision, serializeValue } from "./decision-text.ts";
+import {
+  deserializeDecision,
+  deserializeValue,
+  serializeDecision,
+  serializeValue,
+} from "./serialize-decision.ts";
 
 /**
  * A provider response as stored in a saved plan. Values are encoded as base64 MessagePack that includes their types,

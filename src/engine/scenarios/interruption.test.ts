@@ -13,7 +13,7 @@ import {
   hostNames,
   hostsWithoutHandler,
   type Scenario,
-} from "../testing/handled-circuit.ts";
+} from "../testing/handler-circuit.ts";
 
 const scenario: fc.Arbitrary<Scenario> = fc.record({
   hosts: fc.integer({ min: 1, max: 4 }),

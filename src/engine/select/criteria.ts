@@ -5,7 +5,7 @@
 import { parseAddress, withKey } from "../../values/address.ts";
 import { type Subject, subjectOf } from "../evaluate/resources/subject.ts";
 import type { Candidate } from "./candidates.ts";
-import type { HostScope } from "./reach.ts";
+import type { HostScope } from "./reachability.ts";
 import { createStepMatcher } from "./step-pattern.ts";
 
 export interface Criterion {

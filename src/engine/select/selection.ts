@@ -13,9 +13,9 @@ import { type Subject, subjectOf } from "../evaluate/resources/subject.ts";
 import { type Coverage, narrowPlan, type Plan } from "../plan.ts";
 import { type Candidate, createCandidate, isFacts, type StoredResources } from "./candidates.ts";
 import { allOf, byAddress, byCircuit, byStep, byTag, type Criterion } from "./criteria.ts";
+import { computeExclusions, type SelectionContext } from "./exclusions.ts";
 import { isSelective, normalizeSelection, type SelectionNames, selectsIndividualSteps } from "./names.ts";
-import { computeExclusions, type SelectionContext } from "./omissions.ts";
-import { buildRelations, ReachableSet, type Relation } from "./reach.ts";
+import { buildRelations, ReachableSet, type Relation } from "./reachability.ts";
 import { checkSelectionNames, type TestedInstance } from "./unknown-names.ts";
 
 export interface Selection {

@@ -9,7 +9,7 @@ import { pgSettings } from "../../../src/engine/state/backend/pg-settings.ts";
 import type { Settings } from "../../../src/engine/state/backend/settings.ts";
 import { peekState } from "../../../src/engine/state/peek.ts";
 import { BackendError, type StateBackend } from "../../../src/engine/state/state-backend.ts";
-import { lockOptions } from "../../../src/engine/testing/store-at.ts";
+import { lockOptions } from "../../../src/engine/testing/store-instances.ts";
 
 const closing: (() => Promise<void>)[] = [];
 afterEach(async () => {

@@ -9,7 +9,7 @@ import { expect, test, vi } from "vitest";
 import { lockPath } from "../../../src/engine/state/lock.ts";
 import { testEngine } from "../../../src/engine/testing/engine.ts";
 import type { FakeHosts } from "../../../src/engine/testing/fake-provider.ts";
-import { circuit, hostsWithoutHandler } from "../../../src/engine/testing/handled-circuit.ts";
+import { circuit, hostsWithoutHandler } from "../../../src/engine/testing/handler-circuit.ts";
 import { listSurvivingFiles, lossModes } from "../../../src/engine/testing/power-failure.ts";
 
 vi.mock("node:fs", async (original) => {

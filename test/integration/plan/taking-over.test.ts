@@ -4,7 +4,7 @@
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { warningOfTakeovers } from "../../../provider/taking-over.ts";
-import { reasonData } from "../../../src/engine/json/action-words.ts";
+import { reasonData } from "../../../src/engine/json/action-names.ts";
 import { localCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";
 

@@ -16,7 +16,7 @@ import {
   lockOptions,
   storedInstance,
   storeInstances,
-} from "../../../src/engine/testing/store-at.ts";
+} from "../../../src/engine/testing/store-instances.ts";
 
 const programs = findPostgres();
 let server: PostgresServer;

@@ -27,7 +27,7 @@ import {
   deserializeDecision,
   type SerializedDecision,
   serializeDecision,
-} from "../../saved/decision-text.ts";
+} from "../../saved/serialize-decision.ts";
 import { createSecretObjects } from "../plan/secret-objects.ts";
 
 /** A record of the attached provider's calls, which also holds Conn3x's instructions for the apply. */

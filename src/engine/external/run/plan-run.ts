@@ -10,7 +10,7 @@ import type { Json } from "../../../values/json/json-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { schemaMarks } from "../../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue } from "../../../values/value.ts";
-import { hasUndeclaredSecrets } from "../../apply/acting.ts";
+import { hasUndeclaredSecrets } from "../../apply/apply-context.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { EventSink } from "../../event.ts";

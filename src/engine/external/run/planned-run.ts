@@ -3,8 +3,8 @@
  * plan.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { withPendingHandlers } from "../../apply/due-handlers.ts";
 import { withLateReads } from "../../apply/late-reads.ts";
+import { withPendingHandlers } from "../../apply/pending-handlers.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { Event } from "../../event.ts";
 import type { Plan } from "../../plan.ts";

@@ -3,8 +3,8 @@
  * applied.
  */
 
-import { withPendingHandlers } from "../../apply/due-handlers.ts";
 import { withLateReads } from "../../apply/late-reads.ts";
+import { withPendingHandlers } from "../../apply/pending-handlers.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import { withoutReads } from "../../event.ts";

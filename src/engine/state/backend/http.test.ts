@@ -4,7 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type HttpStateServer, startHttpStateServer } from "../../testing/http-state-server.ts";
-import { listInstanceKeys, lockOptions, storedInstance, storeInstances } from "../../testing/store-at.ts";
+import {
+  listInstanceKeys,
+  lockOptions,
+  storedInstance,
+  storeInstances,
+} from "../../testing/store-instances.ts";
 import { pushState } from "../edit.ts";
 import { openStore } from "../open-store.ts";
 import { peekState } from "../peek.ts";

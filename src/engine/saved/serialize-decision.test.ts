@@ -5,7 +5,7 @@ import { at } from "../../values/path.ts";
 import { stringType } from "../../values/type.ts";
 import { isMarked, isUnknown, nullValue, numberValue, objectValue, stringValue } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
-import { deserializeDecision, serializeDecision } from "./decision-text.ts";
+import { deserializeDecision, serializeDecision } from "./serialize-decision.ts";
 
 const existing = objectValue({
   path: stringValue("/etc/a"),

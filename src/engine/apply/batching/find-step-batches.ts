@@ -8,7 +8,7 @@ import { unpack } from "../../../values/packed.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
-import type { StepBatchTask, TaskGraphInput } from "../work.ts";
+import type { StepBatchTask, TaskGraphInput } from "../apply-task.ts";
 
 interface StepBatch {
   readonly family: string;

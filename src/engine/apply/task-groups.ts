@@ -9,6 +9,14 @@ import type { LoadedResource } from "../evaluate/load.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import {
+  type ApplyTask,
+  type ApplyTaskGroup as Group,
+  listEarlyDeletions,
+  type TaskGraphInput,
+} from "./apply-task.ts";
+import { createStepBatchTasks, findStepBatches } from "./batching/find-step-batches.ts";
+import { buildDeposedGroups } from "./deposed-groups.ts";
+import {
   allAppliedBarrierName,
   appliedBarrierName,
   applyGroupName,
@@ -16,15 +24,7 @@ import {
   getPartition,
   listPartitions,
   type Partition,
-} from "./cells.ts";
-import { buildDeposedGroups } from "./retire-order.ts";
-import { createStepBatchTasks, findStepBatches } from "./series/find-series.ts";
-import {
-  type ApplyTask,
-  type ApplyTaskGroup as Group,
-  listEarlyDeletions,
-  type TaskGraphInput,
-} from "./work.ts";
+} from "./partitions.ts";
 
 export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
   const deleteGroups = buildDeleteGroups(work);

@@ -20,9 +20,9 @@ import { located } from "../plan/instance-reporter.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { StateStore } from "../state/store.ts";
 import { storedInstance } from "../state/stored-object.ts";
+import type { FailureTracker } from "./failure-tracker.ts";
 import type { FinalPlan } from "./final-plan.ts";
-import type { FailureTracker } from "./isolation.ts";
-import type { OutcomeCounter } from "./outcome.ts";
+import type { OutcomeCounter } from "./outcome-counter.ts";
 
 export interface ApplyOptions {
   readonly loaded: Loaded;

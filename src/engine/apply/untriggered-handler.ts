@@ -6,7 +6,7 @@ import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import type { ApplyContext } from "./acting.ts";
+import type { ApplyContext } from "./apply-context.ts";
 import type { FinalPlan } from "./final-plan.ts";
 
 /**

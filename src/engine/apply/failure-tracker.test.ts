@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Access } from "../evaluate/resources/resource-values.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { FailureTracker } from "./isolation.ts";
+import { FailureTracker } from "./failure-tracker.ts";
 
 /** Creates a planned instance from `circuit/member@host`, or from a plain name for a resource outside circuits. */
 function instance(text: string, accesses: readonly Access[] = []): PlannedInstance {

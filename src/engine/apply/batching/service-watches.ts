@@ -5,7 +5,7 @@
  */
 import type { Decided } from "../../plan/decided.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
-import type { ApplyTask } from "../work.ts";
+import type { ApplyTask } from "../apply-task.ts";
 
 export interface ServiceWatches {
   /**

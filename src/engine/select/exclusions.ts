@@ -7,7 +7,7 @@ import type { Inventory } from "../evaluate/hosts/inventory.ts";
 import { type Candidate, isFacts } from "./candidates.ts";
 import { byAddress, byStep, byTag, type Criterion, matchesAllInstances } from "./criteria.ts";
 import type { SelectionNames } from "./names.ts";
-import { ReachableSet, type Relation, type Relations } from "./reach.ts";
+import { ReachableSet, type Relation, type Relations } from "./reachability.ts";
 
 /** The input for computing a selection: the selection options, and the resources and hosts that they can match. */
 export interface SelectionContext {

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import type { Fleet } from "../evaluate/hosts/fleet.ts";
 import type { Loaded, LoadedResource } from "../evaluate/load.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
+import type { TaskGraphInput } from "./apply-task.ts";
 import { runGroups } from "./schedule.ts";
-import type { TaskGraphInput } from "./work.ts";
-import { buildTaskGroups } from "./work-order.ts";
+import { buildTaskGroups } from "./task-groups.ts";
 
 /** Creates rollout settings with the given order and `size` hosts per batch. */
 const fleet = (circuit: string, hosts: readonly string[], order: Fleet["order"], size: number): Fleet => ({

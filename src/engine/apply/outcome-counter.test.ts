@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { OutcomeCounter } from "./outcome.ts";
+import { OutcomeCounter } from "./outcome-counter.ts";
 
 const instance = (address: string) =>
   ({ subject: { address, host: "h1", member: "a" } }) as unknown as PlannedInstance;

@@ -43,20 +43,20 @@ import {
   locateDiagnostics,
   reportAll,
   skipIfBlocked,
-} from "./acting.ts";
-import { getCircuitFleet } from "./cells.ts";
+} from "./apply-context.ts";
+import { applyInstance, resolveCurrentSelf } from "./apply-instance.ts";
+import { type ApplyTask, listEarlyDeletions } from "./apply-task.ts";
+import { applyStepBatch } from "./batching/apply-step-batch.ts";
+import { createServiceWatches } from "./batching/service-watches.ts";
 import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
-import { withPendingHandlers } from "./due-handlers.ts";
-import { FailureTracker } from "./isolation.ts";
+import { FailureTracker } from "./failure-tracker.ts";
 import { withLateReads } from "./late-reads.ts";
-import { applyInstance, resolveCurrentSelf } from "./make-instance.ts";
-import { OutcomeCounter } from "./outcome.ts";
+import { OutcomeCounter } from "./outcome-counter.ts";
+import { getCircuitFleet } from "./partitions.ts";
+import { withPendingHandlers } from "./pending-handlers.ts";
 import { readAgain, runPreflightCheck } from "./preflight.ts";
 import { runGroups } from "./schedule.ts";
-import { applyStepBatch } from "./series/make-series.ts";
-import { createServiceWatches } from "./series/watches.ts";
-import { type ApplyTask, listEarlyDeletions } from "./work.ts";
-import { buildTaskGroups } from "./work-order.ts";
+import { buildTaskGroups } from "./task-groups.ts";
 
 /** Applies a plan. Host and state errors are reported in the outcome and never reject the promise. */
 export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {

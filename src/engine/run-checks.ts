@@ -1,6 +1,6 @@
 /** @module Checks that can reject a run even though its configuration is valid. */
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { buildTaskGroups } from "./apply/work-order.ts";
+import { buildTaskGroups } from "./apply/task-groups.ts";
 import type { Loaded } from "./evaluate/load.ts";
 import type { Problems } from "./evaluate/problems.ts";
 import { sortTopologically } from "./graph/order.ts";

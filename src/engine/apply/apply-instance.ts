@@ -29,10 +29,10 @@ import {
   reportAll,
   skipIfBlocked,
   storeInstance,
-} from "./acting.ts";
-import { evaluateRetryPolicy, type RetryPolicy } from "./attempts.ts";
+} from "./apply-context.ts";
 import { computeFinalPlan, type FinalPlan } from "./final-plan.ts";
-import { skipUntriggeredHandler } from "./spared-handler.ts";
+import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
+import { skipUntriggeredHandler } from "./untriggered-handler.ts";
 
 /**
  * Creates or updates one instance, then saves and reports the result.

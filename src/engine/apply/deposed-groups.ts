@@ -8,6 +8,13 @@ import type { LoadedResource } from "../evaluate/load.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { groupByResource } from "../plan/stored/destroy-order.ts";
 import {
+  type ApplyTask,
+  type ApplyTaskGroup,
+  listDependents,
+  listDeposedDeletions,
+  type TaskGraphInput,
+} from "./apply-task.ts";
+import {
   allAppliedBarrierName,
   applyGroupName,
   deposedBarrierName,
@@ -15,14 +22,7 @@ import {
   getCircuitFleet,
   getPartition,
   type Partition,
-} from "./cells.ts";
-import {
-  type ApplyTask,
-  type ApplyTaskGroup,
-  listDependents,
-  listDeposedDeletions,
-  type TaskGraphInput,
-} from "./work.ts";
+} from "./partitions.ts";
 
 export function buildDeposedGroups(work: TaskGraphInput): readonly ApplyTaskGroup[] {
   const { resources } = work.loaded;

@@ -12,10 +12,10 @@ import {
   getStopReason,
   journalCreate,
   journalUpdate,
-} from "../acting.ts";
+} from "../apply-context.ts";
+import { buildApplyRequest, handleApplyResponse, resolveCurrentSelf } from "../apply-instance.ts";
+import type { StepBatchTask } from "../apply-task.ts";
 import { type FinalPlan, reuseOriginalPlan } from "../final-plan.ts";
-import { buildApplyRequest, handleApplyResponse, resolveCurrentSelf } from "../make-instance.ts";
-import type { StepBatchTask } from "../work.ts";
 
 /**
  * The maximum number of instances to send together. It limits the wait after the first Ctrl-C, and the number of
