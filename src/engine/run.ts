@@ -156,11 +156,11 @@ async function prepareState(
 ): Promise<MovedState & StateWithImports & Pick<DecideOptions, "validated">> {
   const { mode, provider } = options;
   const moved = applyMoves(options, loaded, store, problems);
-  const isMeant = createInstanceFilter(options, loaded, moved.state);
+  const isSelected = createInstanceFilter(options, loaded, moved.state);
   const targets = mode === "normal" ? importTargets(loaded, problems) : [];
-  const validated = mode === "normal" ? validateSample(loaded, provider, isMeant, problems) : new Map();
+  const validated = mode === "normal" ? validateSample(loaded, provider, isSelected, problems) : new Map();
   if (problems.failed) return { ...moved, validated, imports: new Map() };
-  const chosen = targets.filter(({ resource, key }) => isMeant(resource, key));
+  const chosen = targets.filter(({ resource, key }) => isSelected(resource, key));
   const imported = await takeInImports(moved.state, chosen, loaded, provider, problems);
   return { ...moved, ...imported, validated };
 }
@@ -186,7 +186,7 @@ const createPlanSaver =
     options: RunOptions,
     { planTime }: Loaded,
     { identity }: StateStore,
-    { responses: answers }: RecordingProvider,
+    { responses }: RecordingProvider,
   ): NonNullable<Run["save"]> =>
   (path) =>
     writeSavedPlan(path, {
@@ -194,7 +194,7 @@ const createPlanSaver =
       configuration: configurationDigest(options.configuration),
       options: getOptionsToSave(options),
       planTime,
-      answers: answers(),
+      answers: responses(),
     });
 
 /** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */

@@ -31,7 +31,7 @@ export function buildDeposedGroups(work: TaskGraphInput): readonly ApplyTaskGrou
     const { resource } = resources.get(address)!;
     const dependents = listDependents(address, work.loaded).map((name) => resources.get(name)!.resource);
     const partitions = groupByPartition(work, resource, instances);
-    for (const [name, { cell: partition, tasks }] of partitions) {
+    for (const [name, { partition, tasks }] of partitions) {
       const after = dependents.flatMap((dependent) =>
         listPrerequisiteGroups(work, resource, partition, dependent),
       );
@@ -47,13 +47,13 @@ function groupByPartition(
   work: TaskGraphInput,
   { address, origin }: LoadedResource["resource"],
   instances: readonly PlannedInstance[],
-): ReadonlyMap<string, { readonly cell: Partition; readonly tasks: readonly ApplyTask[] }> {
+): ReadonlyMap<string, { readonly partition: Partition; readonly tasks: readonly ApplyTask[] }> {
   const fleet = getCircuitFleet(work, origin?.circuit);
-  const partitions = new Map<string, { readonly cell: Partition; readonly tasks: ApplyTask[] }>();
+  const partitions = new Map<string, { readonly partition: Partition; readonly tasks: ApplyTask[] }>();
   for (const instance of instances) {
     const partition = getPartition(instance, fleet);
     const name = deposedGroupName(address, partition);
-    const found = partitions.get(name) ?? { cell: partition, tasks: [] };
+    const found = partitions.get(name) ?? { partition, tasks: [] };
     found.tasks.push({ does: "retire", instance });
     partitions.set(name, found);
   }

@@ -21,7 +21,7 @@ export class ResourceFailures {
    * Caches the search for a failure outside each set of hosts: the number of hosts checked so far, and the failure if
    * one was found.
    */
-  readonly #outside = new Map<ReadonlySet<string>, { looked: number; failure: Failure | undefined }>();
+  readonly #outside = new Map<ReadonlySet<string>, { checked: number; failure: Failure | undefined }>();
 
   add(failure: Failure): void {
     const { key, subject } = failure.instance;
@@ -44,10 +44,10 @@ export class ResourceFailures {
 
   /** Returns a failure whose host is not in `hosts`, or that has no host. */
   findOutside(hosts: ReadonlySet<string>): Failure | undefined {
-    const search = this.#outside.get(hosts) ?? { looked: 0, failure: undefined };
+    const search = this.#outside.get(hosts) ?? { checked: 0, failure: undefined };
     this.#outside.set(hosts, search);
-    while (search.failure === undefined && search.looked < this.#hosts.length) {
-      const host = this.#hosts[search.looked++];
+    while (search.failure === undefined && search.checked < this.#hosts.length) {
+      const host = this.#hosts[search.checked++];
       if (host === undefined || !hosts.has(host)) search.failure = this.#byHost.get(host);
     }
     return search.failure;

@@ -47,7 +47,7 @@ const file: ResourceSchema = {
   attributes: {
     path: string({ required: true, identity: true, description: "Path." }),
     content: string({ optional: true, observed: true, description: "Content." }),
-    secret: string({ optional: true, sensitive: true, description: "Content nobody sees." }),
+    secret: string({ optional: true, sensitive: true, description: "Sensitive content." }),
     id: string({ computed: true, description: "The path." }),
     sha: string({ computed: true, observed: true, follows: ["content"], description: "Of the content." }),
     revision: string({ computed: true, description: "Revision." }),
