@@ -135,7 +135,7 @@ export const afterOperations = (
 
 /** A command of the user's that is waited for may do anything. */
 const onlyLooks = (operation: Operation): boolean =>
-  operation.do === "wait" && operation.question.ask !== "command";
+  operation.do === "wait" && operation.question.type !== "command";
 
 /** Does it, and reads again. Where the host answers in order, the question goes along with what is done. */
 async function carryOut(

@@ -100,7 +100,7 @@ describe("perform", () => {
     const put: Operation = { do: "put", path: "/f", content: Buffer.from("s3cr3t"), follow: true };
     const wait: Operation = {
       do: "wait",
-      question: { ask: "command", script: "app ready" },
+      question: { type: "command", script: "app ready" },
       interval: 1,
       timeout: 0,
       purpose: "the command to succeed",

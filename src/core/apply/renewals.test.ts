@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { createRenewals, type Renewals } from "./renewals.ts";
 
-const restart = { what: "service web", wholly: true };
-const reload = { what: "service web", wholly: false };
+const restart = { what: "service web", isRestart: true };
+const reload = { what: "service web", isRestart: false };
 const done = async () => {};
 
 test("a reload is superfluous after a restart, of that service on that host", async () => {
@@ -19,8 +19,8 @@ test("a reload is superfluous after a restart, of that service on that host", as
 test("restarts and reloads of others change nothing of that", async () => {
   const renewals = createRenewals();
   await renewals.during("a", restart, done);
-  await renewals.during("a", { what: "service other", wholly: true }, done);
-  await renewals.during("a", { what: "service third", wholly: false }, done);
+  await renewals.during("a", { what: "service other", isRestart: true }, done);
+  await renewals.during("a", { what: "service third", isRestart: false }, done);
   expect(renewals.isSuperfluous("a", reload)).toBe(true);
 });
 
@@ -83,7 +83,7 @@ describe("a service that a step has started", () => {
     expect(renewals.fresh("b", restart)).toBeUndefined();
     expect(renewals.fresh("a", { ...restart, what: "service other" })).toBeUndefined();
     expect(renewals.fresh("a", undefined)).toBeUndefined();
-    await renewals.during("a", { what: "service other", wholly: true }, done);
+    await renewals.during("a", { what: "service other", isRestart: true }, done);
     expect(renewals.fresh("a", restart)).toBe(web);
     await renewals.during("b", undefined, done);
     expect(renewals.fresh("a", restart)).toBe(web);

@@ -57,11 +57,11 @@ export function createRenewals(): Renewals {
       }
       const before = host.changes;
       const result = await work();
-      if (renewal.wholly) host.renewed.set(renewal.what, before);
+      if (renewal.isRestart) host.renewed.set(renewal.what, before);
       return result;
     },
     isSuperfluous(name, renewal) {
-      if (renewal === undefined || renewal.wholly) return false;
+      if (renewal === undefined || renewal.isRestart) return false;
       const { renewed, changes } = at(name);
       return renewed.get(renewal.what) === changes;
     },

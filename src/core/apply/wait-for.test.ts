@@ -8,7 +8,7 @@ import { waitFor } from "./wait-for.ts";
 
 const operation = (more: Partial<WaitOperation> = {}): WaitOperation => ({
   do: "wait",
-  question: { ask: "script", script: script`test -e /srv/ready` },
+  question: { type: "script", script: script`test -e /srv/ready` },
   interval: 0.01,
   timeout: 5,
   purpose: "/srv/ready to exist",
@@ -79,7 +79,7 @@ describe("waitFor", () => {
   );
 
   test("tells the status and both streams of what the user wrote", async () => {
-    const question = { ask: "command", script: "x" } as const;
+    const question = { type: "command", script: "x" } as const;
     const said = async (answer: { status: number; stdout?: string; stderr?: string }) => {
       const work = waitFor(scriptedSession([answer]), operation({ question, timeout: 0 }), waiting());
       return ((await work.catch((error: unknown) => error)) as Failure).diagnostic.detail;
@@ -136,7 +136,7 @@ describe("waitFor", () => {
       timeouts.push(request.timeout);
       return session.run(request);
     };
-    const question = { ask: "command", script: "app ready" } as const;
+    const question = { type: "command", script: "app ready" } as const;
     await waitFor({ ...session, run }, operation({ question, timeout: 7 }), waiting());
     await waitFor({ ...session, run }, operation({ question: { ...question, timeout: 2 } }), waiting());
     expect(timeouts).toEqual([7, 7, 2]);
@@ -162,7 +162,7 @@ describe("waitFor", () => {
 
   test("what the user wrote is asked on a channel of its own", async () => {
     const session = scriptedSession();
-    await waitFor(session, operation({ question: { ask: "command", script: "app ready" } }), waiting());
+    await waitFor(session, operation({ question: { type: "command", script: "app ready" } }), waiting());
     expect(session.log).toEqual(["run app ready"]);
   });
 

@@ -76,7 +76,7 @@ async function ask(
 
 /** What the user wrote is ended on the host when its time is over. */
 function limited(question: Probe, seconds: number): Probe {
-  if (question.ask === "script") return question;
+  if (question.type === "script") return question;
   return { ...question, timeout: Math.min(question.timeout ?? seconds, seconds) };
 }
 
@@ -142,7 +142,7 @@ function tooLong(
   { purpose, timeout, advice, question }: WaitOperation,
   last: CommandResponse | HostError | undefined,
 ) {
-  const reported = lastSeen(last, question.ask === "command");
+  const reported = lastSeen(last, question.type === "command");
   return errorDiagnostic(
     "wait-timeout",
     "Timed out waiting for a condition",

@@ -30,15 +30,15 @@ export function askHost(
   question: Probe,
   { written, stopping, reads = false }: Asking = {},
 ): Promise<CommandResponse> {
-  if (question.ask === "url") return askUrl(question, stopping);
-  if (question.ask === "script")
+  if (question.type === "url") return askUrl(question, stopping);
+  if (question.type === "script")
     return session.ask(
       question.script,
       question.hidesResponse ? { ...withoutAnswer, ...written } : written,
       question.maxResponseBytes,
     );
   const limit = question.timeout === undefined ? {} : { timeout: question.timeout };
-  if (question.ask === "slow")
+  if (question.type === "slow")
     return session.run({
       script: question.script.text,
       ours: true,

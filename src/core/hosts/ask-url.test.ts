@@ -22,7 +22,7 @@ test.each<[string, readonly number[], boolean, number, string]>([
   ["/500", [200], false, 0, ""],
   ["/200", [200], false, 1, "the server returned HTTP status 200"],
 ])("%s, wanted with %j: %j", async (path, statuses, wanted, status, said) => {
-  const answer = await askUrl({ ask: "url", url: base + path, statuses, wanted });
+  const answer = await askUrl({ type: "url", url: base + path, statuses, wanted });
   expect([answer.status, answer.stderr.toString()]).toEqual([status, said]);
 });
 
@@ -30,7 +30,7 @@ test("a server that does not answer is asked no longer than the question may tak
   const silent = createServer(() => undefined);
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(silent.address() as AddressInfo).port}/`;
-  const question = { ask: "url", url, statuses: [200], wanted: true } as const;
+  const question = { type: "url", url, statuses: [200], wanted: true } as const;
   const timeouts = vi.spyOn(AbortSignal, "timeout");
   const late = await askUrl({ ...question, timeout: 0.2 });
   expect([late.status, late.stderr.toString()]).toEqual([1, expect.stringMatching(/\w/)]);
@@ -45,6 +45,6 @@ test("a server that does not answer is asked no longer than the question may tak
 });
 
 test("nobody there", async () => {
-  const answer = await askUrl({ ask: "url", url: "http://127.0.0.1:9/", statuses: [200], wanted: true });
+  const answer = await askUrl({ type: "url", url: "http://127.0.0.1:9/", statuses: [200], wanted: true });
   expect([answer.status, answer.stderr.toString()]).toEqual([1, expect.stringMatching(/\w/)]);
 });

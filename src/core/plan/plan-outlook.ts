@@ -72,9 +72,9 @@ export function aroundRun(
 export async function lookAt(
   { facts, plannedChanges }: Pick<Context, "facts" | "plannedChanges">,
   session: Session,
-  { kind, object, about, means }: HostCheck,
+  { kind, object, about, evaluate }: HostCheck,
 ): Promise<readonly Diagnostic[]> {
   const found = await facts.read(session, kind, object, "plan_check");
   // What other instances take away is known by now: they are planned at the same time.
-  return means(found, { named: plannedChanges.takenAway(hostOf(session), about) });
+  return evaluate(found, { named: plannedChanges.takenAway(hostOf(session), about) });
 }

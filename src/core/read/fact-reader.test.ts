@@ -89,7 +89,7 @@ describe("createFactReader", () => {
   test("looks closer where the facts call for it", async () => {
     const session = scriptedSession([{ stdout: "A B" }, { stdout: "closer" }]);
     const closer: FollowUpQuery<string> = {
-      buildProbe: (facts) => (facts === "B" ? { ask: "command", script: "look" } : undefined),
+      buildProbe: (facts) => (facts === "B" ? { type: "command", script: "look" } : undefined),
       parse: ({ stdout }) => stdout.toString(),
     };
     const found = await read(session, kindOf(closer), "a", "b");
@@ -99,7 +99,7 @@ describe("createFactReader", () => {
 
   test("a closer look that takes too long is no fact", async () => {
     const closer: FollowUpQuery<string> = {
-      buildProbe: () => ({ ask: "command", script: "look" }),
+      buildProbe: () => ({ type: "command", script: "look" }),
       parse: () => "closer",
     };
     const slow = new HostError("timeout", "web1", "it took longer than 2 s", "", true);
@@ -109,7 +109,7 @@ describe("createFactReader", () => {
 
   test("a closer look that tells nothing is no fact", async () => {
     const closer: FollowUpQuery<string> = {
-      buildProbe: () => ({ ask: "script", script: script`look` }),
+      buildProbe: () => ({ type: "script", script: script`look` }),
       parse: () => {
         throw new ResponseError("did not tell");
       },

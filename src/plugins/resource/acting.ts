@@ -66,7 +66,7 @@ function operationOf({ operation }: WireOperation): Operation {
   }
   if (operation.case !== "wait") throw new BadAnswer("contains an operation other than put, run or wait");
   const { purpose, timeout = 60, ...question } = scriptOf(operation.value);
-  return { do: "wait", question: { ask: "command", ...question, timeout }, interval: 1, timeout, purpose };
+  return { do: "wait", question: { type: "command", ...question, timeout }, interval: 1, timeout, purpose };
 }
 
 function putOf({ path, content, mode, parents, owner, group, validate }: WirePut): PutOperation {

@@ -343,7 +343,7 @@ export interface HostCheck {
    *
    * @param removals the objects that instances of the type {@link about} will remove
    */
-  readonly means: (found: ReadResult<unknown>, removals: PlannedRemovals) => readonly Diagnostic[];
+  readonly evaluate: (found: ReadResult<unknown>, removals: PlannedRemovals) => readonly Diagnostic[];
 }
 
 /** Creates a {@link HostCheck}, and verifies at compile time that `evaluate` accepts the query's facts. */
@@ -352,20 +352,20 @@ export const defineHostCheck = <F, S extends Plain, O>(
   {
     object,
     about,
-    means,
+    evaluate,
   }: {
     readonly object: NoInfer<O>;
     readonly about: string;
-    readonly means: (found: ReadResult<F>, removals: PlannedRemovals) => readonly Diagnostic[];
+    readonly evaluate: (found: ReadResult<F>, removals: PlannedRemovals) => readonly Diagnostic[];
   },
-): HostCheck => ({ kind, object, about, means }) as unknown as HostCheck;
+): HostCheck => ({ kind, object, about, evaluate }) as unknown as HostCheck;
 
 /** The service that an action restarts or reloads. */
 export interface ServiceRestart {
   /** A key that is the same for all actions on the service, such as `service nginx`. */
   readonly what: string;
   /** True for a restart. False for a reload, which is redundant immediately after a restart. */
-  readonly wholly: boolean;
+  readonly isRestart: boolean;
 }
 
 /** A service that a step has started and that was not running before. */

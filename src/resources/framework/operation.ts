@@ -178,7 +178,7 @@ export interface Refusal {
 
 /** An HTTP request from the controller. The response has the status 0 if the HTTP status meets the condition. */
 export interface UrlProbe {
-  readonly ask: "url";
+  readonly type: "url";
   readonly url: string;
   readonly statuses: readonly number[];
   /** If true, the HTTP status must be one of `statuses`. If false, it must not be any of them. */
@@ -195,17 +195,17 @@ export type Probe =
   | UrlProbe
   /** A short generated script. Set `hidesResponse` if it prints file contents, which must not be logged. */
   | {
-      readonly ask: "script";
+      readonly type: "script";
       readonly script: Script;
       readonly hidesResponse?: true;
       /** The maximum response size in bytes. Set it if file contents can exceed the default limit. */
       readonly maxResponseBytes?: number;
     }
   /** A generated script that may take several seconds. */
-  | { readonly ask: "slow"; readonly script: Script; readonly timeout?: number }
+  | { readonly type: "slow"; readonly script: Script; readonly timeout?: number }
   /** A user-supplied command. `written` is the form to log if parts of the script must be hidden. */
   | {
-      readonly ask: "command";
+      readonly type: "command";
       readonly script: string;
       readonly timeout?: number;
       readonly written?: string;

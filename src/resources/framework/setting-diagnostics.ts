@@ -41,13 +41,13 @@ export const asRefusal = ({
 }: Pick<Diagnostic, "code" | "summary" | "detail" | "failureCause">): Refusal =>
   withFailureCause({ do: "refuse", code, summary, detail }, failureCause);
 
-type PersistentDiagnostic = Diagnostic & { readonly lasting?: true };
+type PersistentDiagnostic = Diagnostic & { readonly persistent?: true };
 
 /**
  * Marks an error as persistent, which means that an earlier step is unlikely to resolve it. See
  * {@link downgradePersistentErrors}.
  */
-export const markPersistent = (error: Diagnostic): PersistentDiagnostic => ({ ...error, lasting: true });
+export const markPersistent = (error: Diagnostic): PersistentDiagnostic => ({ ...error, persistent: true });
 
 /**
  * Marks an error about an unknown name as persistent if a similar name exists. In that case the name is more likely to
@@ -98,8 +98,8 @@ export const downgradePersistentErrors = (
   found: readonly PersistentDiagnostic[],
   othersChange: boolean,
 ): readonly Diagnostic[] =>
-  found.map(({ lasting: isLasting, ...one }) =>
-    withoutFailureCause(isLasting && othersChange ? { ...one, severity: "warning" } : one),
+  found.map(({ persistent: isPersistent, ...one }) =>
+    withoutFailureCause(isPersistent && othersChange ? { ...one, severity: "warning" } : one),
   );
 
 /**

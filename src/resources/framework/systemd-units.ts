@@ -92,7 +92,7 @@ export function checkUnitsLeftRunning(path: string): HostCheck | undefined {
     {
       object: { path },
       about: "conn3x_service",
-      means: (found, { named }) =>
+      evaluate: (found, { named }) =>
         (found.state === "present" ? found.facts : [])
           .filter(({ names }) => !names.some((name) => named.has(runningServiceKey(name))))
           .map(({ names }) => unitStillRunningWarning(path, names[0]!)),

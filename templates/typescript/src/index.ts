@@ -52,7 +52,7 @@ const kind = defineStep({
   },
   read: {
     // This query reads a file, and `true` makes it follow a symbolic link that only trusted users can change.
-    // For an object that is not a file, write your own query with `subject`, `ask` and `parse`.
+    // For an object that is not a file, write your own query with `subject`, `buildScript` and `parse`.
     query: defineTextFileQuery((settings: Location) => [filePath(settings), true]),
     exists: ({ facts }) => facts.content !== undefined,
     // The content of a file that only its owner may read must not appear in a plan.

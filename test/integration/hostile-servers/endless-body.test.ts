@@ -17,7 +17,7 @@ async function listening(server: Server | ReturnType<typeof createTcp>): Promise
 
 const asked = async (url: string): Promise<{ status: number; said: string; grew: number }> => {
   const before = process.memoryUsage.rss();
-  const answer = await askUrl({ ask: "url", url, statuses: [200], wanted: true, timeout: 2 });
+  const answer = await askUrl({ type: "url", url, statuses: [200], wanted: true, timeout: 2 });
   const grew = (process.memoryUsage.rss() - before) / 2 ** 20;
   return { status: answer.status, said: answer.stderr.toString(), grew };
 };

@@ -244,7 +244,7 @@ describe.each([
     const object = testObject(kind, { path: `${root}/real/a`, url: "https://example.com/a.git" });
     const closer = {
       ...kind.followUp!,
-      ask: () => ({ ask: "slow", script: enterDirectory(unsafe, true) }) as const,
+      ask: () => ({ type: "slow", script: enterDirectory(unsafe, true) }) as const,
     };
     const found = await createFactReader().read(
       session,

@@ -130,7 +130,7 @@ export const aclBelow: FollowUpHooks<AclSettings, AclFacts> = {
     const compare = (type: "d" | "f") =>
       script`find . -mindepth 1 -xdev -type ${type} -exec getfacl -cPn -- {} + | awk -v ${`entry=${numeric}:`} -v ${`wanted=${pattern(settings, type)}`} ${firstMismatch} || exit`;
     return {
-      ask: "slow",
+      type: "slow",
       script: script`${enterDirectory(settings.path, true)}
 ${compare("d")}
 ${numeric.startsWith("default:") ? script`` : compare("f")}`,

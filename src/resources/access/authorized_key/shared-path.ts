@@ -25,7 +25,7 @@ export const rootKeyFiles: FollowUpHooks<AuthorizedKeySettings, KeyFiles> = {
     if (typeof settings.key === "string" && keysOf(settings).every(({ key }) => existing.has(key)))
       return undefined;
     return {
-      ask: "script",
+      type: "script",
       script: script`for file in $(sshd -T -C user=root,host=client.invalid,addr=192.0.2.1,laddr=192.0.2.2,lport=22 2>/dev/null </dev/null |
   sed -n 's/^authorizedkeysfile //p'); do
   # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.

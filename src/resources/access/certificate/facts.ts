@@ -116,10 +116,10 @@ export const publicKey: FollowUpHooks<CertificateSettings, CertificateFacts> = {
     if (!pem || !hasOpenssl || (pem === settings.pem && (key?.sha256 ?? null) === settings.key_sha256))
       return undefined;
     if (typeof settings.csr === "string")
-      return { ask: "script", script: script`printf %s ${settings.csr} | openssl req -noout -pubkey` };
+      return { type: "script", script: script`printf %s ${settings.csr} | openssl req -noout -pubkey` };
     const keyPath = definiteValue(settings.key_path);
     if (key === undefined || keyPath === undefined) return undefined;
-    return { ask: "script", script: script`${printKey(keyPath)} | openssl pkey -passin pass: -pubout` };
+    return { type: "script", script: script`${printKey(keyPath)} | openssl pkey -passin pass: -pubout` };
   },
   parse: ({ response: { stdout }, facts }) => ({ ...facts, publicKey: derOf(stdout.toString("utf8")) }),
 };

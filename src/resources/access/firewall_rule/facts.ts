@@ -85,7 +85,7 @@ export const firewallFollowUp: FollowUpHooks<FirewallRuleSettings, FirewallFacts
   buildProbe: ({ facts: { backend }, purpose }) =>
     isPlanRead(purpose)
       ? {
-          ask: "script",
+          type: "script",
           script: buildSectionsScript(connectionScript, ...(backend === "nftables" ? [askChains] : [])),
         }
       : undefined,

@@ -103,7 +103,7 @@ export const sshConfigOptionKind = defineStep({
           ["Host other", ...options].join("\n"),
           script`ssh -G -T -F /dev/stdin localhost`,
         );
-        return { ask: "script", script: verdict, hidesResponse: true };
+        return { type: "script", script: verdict, hidesResponse: true };
       },
       parse: ({ response, facts }) => ({
         ...facts,

@@ -67,7 +67,7 @@ export const sshdFollowUp: FollowUpHooks<SshdSettings, SshdFacts> = {
     if (!isPlanRead(purpose) || knownSettings(settings, ["settings", "match"]) === null) return undefined;
     const verdict = askVerdict(renderConfig(settings)?.join("\n") ?? "", script`sshd -T -f /dev/stdin`);
     return {
-      ask: "script",
+      type: "script",
       hidesResponse: true,
       script: buildSectionsScript(
         buildAccountsScript([], []),

@@ -92,7 +92,7 @@ if c3x_has visudo; then
   verdict=$(printf %s ${definiteValue(settings.rendered) ?? ""} | visudo -cf - 2>&1) || c3x_section objection "$verdict"
 fi`;
     return {
-      ask: "script",
+      type: "script",
       hidesResponse: true,
       script: buildSectionsScript(buildAccountsScript([], []), question),
     };

@@ -136,7 +136,7 @@ const userProcesses: FollowUpHooks<UserSettings, UserFacts> = {
     if (facts.user === undefined || purpose === "refresh" || purpose === "verify") return undefined;
     if (!mayBeRemoved && !needsNoProcesses(settings, facts)) return undefined;
     return {
-      ask: "script",
+      type: "script",
       script: script`# shellcheck disable=SC2013 # Paths in /proc contain no white space.
 for file in $(grep -ls ${`^Uid:[[:space:]]${facts.user.uid}[[:space:]]`} /proc/[0-9]*/status); do
   process=\${file%/status}
@@ -162,7 +162,7 @@ export const userDetails: FollowUpHooks<UserSettings, UserFacts> = {
     const { facts, settings, purpose } = request;
     const locks = isPlanRead(purpose) && settings.locked === true && facts.shadow?.isLocked === false;
     // A change that needs the processes fails anyway for the run's user, which always has some.
-    return userProcesses.buildProbe(request) ?? (locks ? { ask: "script", script: askPam } : undefined);
+    return userProcesses.buildProbe(request) ?? (locks ? { type: "script", script: askPam } : undefined);
   },
   parse: ({ response, facts }) =>
     response.stdout.toString("utf8") === noPam

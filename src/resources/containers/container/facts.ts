@@ -139,7 +139,7 @@ export const prerequisites: FollowUpHooks<ContainerSettings, ContainerFacts> = {
       ...paths.map((path) => script`if [ -O / ] && [ ! -e ${path} ]; then printf 'missing %s\n' ${path}; fi`),
       ...(quadlet ? [raw("if [ -O / ]; then echo root; fi"), systemdFiles(`${name}.service`)] : []),
     ];
-    return questions.length === 0 ? undefined : { ask: "script", script: lines(questions) };
+    return questions.length === 0 ? undefined : { type: "script", script: lines(questions) };
   },
   parse: ({ response, facts }) => ({ ...facts, host: listed(response) }),
 };

@@ -106,7 +106,7 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
     const { engine } = facts;
     const { name }: Planned<CommonSettings> = settings;
     const users = script`${engine} ps -a --filter ${`${noun}=${name}`} --format 'the container {{.Names}} uses it' || exit`;
-    return { ask: "script", script: lines([users, ...(objections ? [objections(engine, name)] : [])]) };
+    return { type: "script", script: lines([users, ...(objections ? [objections(engine, name)] : [])]) };
   }
 
   function checkRemovable({ planned, facts }: { planned: AnyPhase; facts: Facts }): Problems {

@@ -68,7 +68,7 @@ describe("the closer look", () => {
     for (const look of ["refresh", "plan_check", "verify"] as const) {
       expect(rebootKind.followUp?.buildProbe({}, want({}), look)).toBeUndefined();
     }
-    expect(rebootKind.followUp?.buildProbe({}, want({}), "act")).toMatchObject({ ask: "script" });
+    expect(rebootKind.followUp?.buildProbe({}, want({}), "act")).toMatchObject({ type: "script" });
     expect(rebootKind.facts.buildScript([null]).text).toBe("");
   });
   test("tells of this boot", () => {

@@ -88,7 +88,7 @@ function bootFacts(): FollowUpHooks<RebootSettings, BootFacts> {
     buildProbe: ({ purpose }) =>
       purpose === "act"
         ? {
-            ask: "script",
+            type: "script",
             script: script`cat /proc/sys/kernel/random/boot_id
 id -u
 ${detectRebootRequired}`,
@@ -138,7 +138,7 @@ else setsid sh -c 'sleep 1; reboot || shutdown -r now' </dev/null >/dev/null 2>&
 const comeBack = (before: string, timeout: number): Operation => ({
   do: "wait",
   question: {
-    ask: "script",
+    type: "script",
     script: script`b=$(cat /proc/sys/kernel/random/boot_id) || exit 1
 if [ "$b" = ${before} ]; then echo 'the boot ID has not changed' >&2; exit 1; fi
 if [ -e /run/nologin ]; then echo 'the host does not permit logins yet' >&2; exit 1; fi

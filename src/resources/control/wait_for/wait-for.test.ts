@@ -50,7 +50,7 @@ describe("operate", () => {
   });
 
   test("what the user wrote is never among our own scripts", () => {
-    expect(wait({ command: "app ready" }).question).toEqual({ ask: "command", script: "app ready" });
+    expect(wait({ command: "app ready" }).question).toEqual({ type: "command", script: "app ready" });
   });
 });
 
@@ -72,8 +72,8 @@ describe("the question, on this machine", () => {
   });
   const holds = (settings: PlainObject) => {
     const { question } = wait(settings);
-    if (question.ask === "url") throw new Error("not for a shell");
-    const text = question.ask === "command" ? question.script : question.script.text;
+    if (question.type === "url") throw new Error("not for a shell");
+    const text = question.type === "command" ? question.script : question.script.text;
     return spawnSync("/bin/sh", ["-c", text]).status === 0;
   };
 

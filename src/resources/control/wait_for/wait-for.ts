@@ -107,19 +107,19 @@ function purpose(desired: Wait, absent: boolean): string {
 function question(desired: Wait): Probe {
   const { command, path, port, state } = desired;
   if (command !== null) {
-    return { ask: "command", script: state === "absent" ? `! (\n${command}\n)` : command };
+    return { type: "command", script: state === "absent" ? `! (\n${command}\n)` : command };
   }
   if (desired.http !== null) return urlQuestion(desired, desired.http);
   const test = path !== null ? exists(path) : listens(port!);
-  return { ask: "script", script: state === "absent" ? script`! { ${test}; }` : test };
+  return { type: "script", script: state === "absent" ? script`! { ${test}; }` : test };
 }
 
 function urlQuestion(desired: Wait, url: string): Probe {
   const statuses = desired.http_status;
   const wanted = desired.state !== "absent";
   return desired.http_from === "controller"
-    ? { ask: "url", url, statuses, wanted }
-    : { ask: "slow", script: answers(url, statuses, wanted), timeout: 30 };
+    ? { type: "url", url, statuses, wanted }
+    : { type: "slow", script: answers(url, statuses, wanted), timeout: 30 };
 }
 
 const exists = (path: string): Script => script`[ -e ${path} ] || [ -L ${path} ]`;

@@ -87,7 +87,7 @@ export const limitsKind = defineStep({
       buildProbe: ({ purpose }) =>
         purpose === "act" || isPlanRead(purpose)
           ? {
-              ask: "script",
+              type: "script",
               hidesResponse: true,
               script: buildSectionsScript(
                 buildAccountsScript([], []),

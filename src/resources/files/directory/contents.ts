@@ -64,11 +64,11 @@ export function askContents(facts: PathFacts, settings: PlannedDirectory): Probe
   const purge = settings.purge === true && !isUnknown;
   if (!recurse && !purge) {
     return hasDifferentOwnerNames(settings, facts)
-      ? { ask: "script", script: lines([buildOwnerAliasScript(settings, facts), raw("echo - && echo -")]) }
+      ? { type: "script", script: lines([buildOwnerAliasScript(settings, facts), raw("echo - && echo -")]) }
       : undefined;
   }
   return {
-    ask: "slow",
+    type: "slow",
     script: lines([
       buildOwnerAliasScript(settings, facts),
       recurse ? script`echo differing && ${findOthers(settings)} && echo || exit` : raw("echo -"),
@@ -78,7 +78,7 @@ export function askContents(facts: PathFacts, settings: PlannedDirectory): Probe
 }
 
 const askAll = (path: string): Probe => ({
-  ask: "slow",
+  type: "slow",
   script: script`printf '\n\n-\nextra\n' && ${findAll(path)}`,
 });
 

@@ -141,8 +141,8 @@ describe("the kind", () => {
   const object = { ...want({ mode: "0755" }), path: "/srv/tree" };
 
   test("looks into it only where that is asked for", () => {
-    expect(directoryKind.followUp?.buildProbe(facts, object, "refresh")).toMatchObject({ ask: "slow" });
-    expect(directoryKind.followUp?.buildProbe(facts, object, "plan_check")).toMatchObject({ ask: "slow" });
+    expect(directoryKind.followUp?.buildProbe(facts, object, "refresh")).toMatchObject({ type: "slow" });
+    expect(directoryKind.followUp?.buildProbe(facts, object, "plan_check")).toMatchObject({ type: "slow" });
     expect(directoryKind.followUp?.buildProbe(facts, { ...object, recurse: null }, "refresh")).toBe(
       undefined,
     );
@@ -152,7 +152,7 @@ describe("the kind", () => {
   test("shows drift in it, and puts it back", () => {
     const closer = () => {
       const question = directoryKind.followUp!.buildProbe(facts, want({ mode: "0755" }), "refresh");
-      if (question?.ask !== "slow") throw new Error("nothing is asked");
+      if (question?.type !== "slow") throw new Error("nothing is asked");
       const stdout = spawnSync("/bin/sh", { input: question.script.text }).stdout;
       return directoryKind.followUp!.parse({ status: 0, stdout, stderr: Buffer.alloc(0) }, facts);
     };

@@ -54,7 +54,7 @@ export const differingContent: FollowUpHooks<FileSettings, FileFacts> = {
         ? raw("echo -")
         : printPinnedFile(settings.path, shouldFollowLink(settings), word, filter);
     return {
-      ask: "script",
+      type: "script",
       script: lines([buildOwnerAliasScript(settings, facts), content]),
       hidesResponse: true,
     };

@@ -109,7 +109,7 @@ export const otherParts: FollowUpHooks<FragmentsSettings, FragmentFacts> = {
       ...(facts.paths.length === 0 ? [] : [buildContentsScript(subjectsOf(facts))]),
     ]);
     return {
-      ask: "script",
+      type: "script",
       script: read,
       hidesResponse: true,
       maxResponseBytes: maxContentsResponseBytes(4),

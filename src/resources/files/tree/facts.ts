@@ -130,7 +130,7 @@ function typeAndMode(hex: string): Pick<PathFacts, "kind" | "link" | "mode"> {
 export const otherLeaves: FollowUpHooks<TreeSettings, TreeFacts> = {
   buildProbe: ({ settings }) =>
     settings.purge === true && !hasUnknown([settings.managed, settings.files])
-      ? { ask: "slow", script: findExtra(settings) }
+      ? { type: "slow", script: findExtra(settings) }
       : undefined,
   parse({ response: { status, stdout, stderr }, facts }) {
     if (status !== 0)

@@ -54,9 +54,9 @@ function parseRequirements(
   const found = new Map<RequirementSubject, ReadResult<RequirementFacts>>();
   for (const [i, subject] of named.entries()) {
     const kind = subject.what === "user" ? "user" : "group";
-    const [answer, ...names] = responseLines[i]!.split(" ");
-    const near = answer === "number" ? names[0] : nearest(subject.name, names);
-    const facts = { what: kind, exists: answer === "y", ...(near && { nearest: near }) } as const;
+    const [verdict, ...names] = responseLines[i]!.split(" ");
+    const near = verdict === "number" ? names[0] : nearest(subject.name, names);
+    const facts = { what: kind, exists: verdict === "y", ...(near && { nearest: near }) } as const;
     found.set(subject, { state: "present", facts });
   }
   for (const [i, subject] of paths.entries())

@@ -11,7 +11,7 @@ c3x_print_up_to="" c3x_nl='
 #   a           The path is absent.
 #   x           It is a symbolic link that is not followed.
 #   !x          It is a link that was followed and is dangling.
-#   !qUID:NAME  It is a link that this user may have created in advance in a directory such as /tmp (see squatted.ts).
+#   !qUID:NAME  It is a link that this user may have created in advance in a directory such as /tmp (see untrusted-owner.ts).
 #   !pUID:NAME  It is a link below a directory that this user may have created in advance in the same way.
 #   !u CAUSE    It cannot be inspected. CAUSE may be empty. The next line has the reason.
 #   !TYPEFLAGS  TYPE is d, f, n or o, as for c3x_print_types. $c3x_f_details follows. For type f, the hash, and an empty line and the

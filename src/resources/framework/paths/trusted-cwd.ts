@@ -6,7 +6,7 @@ import { quote } from "../../../host/shell/script.ts";
 
 /**
  * Returns shell code that exits with status 126 if the path passes through another user's entry in a directory such as
- * `/tmp` (see `squatted.ts`). Like `cd`, it removes `..` lexically and then follows links. It only starts a process if
+ * `/tmp` (see `untrusted-owner.ts`). Like `cd`, it removes `..` lexically and then follows links. It only starts a process if
  * the path contains a link or a sticky directory.
  *
  * @param user the user whose entries are accepted in addition to root's. Defaults to the effective user.

@@ -4,7 +4,7 @@
  * | Task | Module |
  * |---|---|
  * | Read files whose paths are derived from the settings, optionally with an extra query | `read.ts` |
- * | Read a file whose path is only known on the host, such as a file in a home directory | `read-located.ts` |
+ * | Read a file whose path is only known on the host, such as a file in a home directory | `read-dynamic-path.ts` |
  * | Split content into lines and join them, preserving unchanged bytes | `lines.ts` |
  * | Write, edit or remove a file | `write.ts` |
  * | Manage a whole file that is rendered from the settings | `rendered.ts` |

@@ -223,7 +223,7 @@ describe("in a shell", () => {
 
   function guardScript(settings: PlainObject): string {
     const question = commandKind.followUp?.buildProbe({}, want(settings), "refresh");
-    if (question?.ask !== "command") throw new Error("a command was expected");
+    if (question?.type !== "command") throw new Error("a command was expected");
     return question.script;
   }
 

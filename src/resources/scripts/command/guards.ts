@@ -128,7 +128,7 @@ export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
     const timeout = known.timeout === null ? {} : { timeout: known.timeout };
     const text = [...guards, `echo ${end}`].join("\n");
     return {
-      ask: "command",
+      type: "command",
       script: invocation(known, text),
       written: writtenInvocation(known, text),
       ...timeout,

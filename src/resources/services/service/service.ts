@@ -35,12 +35,12 @@ const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
     const system = initSystems.find(({ name }) => name === init);
     if (purpose === "verify" && isDown(facts, settings)) {
       const script = system?.askLastRun?.(settings.name);
-      return script && { ask: "script", script, hidesResponse: true };
+      return script && { type: "script", script, hidesResponse: true };
     }
     if (!isPlanRead(purpose) && purpose !== "act") return undefined;
     if (settings.enabled !== true || enabled || canEnable || fileState !== "indirect") return undefined;
     const script = system?.askAlso?.(settings.name);
-    return script === undefined ? undefined : { ask: "script", script };
+    return script === undefined ? undefined : { type: "script", script };
   },
   parse({ response, facts }) {
     const text = response.stdout.toString("utf8");

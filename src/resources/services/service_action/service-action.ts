@@ -72,7 +72,7 @@ handler "reload" {
   runInParts: ({ settings, started }) => runInParts(settings, started),
   restarts: ({ settings: { name, action } }) => ({
     what: runningServiceKey(name),
-    wholly: action !== "reload",
+    isRestart: action !== "reload",
   }),
   display: {
     title: ({ settings: { name, action } }) => `${name} ${action === "reload" ? "reload" : "restart"}`,
@@ -83,7 +83,7 @@ handler "reload" {
 function checkReload({ config: { name, action } }: ValidateRequest<ActionSettings>): HostCheck | undefined {
   if (action !== "reload" || typeof name !== "string") return undefined;
   const about = "conn3x_service";
-  const means = (found: ReadResult<ServiceFacts>): readonly Diagnostic[] => {
+  const evaluate = (found: ReadResult<ServiceFacts>): readonly Diagnostic[] => {
     if (found.state !== "present") return [];
     const { exists, running, canReload } = found.facts;
     if (!exists)
@@ -94,7 +94,7 @@ function checkReload({ config: { name, action } }: ValidateRequest<ActionSetting
       ];
     return running && canReload === false ? [cannotReload(name)] : [];
   };
-  return defineHostCheck({ type: about, facts: serviceFacts }, { object: { name }, about, means });
+  return defineHostCheck({ type: about, facts: serviceFacts }, { object: { name }, about, evaluate });
 }
 
 const cannotReload = (name: string): Diagnostic =>

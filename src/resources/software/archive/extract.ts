@@ -41,7 +41,7 @@ find tree -mindepth 1 -depth -type d ${others} -exec rmdir {} + 2>/dev/null`;
 /** Ends the script if a symbolic link in `./tree` may lead out of it. */
 export const refuseExternalLinks: Script = raw(refuseExternalLinksScript);
 
-/** Leaves in `./tree` what the settings select, or ends the script. After `failures`. */
+/** Leaves in `./tree` what the settings select, or ends the script. After `programCheckFunctions`. */
 export function extract(desired: Desired<ArchiveSettings>): Script {
   const include = desired.include ?? [];
   return lines([

@@ -83,7 +83,7 @@ export const packageTemplates: FollowUpHooks<DebconfSettings, DebconfFacts> = {
   buildProbe: ({ settings, facts, purpose }) =>
     facts.hasDebconf && isPlanRead(purpose)
       ? {
-          ask: "script",
+          type: "script",
           script: script`dpkg-query --control-show ${owningPackage(settings)} templates 2>/dev/null | grep -E '^((Template|Type|Choices|Choices-C):|$)'`,
         }
       : undefined,

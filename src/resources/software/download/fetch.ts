@@ -141,7 +141,7 @@ export const fetchAdvice = (authorization: string | null): { readonly advice?: s
 const unusableAuthorities = 77;
 
 /**
- * Fetches `settings.url` and verifies it, or ends the script. After `failures`.
+ * Fetches `settings.url` and verifies it, or ends the script. After `programCheckFunctions`.
  *
  * @param file a shell word: the path to write to
  */

@@ -199,10 +199,10 @@ cd / && c3x_user=${definiteValue(settings.owner) ?? ""}
         script`c3x_as_user ${lines([gitEnvironment(definiteValue(settings.ssh_key_file)), requireTrust, trustRootsRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
       ]);
     if (purpose === "refresh" && checkout !== undefined && branch !== undefined && settings.update !== false)
-      return { ask: "slow", script: list([`refs/heads/${branch}`]), timeout: listTimeout };
+      return { type: "slow", script: list([`refs/heads/${branch}`]), timeout: listTimeout };
     if (isPlanRead(purpose) && ref !== undefined && !isCommit(settings.commit))
       return {
-        ask: "slow",
+        type: "slow",
         script: script`(${list(["refs/heads/*", "refs/tags/*", ref])}) || :`,
         timeout: listTimeout,
       };

@@ -113,7 +113,7 @@ export const missingPackages: FollowUpHooks<PackageSettings, PackageFacts> = {
       isPlanRead(purpose) && !(settings.state instanceof Unknown) ? neededChange(settings, facts) : undefined;
     if (asked.length === 0 && change === undefined) return undefined;
     return {
-      ask: "script",
+      type: "script",
       script: lines([
         ...(change === undefined ? [] : [askSimulation(manager, change)]),
         ...(asked.length === 0 ? [] : [askMore(manager, asked, isPlanRead(purpose), change)]),

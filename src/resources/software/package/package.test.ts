@@ -116,7 +116,7 @@ describe("a closer look", () => {
   const asks = (settings: PlainObject, state: StateName, look: ReadPurpose): readonly string[] => {
     const question = ask(facts({ p: states[state] }), want({ name: "p", ...settings }), look);
     if (question === undefined) return [];
-    if (question.ask !== "script") throw new Error(question.ask);
+    if (question.type !== "script") throw new Error(question.type);
     return ["providers", "available", "simulation"].filter((part) =>
       question.script.text.includes(`echo ${part}`),
     );

@@ -48,7 +48,7 @@ export const searchForUuid = <F extends DeviceFacts>() => ({
     facts: F;
     settings: { readonly uuid: RecordedUuid };
   }): Probe | undefined =>
-    lacksUuid(facts.device, uuid) ? { ask: "slow", script: findDeviceWithTag(`UUID=${uuid}`) } : undefined,
+    lacksUuid(facts.device, uuid) ? { type: "slow", script: findDeviceWithTag(`UUID=${uuid}`) } : undefined,
   parse: ({ response, facts }: { response: CommandResponse; facts: F }): F => ({
     ...facts,
     movedTo: splitNonEmptyLines(response.stdout.toString("utf8"))[0],

@@ -197,7 +197,7 @@ export function defineStorageStep<
               // The casts restore types that the core does not keep: these are this kind's own object and facts.
               object: prior as Stored<IdentitySettings>,
               about: kind.type,
-              means(found) {
+              evaluate(found) {
                 const error =
                   found.state === "present" && checkIdentity(found.facts as F, prior, prior, removalAdvice);
                 return error ? [error] : [];

@@ -85,7 +85,7 @@ export const installedModules: FollowUpHooks<ModuleSettings, ModuleFacts> = {
   buildProbe({ facts: { loaded, builtIn }, settings: { state, live }, purpose }) {
     const loads = state === "loaded" && live !== false && !loaded && !builtIn;
     if (!loads || purpose === "refresh" || purpose === "verify") return undefined;
-    return { ask: "script", script: script`${enterIndexes} && sed 's/:.*//; s|.*/||' modules.dep` };
+    return { type: "script", script: script`${enterIndexes} && sed 's/:.*//; s|.*/||' modules.dep` };
   },
   parse: ({ response: { stdout }, facts }) => ({ ...facts, installed: moduleNames(stdout.toString("utf8")) }),
 };

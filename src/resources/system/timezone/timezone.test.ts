@@ -35,5 +35,5 @@ test("leaves an externally managed zone as it is", () => {
 test("refuses a zone that the host does not have, and keeps a likely misspelling in the plan", () => {
   const found = read({ [`zone ${name}`]: "UTC", [`choices ${name}`]: ["Europe/Berlim", "UTC"] });
   expect(kind.operate(berlin, found)).toMatchObject([{ do: "refuse", code: "unknown-time-zone" }]);
-  expect(kind.planCheck!(berlin, found)).toMatchObject([{ code: "unknown-time-zone", lasting: true }]);
+  expect(kind.planCheck!(berlin, found)).toMatchObject([{ code: "unknown-time-zone", persistent: true }]);
 });
