@@ -3,7 +3,7 @@ import { createTurns } from "./concurrency.ts";
 
 const later = () => new Promise<void>((resolve) => setTimeout(resolve, 5));
 
-test("equal keys wait for each other, others do not, and a failure holds nothing up", async () => {
+test("serialises work with the same key, runs other keys concurrently, and continues after a failure", async () => {
   const turns = createTurns();
   const seen: string[] = [];
   const work = (name: string) => async () => {

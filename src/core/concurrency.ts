@@ -7,16 +7,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 export const settled = async <T>(work: Promise<T>): Promise<PromiseSettledResult<T>> =>
   (await Promise.allSettled([work]))[0];
 
-/** @throws what the promise was rejected with */
+/** Returns the value of a settled promise, or throws the reason for its rejection. */
 export function resultOf<T>(result: PromiseSettledResult<T>): T {
   if (result.status === "rejected") throw result.reason;
   return result.value;
 }
 
 /**
- * Waits for a time, or until the run is asked to end.
- *
- * @param stopping aborted when the run is asked to end
+ * Waits for the given number of milliseconds.
+ * @param stopping ends the wait early, without an error, when it is aborted
  */
 export async function pause(milliseconds: number, stopping?: AbortSignal): Promise<void> {
   await sleep(milliseconds, undefined, stopping && { signal: stopping }).catch((error: unknown) => {
@@ -24,14 +23,17 @@ export async function pause(milliseconds: number, stopping?: AbortSignal): Promi
   });
 }
 
-/** Runs work with equal keys sequentially, in the order of the calls. */
+/** A mutex that runs work with the same key sequentially, in the order of the calls. */
 export interface Turns {
-  /** Several keys are taken at once, so that two callers cannot wait for each other. */
+  /**
+   * Runs `work` while holding the locks for all given keys. The locks are acquired together, so two callers cannot
+   * deadlock.
+   */
   take<T>(keys: string | readonly string[], work: () => Promise<T>): Promise<T>;
 }
 
 export function createTurns(): Turns {
-  /** Settles when everything that came before with the same key is over. */
+  /** For each key, a promise that resolves when all work queued under that key has finished. */
   const last = new Map<string, Promise<unknown>>();
   return {
     take(given, work) {

@@ -1,6 +1,4 @@
-/**
- * @module What the calls of one configured provider share.
- */
+/** @module Defines the state that all calls to one provider share, and the errors that those calls throw. */
 import { defect } from "../diagnostics/defect.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -21,39 +19,40 @@ import type { KnownNames } from "./read/known-names.ts";
 import type { Machines } from "./read/machines.ts";
 import type { SlowHashes } from "./stored/slow-hash.ts";
 
+/** The state that all calls to one provider share. */
 export interface Context {
   readonly kinds: ReadonlyMap<string, Kind>;
   readonly sessions: SessionPool;
   readonly facts: FactReader;
   readonly names: KnownNames;
-  /** Which hosts are the same machine. */
+  /** The registry that identifies the machine behind each host address. */
   readonly machines: Machines;
   /** Serialises work that must not run at the same time on a host. */
   readonly turns: Turns;
-  /** Hosts that failed while planning: they are not tried again for every instance. */
+  /** The sessions that failed during planning. They are not retried for each further instance. */
   readonly down: Set<Session>;
-  /** Sessions in which becoming another user was tried, with or without success. */
+  /** The sessions in which privilege escalation has already been attempted, successfully or not. */
   readonly entered: Set<Session>;
-  /** What this run plans to change, by host. */
+  /** The changes that this run plans to make on each host. */
   readonly plannedChanges: PlannedChanges;
   readonly objects: RunObjects;
   /** The lock keys, such as paths of files, under which this run has updated or removed an object. */
   readonly changedLocks: Set<string | undefined>;
   readonly writes: FirstWrites;
   readonly renewals: Renewals;
-  /** Hashes of secrets that are not stored. */
+  /** The hasher for write-only values, which are never stored in plain text. */
   readonly hashes: SlowHashes;
-  /** Aborted when the run is asked to end. */
+  /** The signal that is aborted when the run is interrupted. */
   readonly stopping: AbortSignal;
-  /** 16 hexadecimal characters. */
+  /** Generates a new revision of 16 hexadecimal characters. */
   readonly mint: () => string;
-  /** How the provider is configured now. */
+  /** The current provider configuration, which `configure` replaces. */
   readonly configured: { now: Configured };
 }
 
-/** What the provider's configuration says. */
+/** The login settings from the provider configuration, and the sessions that were resolved with them. */
 export interface Configured extends ProviderLogins {
-  /** Sessions by `ssh` block: each block is used several times in a run. */
+  /** The session for each `ssh` block. It is cached because a run uses each block several times. */
   readonly sessions: WeakMap<Value, Session>;
 }
 
@@ -62,14 +61,17 @@ export const configuredWith = (
   circuitLogins: Value | undefined,
 ): Configured => ({ sshDefaults, circuitLogins, sessions: new WeakMap() });
 
-/** An expected failure: it ends the work on one instance, and its diagnostic is reported as it is. */
+/** An expected failure that ends the work on one instance. Its diagnostic is reported to the user unchanged. */
 export class Failure extends Error {
   constructor(readonly diagnostic: Diagnostic) {
     super(diagnostic.summary);
   }
 }
 
-/** @throws Failure when the host's address is not known */
+/**
+ * Returns the session for a resource's `ssh` block, combined with the provider's login settings.
+ * @throws Failure if the login settings are incomplete or unknown
+ */
 export function sessionFor(context: Context, block: Value | undefined): Session {
   const { sessions } = context.configured.now;
   const known = block && sessions.get(block);
@@ -85,7 +87,7 @@ function sessionAt({ configured, sessions }: Context, block: Value | undefined):
   return sessions.session(login);
 }
 
-/** Thrown when the login is only known after apply, which is no failure of a plan. */
+/** The failure that is thrown if login settings are known only after apply. It does not cause a plan to fail. */
 export class NotKnownYet extends Failure {}
 
 function noSession({ problem, unknown }: NoLogin): Failure {
@@ -96,7 +98,7 @@ function noSession({ problem, unknown }: NoLogin): Failure {
 }
 
 /**
- * The diagnostic for something thrown: expected failures as they are, anything else as a defect of Conn3x.
+ * Converts a thrown value into a diagnostic. Any error other than a `Failure` or `HostError` is reported as a defect.
  */
 export function diagnosticOf(error: unknown): Diagnostic {
   if (error instanceof Failure) return error.diagnostic;

@@ -1,6 +1,4 @@
-/**
- * @module Makes the provider that both engines call.
- */
+/** @module Creates the provider that the embedded engine and external engines call. */
 
 import { setMaxListeners } from "node:events";
 import { PlainError } from "../diagnostics/defect.ts";
@@ -40,7 +38,10 @@ import { createSlowHashes } from "./stored/slow-hash.ts";
 import { createStateUpgrader } from "./stored/state-upgrader.ts";
 import { validateBlock, validateResource } from "./validate/validate.ts";
 
-/** Made when it is first asked for, and again when a kind has come or gone. */
+/**
+ * Creates the provider schema. The resource schemas are collected on first use, and again after a kind is added or
+ * removed.
+ */
 function schemaOf(kinds: ReadonlyMap<string, Kind>): ProviderSchema {
   let resources = new Map<string, ResourceSchema>();
   let generation: number | undefined;
@@ -56,23 +57,24 @@ function schemaOf(kinds: ReadonlyMap<string, Kind>): ProviderSchema {
   };
 }
 
-/** The schema of the kinds of this process: the shipped ones, and those of plug-ins. */
+/** The provider schema for all registered kinds, including the kinds of plug-ins. */
 export const providerSchema = schemaOf(registeredKinds);
 
 export interface ProviderOptions {
   readonly sessions: SessionPool;
-  /** Makes revisions; only tests replace it. */
+  /** The function that generates revisions. Only tests replace it. */
   readonly mint?: () => string;
-  /** Kinds by type. Default: all kinds of this process. */
+  /** The available kinds, keyed by resource type. Defaults to all registered kinds. */
   readonly kinds?: ReadonlyMap<string, Kind>;
-  /** What an earlier provider of the same run has planned; by default nothing. */
+  /** The changes that an earlier provider has planned in the same run. Empty by default. */
   readonly plannedChanges?: PlannedChanges;
-  /** What went wrong before the schema was complete: whoever asks for it gets these instead. */
+  /** The errors that occurred while loading the schema. A request for the schema returns these errors instead. */
   readonly problems?: readonly Diagnostic[];
   /** Whether the engine omits the sensitive paths from requests, so that all settings are searched for registered secrets. */
   readonly lacksSensitivePaths?: boolean;
 }
 
+/** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */
 export function createProvider({
   sessions,
   mint = mintRevision,
@@ -82,7 +84,7 @@ export function createProvider({
   lacksSensitivePaths = false,
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
-  // One listener for each host that is waited for.
+  // Each host that is being waited for adds a listener, so the default limit is too low.
   setMaxListeners(0, stopping.signal);
   const names = createKnownNames();
   const context: Context = {
@@ -118,13 +120,16 @@ export function createProvider({
     response.diagnostics.length === 0
       ? response
       : { ...response, diagnostics: secrets.hide(response.diagnostics, own) };
-  /** Learns the request's secrets. @returns adds advice to its response, and hides them there */
+  /**
+   * Registers the secrets of an apply request, and returns a function that adds advice to the response and masks those
+   * secrets.
+   */
   const applying = (request: ApplyRequest) => {
     const { planned, prior, config, sensitivePaths } = request;
     const { schema } = kindOf(request.type);
     const own = [
       ...secrets.learn(schema, isNull(planned) ? prior : planned, sensitivePaths),
-      // Write-only values are only in the configuration.
+      // Write-only values appear only in the configuration.
       ...secrets.learn(schema, config),
     ];
     return (response: ApplyResponse): ApplyResponse => {

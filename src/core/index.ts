@@ -1,9 +1,10 @@
 /**
- * @module The front of the core: the provider's calls (validate, upgrade, read, plan, apply, import) over all kinds and hosts. Both
- * engines make them: the embedded one in process, OpenTofu and Terraform through `provider/`.
+ * @module The public interface of the core, which implements the provider calls (validate, upgrade, read, plan, apply
+ * and import) for all kinds. The embedded engine calls it in process, and OpenTofu and Terraform call it through
+ * `provider/`.
  */
 
-// The provider.
+// The provider and the types of its calls.
 export type { Differences } from "../resources/framework/differences.ts";
 export { createProvider, providerSchema } from "./create-provider.ts";
 export type {
@@ -28,7 +29,7 @@ export type { RealNames } from "../resources/framework/fact-query.ts";
 // State that several providers share in one run.
 export { createPlannedChanges } from "./plan/planned-changes.ts";
 
-// Helpers with which engines interpret its responses and stored objects.
+// Helpers that engines use to interpret provider responses and stored objects.
 export { hostChanged } from "./apply/as-planned.ts";
 export { failureReason } from "./hosts/host-diagnostics.ts";
 export { hostError, isAboutWholeHost } from "./hosts/host-diagnostics.ts";
@@ -40,7 +41,7 @@ export { namedTarget } from "./import/import-id.ts";
 export { decodePrivate, lastApplied } from "./stored/private-data.ts";
 export { upgradeState } from "./stored/upgrade-state.ts";
 
-// Conflicts between instances that manage the same object.
+// Detection of conflicts between instances that manage the same object.
 export { contradictions } from "./objects/held-objects.ts";
 export { createHeldObjects, type HeldObjects } from "./objects/held-objects.ts";
 export { type Holder, wantedSettings } from "./objects/holder.ts";

@@ -1,6 +1,4 @@
-/**
- * @module Converts between the values of callers and the plain objects that kinds work with.
- */
+/** @module Converts between the typed values that engines use and the plain objects that kinds use. */
 
 import { isDeepStrictEqual } from "node:util";
 import { memoize } from "../values/memoize.ts";
@@ -9,22 +7,25 @@ import type { ResourceSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 import { isEntries, rebuild } from "../values/walk.ts";
 
-/** It is the larger part of an object, and the instances on a host share it. */
+/**
+ * Converts an `ssh` block to a plain value. It is memoised because the block is large and all instances on a host share
+ * it.
+ */
 const plainLogin = memoize(toPlain);
 
-/** A setting or block of an object. */
+/** Converts one attribute or block of an object to a plain value. */
 export const plainField = (value: Value, name: string): Plain =>
   name === "ssh" ? plainLogin(value) : toPlain(value);
 
-/** @param object a known object; its attributes may be unknown */
+/** Converts an object value to a plain object. The object itself must be known, but its attributes may be unknown. */
 export function plainObject(object: Value): PlainObject {
   if (!isEntries(object.data)) throw new TypeError("expected an object");
   return plainEntries(object.data, plainField);
 }
 
 /**
- * The object with the attributes that differ in `plain` taken from there. Attributes that are equal keep their value
- * (and with it the type of a dynamic one); where all are, it is the object itself.
+ * Returns the object with its attributes updated from `plain`. Unchanged attributes keep their original value, which
+ * preserves the type of a dynamic attribute. If nothing differs, the same object is returned.
  */
 export function withPlain(schema: ResourceSchema, object: Value, plain: PlainObject): Value {
   return rebuild(object, (value, step) => {

@@ -1,9 +1,10 @@
 /**
- * @module The provider's calls, as both engines make them: the embedded engine in process, OpenTofu and Terraform
- * through `provider/`. The calls follow the plugin protocol's semantics, so that nothing is decided twice.
+ * @module Defines the provider interface. The embedded engine calls it in process, and OpenTofu and Terraform call it
+ * through `provider/`. The calls follow the semantics of the plugin protocol, so that all engines share one
+ * implementation.
  *
- * Values have no marks here: callers remove them before and add them again afterwards (the protocol does not transmit
- * them). `private` is opaque to callers, who store it with the instance and pass it on.
+ * Values carry no marks, because the protocol does not transmit them. Callers remove marks before a call and restore
+ * them afterwards. `private` is opaque to callers, which store it with the instance and pass it back.
  */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
@@ -16,189 +17,229 @@ import type { Value } from "../values/value.ts";
 
 export interface ProviderSchema {
   readonly provider: BlockSchema;
-  /** By type name: `conn3x_file`. */
+  /** The resource schemas, keyed by type name such as `conn3x_file`. */
   readonly resources: ReadonlyMap<string, ResourceSchema>;
-  /** Likewise. */
+  /** The data source schemas, keyed by type name. */
   readonly dataSources: ReadonlyMap<string, ResourceSchema>;
 }
 
+/** A request to read a data source. */
 export interface DataRequest {
   readonly type: string;
-  /** Wholly known; computed attributes are null. */
+  /** The configuration of the data source. It is wholly known, and its computed attributes are null. */
   readonly config: Value;
-  /** As {@link ApplyRequest.sensitive}. */
+  /** Whether the configuration contains sensitive values. See {@link ApplyRequest.sensitive}. */
   readonly sensitive?: boolean;
-  /** As {@link PlanRequest.sensitivePaths}. */
+  /** The additional sensitive paths of `config`. See {@link PlanRequest.sensitivePaths}. */
   readonly sensitivePaths?: readonly Path[];
 }
 
 export interface DataResponse {
-  /** The configuration with its computed attributes; null with errors. */
+  /** The configuration with its computed attributes filled in, or null if the read failed. */
   readonly state: Value;
   readonly diagnostics: readonly Diagnostic[];
 }
 
+/** A request to refresh one instance from its host. */
 export interface ReadRequest {
   readonly type: string;
-  /** The stored object: of the schema's type, never null. */
+  /** The stored object. It has the schema's type and is never null. */
   readonly current: Value;
   readonly private: Uint8Array;
-  /** The configured `ssh` block, if known: used for logging in instead of the stored one. */
+  /** The configured `ssh` block, if it is known. It is used to log in instead of the stored block. */
   readonly login?: Value;
-  /** Sensitive paths of `current` in addition to those of the schema. Only callers that know the marks can give them. */
+  /**
+   * The sensitive paths of `current` in addition to those in the schema. Only callers that track marks can supply them.
+   */
   readonly sensitivePaths?: readonly Path[];
 }
 
 export interface ReadResponse {
-  /** The object on the host, or null (of the schema's type) when it is certainly gone. */
+  /** The object as it exists on the host, or a typed null if it definitely no longer exists. */
   readonly state: Value;
   readonly private: Uint8Array;
-  /** Warnings when the host does not answer: `state` is then the stored object. */
+  /** The diagnostics of the read. An unreachable host causes a warning, and `state` is then the stored object. */
   readonly diagnostics: readonly Diagnostic[];
-  /** For an object that is gone: whether another machine has the host's address now. Absent: no. */
+  /** Whether the object is missing because a different machine now has the host's address. Defaults to false. */
   readonly rebuilt?: boolean;
-  /** Whether the host did not answer, so that `state` is the stored object. Absent: no. */
+  /** Whether the object could not be read, so that `state` is the stored object. Defaults to false. */
   readonly unread?: true;
-  /** What the host calls the object, where that is another name than the stored one. */
+  /** The canonical names of the object, if they differ from the stored names. */
   readonly realNames?: RealNames;
   /** The drift that the kind describes in the host's terms. It may quote sensitive settings. */
   readonly differences?: Differences;
 }
 
+/** A request to plan the change of one instance. */
 export interface PlanRequest {
   readonly type: string;
-  /** The stored object after a read; null when there is none. */
+  /** The stored object after a refresh, or null if the instance is new. */
   readonly prior: Value;
-  /** The configured object: unset attributes are null, some may be unknown; null for a destroy. */
+  /** The configured object, or null for a destroy. Unset attributes are null, and attributes may be unknown. */
   readonly config: Value;
   /**
-   * Stored with the prior object. For a create it is empty, or what the plan of a run that was interrupted while creating the
-   * object had answered: an existing object is then not taken for somebody else's.
+   * The private data that is stored with the prior object. For a create it is empty, unless an earlier create was
+   * interrupted. It then holds that run's planned private data, so that an existing object is not mistaken for one to
+   * adopt.
    */
   readonly priorPrivate: Uint8Array;
   /**
-   * Whether an earlier run was interrupted while updating the object: the host may be as wanted already, and the
-   * revision is renewed all the same, so that dependents do not miss the change.
+   * Whether an earlier run was interrupted while it updated the object. The revision then changes even if the host is
+   * already up to date, so that dependents do not miss the change.
    */
   readonly unsettled?: boolean;
-  /** Instances that it refers to and that this plan updates or replaces, sorted. Absent when the caller does not know. */
+  /**
+   * The sorted list of referenced instances that this plan updates or replaces. It is absent if the caller cannot
+   * determine them.
+   */
   readonly dependencies?: readonly DependencyChange[];
-  /** Sensitive paths of `config` in addition to those of the schema. Only callers that know the marks can give them. */
+  /**
+   * The sensitive paths of `config` in addition to those in the schema. Only callers that track marks can supply them.
+   */
   readonly sensitivePaths?: readonly Path[];
-  /** For a destroy: the configured `ssh` block, if known, as in {@link ApplyRequest.login}. */
+  /** The configured `ssh` block for a destroy, if it is known. See {@link ApplyRequest.login}. */
   readonly login?: Value;
-  /** For a destroy: whether the object stays on the host, regardless of its `on_remove`. Absent: no. */
+  /** Whether a destroy leaves the object on the host regardless of `on_remove`. Defaults to false. */
   readonly forgets?: boolean;
-  /** For a destroy: whether more destroys may be planned later, so that the removals are not all known. Absent: no. */
+  /**
+   * Whether more destroys may be planned after this one, so that the list of removals is incomplete. Defaults to false.
+   */
   readonly mayFollow?: boolean;
 }
 
 export interface PlanResponse {
   readonly planned: Value;
-  /** If not empty, the caller destroys and creates; it then plans again with a null prior. */
+  /**
+   * The attributes whose change forces replacement. If there are any, the caller plans again with a null prior object.
+   */
   readonly requiresReplace: readonly Path[];
   readonly private: Uint8Array;
   readonly diagnostics: readonly Diagnostic[];
   readonly decision: Decision;
-  /** Whether the host did not answer, so that this was planned without reading it. Absent: no. */
+  /** Whether the change was planned without reading the host because the host was unreachable. Defaults to false. */
   readonly unseen?: boolean;
-  /** What the host calls the object, where it was looked at for the plan and that is another name than the planned one. */
+  /** The canonical names of the object, if the plan read the host and they differ from the planned names. */
   readonly realNames?: RealNames;
 }
 
+/** A request to check whether the object of a planned create already exists. */
 export interface ExistingRequest {
   readonly type: string;
-  /** The configured object as for the plan; wholly known. */
+  /** The configured object that was planned. It must be wholly known. */
   readonly config: Value;
-  /** The answer of the plan. */
+  /** The planned object from the plan response. */
   readonly planned: Value;
 }
 
+/** A request to apply the planned change of one instance. */
 export interface ApplyRequest {
   readonly type: string;
-  /** Null to create. */
+  /** The stored object, or null for a create. */
   readonly prior: Value;
-  /** Null to delete. */
+  /** The planned object, or null for a delete. */
   readonly planned: Value;
-  /** Null to delete. */
+  /** The configured object, or null for a delete. */
   readonly config: Value;
-  /** The instance's name in every run, if the caller knows it: commands that an earlier run left running are found by it. */
+  /**
+   * The name that identifies the instance across runs, if it is known. It is used to find commands that an earlier run
+   * left running.
+   */
   readonly instance?: string;
-  /** The configured `ssh` block, if known: used for logging in instead of the stored one to delete something. */
+  /** The configured `ssh` block, if it is known. A delete uses it to log in instead of the stored block. */
   readonly login?: Value;
   /**
-   * Whether a part of the object is sensitive in addition to its schema: output of the host and of the user's commands
-   * may then have it, and is left out of diagnostics. Only callers that know the marks can say so; absent: no.
+   * Whether the object contains sensitive values beyond those that the schema declares. Output from the host may then
+   * contain those values, so it is omitted from diagnostics. Only callers that track marks can set this. Defaults to
+   * false.
    */
   readonly sensitive?: boolean;
-  /** Sensitive paths of `planned`, for a delete of `prior`, in addition to those of the schema: for logs. */
+  /**
+   * The sensitive paths of `planned`, or of `prior` for a delete, in addition to those in the schema. Their values are
+   * masked in logs.
+   */
   readonly sensitivePaths?: readonly Path[];
   /**
-   * For an update: the changes that led to it, now with every value known; those that were unknown then are always in it.
-   * Absent when the caller does not know: the edits are then determined again, and no dependencies are known.
+   * The changes that caused an update, with all values now known. Changes that were unknown during planning are always
+   * included. If this is absent, the provider computes the edits again and assumes no dependencies.
    */
   readonly update?: {
     readonly changes: readonly PropertyChange[];
     readonly dependencies: readonly DependencyChange[];
-    /** As in {@link PlanRequest.sensitivePaths}. */
+    /** The additional sensitive paths of the object. See {@link PlanRequest.sensitivePaths}. */
     readonly sensitivePaths: readonly Path[];
   };
   /**
-   * For a create: private data of the replaced instance, if that had the same host object and did not delete it. The new
-   * instance inherits whether Conn3x created the object.
+   * The private data of the replaced instance, if a create takes over a host object that the replaced instance did not
+   * delete. The new instance inherits the record of whether Conn3x created the object.
    */
   readonly takesOver?: Uint8Array;
   /** Whether the approved plan adopts an existing object. The apply then fails if the object is missing. Default: false. */
   readonly adopts?: boolean;
-  /** For a removal: whether the object stays on the host, because another instance manages it. Default: false. */
+  /** Whether a removal leaves the object on the host because another instance manages it. Defaults to false. */
   readonly keepsObject?: boolean;
   /**
-   * For a create: called before the host is changed, if it shows more than the plan knew about who makes the object and its
-   * container. The argument replaces `plannedPrivate` in what the caller keeps for the case that the run is killed.
-   * For an update: called if it gives the object another id; the caller then keeps the planned object like that of a create.
+   * Receives updated private data before the host is changed, so that the caller can recover if the run is killed.
+   * For a create, it is called if the origin of the object or its container differs from the plan. The argument then
+   * replaces `plannedPrivate` in the caller's recovery data. For an update, it is called if the object's ID changes,
+   * and the caller then records the planned object as it would for a create.
    */
   readonly onBegin?: (plannedPrivate: Uint8Array) => void;
   /**
-   * Whether the caller has checked that the host is still as planned (P5). Absent: no, and as long as nothing was
-   * written on the host it is checked.
+   * Whether the caller has already run the preflight check (P5). If not, the provider runs it for each instance until
+   * the first write to the host. Defaults to false.
    */
   readonly checked?: boolean;
-  /** For an action: may be called when it has run, and only its result is still being watched. */
+  /** An optional callback that signals that an action has run and that only its result is still being monitored. */
   readonly onWatching?: () => void;
-  /** From the plan (embedded engine), or from the second plan that the protocol makes at apply. */
+  /**
+   * The private data from the plan. With an external engine, it comes from the second plan that runs during the apply.
+   */
   readonly plannedPrivate: Uint8Array;
 }
 
 export interface ApplyResponse {
   /**
-   * Without errors: the new object, wholly known; null after a delete. With errors: what exists now (null: nothing
-   * was created, or the deletion is complete), which the caller records; a failed create that returns an object is tainted.
+   * The new object, which is wholly known, or null after a delete.
+   * If there are errors, this is the object that currently exists, and the caller must record it. Null then means that
+   * nothing was created or that the delete completed. A failed create that returns an object is tainted.
    */
   readonly state: Value;
   readonly private: Uint8Array;
   readonly diagnostics: readonly Diagnostic[];
-  /** For a delete: whether the object was left on the host after all. Absent: no. */
+  /** Whether a delete left the object on the host. Defaults to false. */
   readonly kept?: boolean;
-  /** For a step that runs something: whether nothing had to run, as its guards reported. Absent: no. */
+  /** Whether the guards of a command step reported that it did not need to run. Defaults to false. */
   readonly idle?: true;
 }
 
-/** Creates and updates that follow each other on one host, in few round trips. The plugin protocol has no such calls. */
+/**
+ * The calls that apply adjacent creates and updates on one host in a few round trips. The plugin protocol has no
+ * equivalent.
+ */
 export interface SeriesCalls {
-  /** Objects of one family may be applied together; undefined for one that is applied by itself. */
+  /**
+   * Returns the family of an object, or undefined if it must be applied alone. Objects of the same family can share a
+   * step batch.
+   */
   familyOf(type: string, planned: Value): string | undefined;
   /**
-   * Applies as many of the leading requests as can go together, which may be none, and stops at the first that fails.
-   *
-   * @param requests of one family, in order, all `checked`
+   * Applies as many requests from the start of the list as can be batched, which may be none. Stops at the first
+   * failure.
+   * @param requests requests of one family, in order, all with `checked` set
    */
   apply(requests: readonly ApplyRequest[], listener: SeriesListener): Promise<void>;
 }
 
+/** The callbacks that report the progress of a step batch. */
 export interface SeriesListener {
-  /** Called at most once, before anything is written, with the number of requests that are taken. False calls them off. */
+  /**
+   * Receives the number of requests in the batch, at most once and before any write. Returning false cancels the batch.
+   */
   begin(count: number): Promise<boolean>;
-  /** Called for each of them in order. @param response undefined for one that is still to be applied */
+  /**
+   * Receives the result of each request in the batch, in order.
+   * @param response undefined if the request was not applied, so that the caller still has to apply it
+   */
   ended(index: number, response: ApplyResponse | undefined): void;
 }
 
@@ -208,21 +249,27 @@ export interface ImportedInstance {
   readonly private: Uint8Array;
 }
 
-/** What exists where an object is to be created, and what creating it would remove. */
+/** Whether the object of a planned create already exists, and a hash of the names that the create would remove. */
 export type Existing = Pick<Decision, "found" | "removing">;
 
-/** One configured provider. Calls may run concurrently; requests to one host in the same tick are sent together. */
+/**
+ * A provider instance. Calls may run concurrently, and requests to the same host in the same event loop tick are sent
+ * together.
+ */
 export interface Provider {
   readonly schema: ProviderSchema;
   /** Errors that leave the schema incomplete, such as a plug-in that cannot be loaded. */
   readonly problems?: readonly Diagnostic[];
-  /** Checks everything that needs no host. Accepts unknown values. */
+  /** Validates the provider configuration without contacting a host. Unknown values are accepted. */
   validateProviderConfig(config: Value): readonly Diagnostic[];
-  /** Must be called before read, plan, apply. `config` has the provider schema's type. */
+  /**
+   * Configures the provider. It must be called before any read, plan or apply, with a value of the provider schema's
+   * type.
+   */
   configure(config: Value): readonly Diagnostic[];
-  /** Checks everything that needs no host. Accepts unknown values. */
+  /** Validates the configuration of a resource without contacting a host. Unknown values are accepted. */
   validateResourceConfig(type: string, config: Value): readonly Diagnostic[];
-  /** Likewise, of a data source. */
+  /** Validates the configuration of a data source without contacting a host. Unknown values are accepted. */
   validateDataConfig(type: string, config: Value): readonly Diagnostic[];
   readData(request: DataRequest): Promise<DataResponse>;
   /** Converts a stored object (JSON text of any schema version) to a value of the current schema. */
@@ -239,20 +286,23 @@ export interface Provider {
    */
   recordUnplanned?(request: PlanRequest, planned: Value): void;
   /**
-   * What exists now where an object is planned to be created. Nothing is decided, and what cannot be read counts as
-   * nothing. Asks the host what a plan would ask, once more (P5).
+   * Repeats the plan's read of the host to check whether the object of a planned create exists now (P5). An object that
+   * cannot be read counts as missing.
    */
   lookForExisting(request: ExistingRequest): Promise<Existing>;
   applyResource(request: ApplyRequest): Promise<ApplyResponse>;
-  /** Absent: each instance is applied by itself. */
+  /** The calls for step batches. If they are absent, each instance is applied separately. */
   readonly series?: SeriesCalls;
-  /** @param login the `ssh` object of the instance to import, without marks, if the engine knows it */
+  /**
+   * Imports the existing object that an import ID identifies.
+   * @param login the `ssh` block of the target instance, without marks, if it is known to the engine
+   */
   importResource(
     type: string,
     id: string,
     login?: Value,
   ): Promise<{ readonly imported: readonly ImportedInstance[]; readonly diagnostics: readonly Diagnostic[] }>;
-  /** Asks running calls to end cleanly; nothing new starts. */
+  /** Signals running calls to stop at the next safe point, and prevents new changes from starting. */
   stop(): void;
   /** Closes all connections. */
   close(): Promise<void>;

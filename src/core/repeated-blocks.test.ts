@@ -1,6 +1,4 @@
-/**
- * Blocks that may be repeated: what is stored of them, and what is wrong with them.
- */
+/** Tests the state upgrade and the validation of repeated blocks. */
 
 import { expect, test } from "vitest";
 import { sshBlock } from "../host/login/index.ts";
@@ -14,12 +12,12 @@ const schema = buildHostResourceSchema("", {});
 const stored = (ssh: unknown) => upgradeState("conn3x_x", schema, 0, JSON.stringify({ id: "x", ssh }));
 const sshOf = (ssh: unknown) => (toPlain(stored(ssh).value!) as PlainObject).ssh;
 
-test("what an earlier version stored has an empty list", () => {
+test("upgrades a missing repeated block to an empty list", () => {
   expect(sshOf({ address: "a" })).toMatchObject({ address: "a", bastion: [] });
   expect(sshOf(null)).toBeNull();
 });
 
-test("settings that elements have gained are null, ones that they have lost are dropped", () => {
+test("sets new settings of a repeated block to null, and drops removed settings", () => {
   const read = sshOf({ address: "a", bastion: [{ address: "b", lost: 1 }] }) as PlainObject;
   expect(read.bastion).toMatchObject([{ address: "b", port: null }]);
   expect(Object.keys((read.bastion as PlainObject[])[0]!)).not.toContain("lost");
@@ -28,7 +26,7 @@ test("settings that elements have gained are null, ones that they have lost are 
 const problems = (ssh: PlainObject) =>
   validateBlock(sshBlock, fromPlain(ssh, schemaType(sshBlock)), []).map(({ detail }) => detail);
 
-test("each element is checked where it stands", () => {
+test("validates each element and reports its index", () => {
   const good = { address: "a", bastion: [{ address: "b" }] };
   expect(problems(good)).toEqual([]);
   expect(problems({ ...good, bastion: [{ address: "b" }, { address: "c", port: 0 }] })).toEqual([
@@ -36,7 +34,7 @@ test("each element is checked where it stands", () => {
   ]);
 });
 
-test("a bastion, a jump host and a command exclude each other", () => {
+test("allows only one of bastion, proxy_jump and proxy_command", () => {
   const bastion = [{ address: "b" }];
   expect(problems({ proxy_jump: "x", bastion })).toEqual(["Only one of proxy_jump and bastion may be set."]);
   expect(problems({ proxy_command: "x", bastion })).toHaveLength(1);

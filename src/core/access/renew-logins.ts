@@ -1,20 +1,24 @@
-/**
- * @module Logs in anew after a step has changed what a login gets: groups, shell, keys, sudo rules.
- */
+/** @module Logs in again after a step has changed the login user's groups, shell, keys or sudo rules. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { HostError, type Session, type SessionAccess } from "../../host/ssh/index.ts";
 import type { RenewLoginsOperation } from "../../resources/framework/operation.ts";
 
+/** The callback that receives warnings, or undefined to discard them. */
 export type Note = Report | undefined;
 
+/**
+ * Logs in again on each session that acts as the operation's user, or on all of the host's sessions if it names no
+ * user.
+ */
 export const renewLogins = (session: Session, { user }: RenewLoginsOperation, note: Note): Promise<void> =>
   renewWhere(session, (access) => user === undefined || access.actsAs(user), note);
 
 /**
- * Renews those of the run's sessions with the host that are affected. A refusal is no error: whoever replaces a key or retires
- * a bootstrap user means to take the old login away, and the rest of the run still needs its connection.
+ * Logs in again on each of the host's sessions for which `isAffected` returns true.
+ * A refused login is only a warning. A step that replaces a key or removes a bootstrap user revokes the old login on
+ * purpose, and the rest of the run still needs the existing connection.
  */
 export async function renewWhere(
   { login, access }: Session,

@@ -1,5 +1,6 @@
 /**
- * @module Carries out a change that may lock the run out: make it, confirm it over a second login, or undo it.
+ * @module Applies a change that could lock Conn3x out of a host, with an automatic rollback unless a second login
+ * succeeds.
  */
 import { randomBytes } from "node:crypto";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -10,8 +11,9 @@ import { Failure } from "../context.ts";
 import { type Note, renewWhere } from "./renew-logins.ts";
 
 /**
- * @param run runs a script over the session, and throws when it fails
- * @throws Failure when the change fails or is not confirmed
+ * Applies a change, confirms it over a new login, and rolls it back if that login fails.
+ * @param run runs a script in the session, and throws if the script fails
+ * @throws Failure if the change fails or cannot be confirmed
  */
 export async function runTrial(
   session: Session,
@@ -23,9 +25,9 @@ export async function runTrial(
   const id = randomBytes(8).toString("hex");
   const ownPort = access.current()?.port ?? login.port;
   const otherPorts = ports.includes(ownPort) ? [] : ports;
-  // Each attempt may take the time limit to connect; the last one takes it once more to get its shell.
+  // Each login attempt may use the full connect timeout. The last attempt may need it a second time to start its shell.
   const seconds = Math.ceil(login.connectTimeout * (otherPorts.length + 2));
-  // In the shell that is open already: a new channel may be what the change forbids.
+  // Use the shell that is already open, because the change may prevent new channels from opening.
   await run({ do: "script", script: beginTrial({ id, change, undo, seconds }), purpose, own: false });
   const refusal = await confirm(session, id, otherPorts);
   if (refusal !== undefined) {
@@ -41,14 +43,14 @@ export async function runTrial(
   await renewWhere(session, (other) => other !== access, note);
 }
 
-/** @returns why the change is not confirmed; undefined when it is */
+/** Confirms a change over a new login. Returns the reason if that fails, or undefined on success. */
 async function confirm(
   { access }: Session,
   id: string,
   otherPorts: readonly number[],
 ): Promise<string | undefined> {
   let refusal: string | undefined;
-  // The run's own port first: behind a forwarded port it need not be the one that sshd listens on.
+  // Try the current port first. With port forwarding, it may differ from the port that sshd listens on.
   for (const port of [undefined, ...otherPorts]) {
     try {
       const { status } = await access.logInAgain(confirmTrial(id), port);
@@ -63,7 +65,7 @@ async function confirm(
   return refusal;
 }
 
-/** @returns what became of the change, as a sentence */
+/** Rolls back an unconfirmed change, and returns a sentence that describes the outcome. */
 async function abort(session: Session, id: string, seconds: number): Promise<string> {
   try {
     const { status, stderr } = await session.act(abortTrial(id), { purpose: "roll back the change" });

@@ -14,7 +14,7 @@ const objects = fc.record({
   revision: fc.option(known, { nil: undefined }),
 });
 
-test("C5: a revision that was planned unknown becomes a fresh one, a known one is kept; nothing else changes", () => {
+test("C5: generates a revision only if the planned revision is unknown, and changes no other attribute", () => {
   fc.assert(
     fc.property(objects, ({ others, revision }) => {
       const entries = Object.entries(others);

@@ -1,6 +1,4 @@
-/**
- * @module Builds the responses of an apply that are the same for all kinds.
- */
+/** @module Builds the parts of an apply response that are the same for all kinds. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -10,18 +8,18 @@ import { isNull, isUnknown, nullValue, stringValue, Unknown, type Value } from "
 import { setPath } from "../../values/walk.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 
-/** The answer of a failure that changed nothing: the prior object stays recorded. */
+/** Returns the response for an apply that failed without changing the host. The prior object stays in the state. */
 export const failed = (request: ApplyRequest, diagnostic: Diagnostic): ApplyResponse => ({
   state: request.prior,
   private: isNull(request.prior) ? new Uint8Array() : request.plannedPrivate,
   diagnostics: [diagnostic],
 });
 
-/** An answer with further diagnostics. */
+/** Returns the response with additional diagnostics in front of its existing ones. */
 export const withNotes = (notes: readonly Diagnostic[], response: ApplyResponse): ApplyResponse =>
   notes.length === 0 ? response : { ...response, diagnostics: [...notes, ...response.diagnostics] };
 
-/** The answer of a completed delete. */
+/** Returns the response for a successful delete. */
 export const gone = (request: ApplyRequest): ApplyResponse => ({
   state: nullValue(request.planned.type),
   private: new Uint8Array(),
@@ -29,9 +27,8 @@ export const gone = (request: ApplyRequest): ApplyResponse => ({
 });
 
 /**
- * The revision for a planned one: a new one if that is unknown, otherwise the same (C5).
- *
- * @param mint makes a new revision
+ * Returns the planned object with a new revision if its revision is unknown. A known revision is preserved (C5).
+ * @param mint generates a new revision
  */
 export function complete(object: Value, mint: () => string): Value {
   return setPath(object, at("revision"), (revision) =>
@@ -39,9 +36,9 @@ export function complete(object: Value, mint: () => string): Value {
   );
 }
 
-/** The `id` of a planned object: as planned, or, if the plan did not know it, as known now. */
+/** Returns the planned `id` of an object, or computes the `id` from the settings if it was unknown during planning. */
 export const idOf = (kind: Kind, plain: PlainObject): Plain =>
   plain.id instanceof Unknown ? kind.id.of(plain) : plain.id!;
 
-/** The object's `ssh` block. */
+/** Returns the `ssh` block of an object. */
 export const sshOf = (object: Value): Value | undefined => fieldsOf(object)!.get("ssh");

@@ -9,7 +9,7 @@ import type { PlainObject } from "../../values/plain.ts";
 import type { Context } from "../context.ts";
 import type { AnyStep } from "../read/ours.ts";
 
-/** Runs `work` after all earlier work with the same key of {@link AnyStep.exclusive} on that host. */
+/** Runs `work` after all earlier work on the same host that has the same {@link AnyStep.exclusive} key has finished. */
 export function applyLock<T>(
   context: Context,
   session: Session,
@@ -21,6 +21,7 @@ export function applyLock<T>(
   return key === undefined ? work() : context.turns.take(key, work);
 }
 
+/** Returns the key of the lock that applying an object requires, or undefined if its kind needs no lock. */
 export function lockKey(
   context: Context,
   session: Session,
@@ -29,7 +30,7 @@ export function lockKey(
 ): string | undefined {
   const key = kind.exclusive?.(object);
   if (key === undefined) return undefined;
-  // One file has as many paths as there are links to its directory.
+  // Use the canonical path, because symbolic links can give one file several paths.
   const host = hostOf(session);
   return `${host} ${plainPath(context.names.real(host, key))}`;
 }

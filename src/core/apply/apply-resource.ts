@@ -1,6 +1,4 @@
-/**
- * @module Applies one instance of any kind: create, update or delete.
- */
+/** @module Creates, updates or deletes one instance of any kind. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
@@ -20,6 +18,7 @@ import { outwaitLeftRunning } from "./left-running.ts";
 import { perform } from "./perform.ts";
 import { removeStep } from "./remove-step.ts";
 
+/** Applies the planned change of one instance. Failures are returned as diagnostics in the response. */
 export async function applyResource(context: Context, request: ApplyRequest): Promise<ApplyResponse> {
   const kind = context.kinds.get(request.type)!;
   if (context.stopping.aborted) return failed(request, stoppedDiagnostic);
@@ -39,8 +38,9 @@ const stoppedDiagnostic = errorDiagnostic(
 );
 
 /**
- * An action runs on create; an update records, unless nothing is left to trigger it, and a delete forgets (C9). A failed
- * run records nothing: it is still due.
+ * Applies an action, the resource that a handler compiles to (C9).
+ * A create runs the action. An update only records the new object, unless it removes the last trigger. A delete only
+ * removes the instance from the state. A failed run is not recorded, so the handler stays pending.
  */
 async function applyAction(
   context: Context,

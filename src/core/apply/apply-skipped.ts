@@ -1,6 +1,4 @@
-/**
- * @module Applies an instance that `when` leaves out: the object that it had made is removed, and nothing else is done.
- */
+/** @module Applies an instance whose `when` condition is false. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -13,6 +11,7 @@ import type { AnyStep } from "../read/ours.ts";
 import { complete, idOf } from "./applied.ts";
 import { removeStep } from "./remove-step.ts";
 
+/** Removes the object that a skipped instance managed previously, if any, and records the instance as skipped. */
 export async function applySkipped(
   context: Context,
   kind: AnyStep,

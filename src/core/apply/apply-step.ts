@@ -1,6 +1,4 @@
-/**
- * @module Applies a step to its host: converge from the observed state, read again, and record the result.
- */
+/** @module Applies a step to its host: reads the object, converges it, verifies it and records the result. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf, isElsewhere } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
@@ -41,6 +39,7 @@ import {
 } from "./converge.ts";
 import { applyDiagnostic, hasTouchedHost, mayGoOn } from "./host-safety.ts";
 
+/** Creates or updates the object of a step while holding the lock that its kind requires. */
 export async function applyStep(
   context: Context,
   kind: AnyStep,
@@ -55,7 +54,10 @@ export async function applyStep(
   }
 }
 
-/** @throws Failure when the host's address is not known */
+/**
+ * Collects the session, desired settings and progress tracking that are needed to apply one step.
+ * @throws Failure if the host's address is unknown
+ */
 export function workOn(context: Context, kind: AnyStep, request: ApplyRequest): Work {
   const notes: Diagnostic[] = [];
   const progress = {
@@ -69,17 +71,17 @@ export function workOn(context: Context, kind: AnyStep, request: ApplyRequest): 
   return { context, session, kind, want: wanted(kind, request), request, progress, notes };
 }
 
-/** Whether an existing instance is to be at another address. */
+/** Checks whether an existing instance is planned with a different host address. */
 export function hasMoved(kind: AnyStep, request: ApplyRequest): boolean {
   const { readAt } = decodePrivate(kind.schema, request.plannedPrivate);
   return !isMaking(request) && isElsewhere(sshOf(request.prior), sshOf(request.planned), readAt);
 }
 
-/** The host before a step's operations. */
+/** The facts that were read from the host before a step's operations run. */
 interface Before {
   readonly found: ReadResult<unknown>;
   readonly machine: string | undefined;
-  /** Whether the instance has moved to a machine where its object is yet to be made. */
+  /** Whether the instance has moved to a machine on which its object must be created again. */
   readonly anew?: boolean;
 }
 
@@ -105,11 +107,11 @@ async function applyLocked(work: Work): Promise<ApplyResponse> {
   return respond(work, { found, machine, anew }, outcome);
 }
 
-/** What was made on the other machine is none of this one's. */
+/** Discards the prior state from a request if the instance has moved to another machine. */
 const onThisMachine = (request: ApplyRequest, anew = false): ApplyRequest =>
   anew ? { ...request, prior: nullValue(request.prior.type) } : request;
 
-/** The response of a step whose operations are over. */
+/** Builds the apply response of a step after its operations have succeeded or failed. */
 export async function respond(
   work: Work,
   before: Before,
@@ -138,7 +140,10 @@ export async function respond(
   }
 }
 
-/** @param before undefined where the host could not be read */
+/**
+ * Builds the response for a failed step, including any partial change that must be recorded in the state.
+ * @param before the initial state of the host, or undefined if the host could not be read
+ */
 export async function failedStep(work: Work, error: unknown, before?: Before): Promise<ApplyResponse> {
   const { context, kind, request, progress, notes } = work;
   const failure = withNotes(notes, failed(request, applyDiagnostic(kind, error, progress)));
@@ -150,7 +155,7 @@ export async function failedStep(work: Work, error: unknown, before?: Before): P
     : failure;
 }
 
-/** The planned private data, with what was found on the host. */
+/** Returns the planned private data, updated with the machine ID and the object's origin as read from the host. */
 function privateOf({ kind, request, want }: Work, before: Before | undefined): PrivateData {
   const planned = privateAfter(kind, request);
   if (before === undefined) return planned;
@@ -165,7 +170,10 @@ function privateOf({ kind, request, want }: Work, before: Before | undefined): P
   return { ...data, holderMade, existedBefore: (anew || !isMade) && existed(kind, found, want) };
 }
 
-/** Reports what the next run has to know if this one is killed, and cannot know from the plan. */
+/**
+ * Passes recovery data to the `onBegin` callback if the plan lacks information that the next run would need after a
+ * crash.
+ */
 export function reportBegin(work: Work, before: Before): void {
   const { kind, request } = work;
   const { schema } = kind;
@@ -173,7 +181,7 @@ export function reportBegin(work: Work, before: Before): void {
   if (onBegin === undefined || !("on_remove" in schema.attributes)) return;
   const { existedBefore, holderMade = false, machine } = privateOf(work, before);
   if (isNull(prior)) {
-    // The plan saw the host before the earlier steps, which may have brought the object or its container since.
+    // Earlier steps may have created the object or its container since the plan read the host.
     const planned = decodePrivate(schema, plannedPrivate);
     if (planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade)
       onBegin(
@@ -181,27 +189,36 @@ export function reportBegin(work: Work, before: Before): void {
       );
     return;
   }
-  // Under another id (a rule's new port) the stored settings will not find the object.
+  // If the update changes the ID, such as the port of a rule, the stored settings no longer identify the object.
   const { id } = work.want;
   if (typeof id !== "string" || id === plainObject(prior).id) return;
   const origin = { existedBefore, holderMade, ...(machine && { machine }) };
   onBegin(encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id }));
 }
 
-/** Whether the host that an instance has moved to is not the one where it was made, as far as that is known. */
+/**
+ * Checks whether an instance whose address has changed is now on a different machine. Without both machine IDs, a
+ * missing object counts as evidence of that.
+ */
 function isNotThere(data: PrivateData, machine: string | undefined, found: ReadResult<unknown>): boolean {
   const cannotKnow = data.machine === undefined || machine === undefined;
   return isAnotherMachine(data, machine) || (cannotKnow && found.state !== "present");
 }
 
-/** The answer of a partly failed update: the host may be as wanted next time, and dependents still have to see a change. */
+/**
+ * Returns the response for a partly failed update. It marks the instance so that the next apply still changes the
+ * revision and notifies handlers, even if the host is up to date by then.
+ */
 function unsettled(kind: AnyStep, request: ApplyRequest, failure: ApplyResponse): ApplyResponse {
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   const planned = decodePlanned(request.plannedPrivate);
   return { ...failure, private: encodePlanned(kind.schema, { ...data, unsettled: true }, planned) };
 }
 
-/** Keeps drift that is only a warning: it would count as an edit the next time. */
+/**
+ * Returns the private data to store after an apply. Drift that only causes a warning stays recorded, because the next
+ * plan would otherwise mistake it for a configuration change.
+ */
 function privateAfter(kind: AnyStep, request: ApplyRequest): PrivateData {
   const {
     unsettled: _unsettled,
@@ -216,11 +233,14 @@ function privateAfter(kind: AnyStep, request: ApplyRequest): PrivateData {
   return { ...data, applied: new Map([...data.applied].filter(([name]) => left.has(name))) };
 }
 
-/** Whether the object existed before; true when that is unknown, so that it is not deleted later. */
+/**
+ * Checks whether a read found the instance's object. An unreadable object counts as existing, so that it is not deleted
+ * later.
+ */
 const existed = (kind: AnyStep, found: ReadResult<unknown>, want: PlainObject): boolean =>
   found.state === "present" ? isOurs(kind, found.facts, want) : found.state === "unreadable";
 
-/** Whether a failed create has left something; true when the host cannot be asked. */
+/** Checks whether a failed create has left an object behind. Returns true if the host cannot be queried. */
 async function isThere(work: Work): Promise<boolean> {
   try {
     return existed(work.kind, await readAgain(work, work.want), work.want);
@@ -229,7 +249,10 @@ async function isThere(work: Work): Promise<boolean> {
   }
 }
 
-/** The wanted settings: the plan without computed unknowns, with the write-only values. */
+/**
+ * Returns the desired settings of a step: the planned values, with null for unknown values, plus the write-only and
+ * advisory values from the configuration.
+ */
 function wanted(kind: AnyStep, { planned, config }: ApplyRequest): PlainObject {
   const known = plainEntries(fieldsOf(planned)!, (value, name) =>
     isWhollyKnown(value) ? plainField(value, name) : null,
@@ -237,7 +260,7 @@ function wanted(kind: AnyStep, { planned, config }: ApplyRequest): PlainObject {
   return withAdvice(kind, withWriteOnly(kind.schema, known, config), config);
 }
 
-/** The planned object with observed values for unknown ones. */
+/** Returns the planned object with its unknown values replaced by the values observed after the apply. */
 function result(kind: AnyStep, planned: Value, { observed, outcome }: After): Value {
   const plain = plainObject(planned);
   const filled = plainEntries(fieldsOf(planned)!, (value, name) => {
@@ -248,13 +271,15 @@ function result(kind: AnyStep, planned: Value, { observed, outcome }: After): Va
   return withPlain(kind.schema, planned, filled);
 }
 
-/** An apply that changed nothing on the host keeps the revision, if there is one. */
+/** Returns the revision to store: the prior revision if the apply did not change the host, and otherwise a new one. */
 function revision(context: Context, { prior }: ApplyRequest, { outcome }: After): string {
   const before = isNull(prior) || wasSkipped(fieldsOf(prior)) ? null : plainObject(prior).revision;
   return outcome?.changed === false && typeof before === "string" ? before : context.mint();
 }
 
-/** The answer of a partly failed create: the object is recorded, so that it can be removed again. */
+/**
+ * Returns the response for a partly failed create. The object is recorded in the state so that it can be removed later.
+ */
 function partial(
   context: Context,
   kind: AnyStep,

@@ -1,9 +1,10 @@
 /**
- * @module Before the first write to a host, checks that the objects to change are still as the plan saw them (P5); if not, the
- * run leaves that host alone. After the first write a difference may come from an earlier step, so apply converges from it.
+ * @module The preflight check (P5). Before the first write to a host, it verifies that the objects to be changed still
+ * match the plan. If they do not, the run makes no changes to that host. After the first write, a difference may be
+ * caused by an earlier step, so the apply converges from the current state instead.
  *
- * The embedded engine checks all instances of a host at once, and says so in its requests. Under other engines each
- * instance is checked by itself, as long as nothing was written.
+ * The embedded engine checks all instances of a host at once and sets `checked` in its requests. With external engines,
+ * each instance is checked separately until the first write.
  */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
@@ -20,9 +21,8 @@ import { readResource } from "../read/read-resource.ts";
 import { sshOf } from "./applied.ts";
 
 /**
- * Checks that an update or a delete may begin.
- *
- * @throws Failure when the host is not as the plan saw it
+ * Verifies that the object of an update or delete has not changed since the plan was created.
+ * @throws Failure if the host has changed since the plan
  */
 export async function expectAsPlanned(
   context: Context,
@@ -45,7 +45,7 @@ export async function expectAsPlanned(
     },
     "again",
   );
-  // An object that cannot be read fails where it is applied.
+  // A read error is reported later, by the apply itself.
   if (hasErrors(diagnostics)) return;
   const differing = changedSincePlan(kind.schema, {
     prior: fieldsOf(prior)!,
@@ -53,7 +53,7 @@ export async function expectAsPlanned(
     now: fieldsOf(state),
   });
   if (differing === undefined) return;
-  // Another instance may have begun meanwhile.
+  // Another instance may have started to write during the read.
   const isUntouched = !context.writes.hasBegun(host);
   const changed = hostChanged(String(kind.id.of(plainObject(prior))), differing, isUntouched);
   context.writes.refuse(host, changed);
@@ -61,23 +61,24 @@ export async function expectAsPlanned(
 }
 
 /**
- * Called right before something is written on the host: the last moment at which what another instance found can stop it.
- *
- * @throws Failure when the host is not as the plan saw it
+ * Records that the run is about to write to a host. This is the last point at which a failed preflight check of another
+ * instance can stop the write.
+ * @throws Failure if the host has changed since the plan
  */
 export function beginWriting(context: Context, session: Session): void {
   expectNoRefusal(context.writes.begin(hostOf(session)));
 }
 
-/** @throws Failure */
+/** Throws a `Failure` with the given diagnostic if writes to a host have been refused. */
 export function expectNoRefusal(refusal: Diagnostic | undefined): void {
   if (refusal !== undefined) throw new Failure(refusal);
 }
 
 /**
- * @param object what it is about
- * @param names of settings that changed; empty when it is gone
- * @param isUntouched whether nothing was written on the host in this run
+ * Creates the error for an object that has changed on its host since the plan was created.
+ * @param object the ID of the object
+ * @param names the settings that have changed, or an empty list if the object no longer exists
+ * @param isUntouched whether this run has not yet written to the host
  */
 export function hostChanged(object: string, names: readonly string[], isUntouched = true): Diagnostic {
   const what = names.length === 0 ? "no longer exists" : `has changed (${names.join(", ")})`;

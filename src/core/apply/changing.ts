@@ -1,6 +1,4 @@
-/**
- * @module The changes behind an update, as its kind gets them when it acts (X5).
- */
+/** @module Determines the changes that caused an update, which a kind receives when it chooses its operations (X5). */
 import type { Kind } from "../../resources/framework/kind.ts";
 import { compareObjects } from "../../revision/comparison.ts";
 import type { Changing } from "../../revision/decide.ts";
@@ -12,7 +10,10 @@ import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import type { SlowHashes } from "../stored/slow-hash.ts";
 import { writeOnlyEdits } from "../stored/write-only.ts";
 
-/** As the caller says; if it does not know, the edits are determined as for the plan. */
+/**
+ * Returns the changes that caused an update. If the request does not list them, they are computed the same way as
+ * during planning.
+ */
 export async function changingOf(
   hashes: SlowHashes,
   kind: Pick<Kind, "schema">,

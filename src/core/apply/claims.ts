@@ -1,6 +1,6 @@
 /**
- * @module Prepares objects for a kind: which stored settings were configured (`StepKind.explicitOnly`), and the current values of
- * settings that only permit something (`StepKind.advice`).
+ * @module Prepares the inputs of a kind: the stored settings that were configured explicitly (`StepKind.explicitOnly`),
+ * the current values of advisory settings (`StepKind.advice`), and the planned removals.
  */
 import type { PlannedRemovals } from "../../resources/framework/kind.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -11,7 +11,10 @@ import type { AnyStep } from "../read/ours.ts";
 import type { PlannedData } from "../stored/planned-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
-/** The stored object, with `null` for settings that were only found so: see `StepKind.explicitOnly`. */
+/**
+ * Returns the stored object with `null` for each `StepKind.explicitOnly` setting that was read from the host but never
+ * configured.
+ */
 export function withClaims(
   { explicitOnly = [] }: AnyStep,
   prior: PlainObject,
@@ -22,9 +25,9 @@ export function withClaims(
 }
 
 /**
- * The settings that the configuration has set: now, or before as long as they are left as they were.
- *
- * @param after the object when everything is done
+ * Returns the names of the `explicitOnly` settings that are configured now, or were configured earlier and still have
+ * that value.
+ * @param after the object after the apply
  */
 export const claimedIn = (
   { explicitOnly = [] }: AnyStep,
@@ -38,7 +41,10 @@ export const claimedIn = (
       (prior !== undefined && prior[name] !== null && prior[name] === after[name]),
   );
 
-/** The object with the configured values of settings that are no part of what is wanted: see `StepKind.advice`. */
+/**
+ * Returns the object with the configured values of its advisory settings, which are not part of the desired state. See
+ * `StepKind.advice`.
+ */
 export function withAdvice(
   { permissionOnly: advice = [] }: AnyStep,
   object: PlainObject,
@@ -49,6 +55,10 @@ export function withAdvice(
   return { ...object, ...Object.fromEntries(advice.map((name) => [name, toPlain(fields.get(name)!)])) };
 }
 
+/**
+ * Returns the objects of a kind that the run plans to remove from a host, and the side-effect removals that the plan
+ * displayed.
+ */
 export const goingOf = (
   { plannedChanges }: Context,
   host: string,

@@ -1,6 +1,4 @@
-/**
- * @module Brings one object from what was found to what is wanted, and reads it again.
- */
+/** @module Brings one object from its current state to the desired state, and verifies the result. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
@@ -29,14 +27,16 @@ import { type LeftRunning, outwaitLeftRunning } from "./left-running.ts";
 import { type Progress, perform } from "./perform.ts";
 import { verified } from "./verified.ts";
 
-/** Whether the state says that the object is not on the host yet. */
+/** Checks whether a request creates its object, because the instance is new or was skipped until now. */
 export const isMaking = ({ prior }: ApplyRequest): boolean => isNull(prior) || wasSkipped(fieldsOf(prior));
 
-/** Settings of an existing object whose value on the host is kept. */
+/**
+ * Returns the names of the externally managed settings of an existing object, whose values on the host are preserved.
+ */
 export const othersIn = (kind: AnyStep, { planned, prior }: ApplyRequest): ReadonlySet<string> =>
   settingsOfOthers(kind.schema, fieldsOf(planned)!, fieldsOf(prior)!);
 
-/** The apply of one step on its host. */
+/** The inputs and progress of applying one step to one host. */
 export interface Work {
   readonly context: Context;
   readonly session: Session;
@@ -44,11 +44,11 @@ export interface Work {
   readonly want: PlainObject;
   readonly request: ApplyRequest;
   readonly progress: Progress & LeftRunning;
-  /** Warnings for whoever asked. */
+  /** The warnings that have been collected for the response. */
   readonly notes: Diagnostic[];
 }
 
-/** The object on the host when everything is done. */
+/** The state of an object on its host after a step has been applied. */
 export interface After {
   readonly facts: unknown;
   readonly exact: ReadonlyMap<string, string>;
@@ -57,11 +57,17 @@ export interface After {
   readonly idle?: boolean;
 }
 
+/** Returns the stored settings in the form that a kind receives, or undefined for a create. */
 export const storedOf = (kind: AnyStep, request: ApplyRequest): PlainObject | undefined =>
   isMaking(request)
     ? undefined
     : withClaims(kind, plainObject(request.prior), decodePrivate(kind.schema, request.plannedPrivate));
 
+/**
+ * Runs the operations that bring an object into the desired state, and verifies the result.
+ * @param before the facts that were read before the apply
+ * @throws Failure if an operation or the verification fails
+ */
 export async function converge(work: Work, before: ReadResult<unknown>): Promise<After> {
   const first = await decideOperations(work, before);
   const isLate = await outwaitLeftRunning(work.session, first.operations, work.progress);
@@ -80,6 +86,10 @@ export const readAgain = (
   want: PlainObject,
 ): Promise<ReadResult<unknown>> => context.facts.read(session, kind, want, "verify");
 
+/**
+ * Returns the operations that the kind requires for the given facts, together with the desired settings that they are
+ * based on.
+ */
 export async function decideOperations(work: Work, found: ReadResult<unknown>) {
   const { context, session, kind, request } = work;
   const stored = storedOf(kind, request);
@@ -94,23 +104,27 @@ export async function decideOperations(work: Work, found: ReadResult<unknown>) {
     changing,
     going,
   );
-  // Without operations nothing is created: the object is meant to be absent.
+  // A create without operations creates nothing, because the object is meant to be absent.
   if (request.adopts && isMaking(request) && operations.length > 0 && !isPartOfChangedFile(work))
     expectAdoptable(kind, want, found);
   return { found, want, operations };
 }
 
 /**
- * Returns whether the object is a part of a file that an earlier update or removal of this run has changed. That step may have
- * deleted the part under another id, and failing would leave the host without it: without an authorized key, for example.
- * `makesHolder` identifies these kinds, and the lock stands for the file. That also includes a few kinds such as `alternatives`.
+ * Checks whether the object is part of a file that an earlier update or removal in this run has changed.
+ * The earlier step may have deleted the same part under another ID. Failing would then leave the host without that
+ * part, which could be an authorized key. `makesHolder` identifies the affected kinds, and the lock key represents the
+ * file. The test also matches a few other kinds, such as `alternatives`.
  */
 function isPartOfChangedFile({ context, session, kind, want }: Work): boolean {
   const key = kind.createsContainer && lockKey(context, session, kind, want);
   return key !== undefined && context.changedLocks.has(key);
 }
 
-/** Where nothing was to be done, the kind itself has found everything as it is wanted. */
+/**
+ * Returns the result for an object that needs no operations. Verification is skipped because the kind has already found
+ * the object up to date.
+ */
 export function asFound({ kind, request }: Work, want: PlainObject, facts: unknown): After {
   const observed = kind.observe(facts, want);
   return {
@@ -122,7 +136,10 @@ export function asFound({ kind, request }: Work, want: PlainObject, facts: unkno
   };
 }
 
-/** @throws Failure when the object is not as wanted */
+/**
+ * Verifies an object after its operations have run, and returns the result.
+ * @throws Failure if the object is not in the desired state
+ */
 export const afterOperations = (
   { kind, request, progress }: Work,
   want: PlainObject,
@@ -133,11 +150,17 @@ export const afterOperations = (
   outcome: kind.outcome?.(want, answers, storedOf(kind, request)),
 });
 
-/** A command of the user's that is waited for may do anything. */
+/**
+ * Checks whether an operation cannot change the host. Waiting for a user's command does not qualify, because the
+ * command may have side effects.
+ */
 const onlyLooks = (operation: Operation): boolean =>
   operation.do === "wait" && operation.question.type !== "command";
 
-/** Does it, and reads again. Where the host answers in order, the question goes along with what is done. */
+/**
+ * Runs the operations and reads the object again. If the host processes both in order, the read shares a round trip
+ * with the last operation.
+ */
 async function carryOut(
   work: Work,
   want: PlainObject,
@@ -150,10 +173,10 @@ async function carryOut(
   beginWriting(context, session);
   const act = () =>
     perform(session, operations, progress, () => {
-      // A query on a channel of its own could overtake what is queued.
+      // A query on a separate channel could run before the queued operations.
       if (kind.facts.ownChannel !== undefined) return;
       early = read();
-      // Nobody waits for it where what is done fails.
+      // Prevent an unhandled rejection, because this read is never awaited if an operation fails.
       early.catch(() => undefined);
     });
   const answers = await (operations.every(onlyLooks)
@@ -162,7 +185,10 @@ async function carryOut(
   return { answers, after: await (early ?? read()) };
 }
 
-/** The wanted settings of an existing object: as observed where somebody else owns a setting. */
+/**
+ * Returns the desired settings of an existing object, adjusted so that externally managed settings keep their values on
+ * the host.
+ */
 function withoutOthers({ kind, want, request }: Work, facts: unknown): PlainObject {
   if (isMaking(request)) return want;
   const theirs = othersIn(kind, request);

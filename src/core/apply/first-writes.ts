@@ -1,20 +1,21 @@
 /**
- * @module Which hosts were written on in this run, and which must not be (P5).
+ * @module Tracks the hosts that this run has written to, and the hosts on which a failed preflight check forbids writes
+ * (P5).
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 
+/** The write status of each host in a run. */
 export interface FirstWrites {
   /**
-   * Something is written on the host now.
-   *
-   * @returns why nothing may be, where another instance found that while this one was looking
+   * Records that a write to the host is about to start.
+   * @returns the error that forbids the write, if another instance's preflight check has failed in the meantime
    */
   begin(host: string): Diagnostic | undefined;
   hasBegun(host: string): boolean;
-  /** Forbids writing on the host in this run. */
+  /** Forbids writes to the host for the rest of this run. */
   refuse(host: string, because: Diagnostic): void;
   refusal(host: string): Diagnostic | undefined;
-  /** Starts anew for a host that is read for a new plan. */
+  /** Resets the status of a host that is being read for a new plan. */
   startOver(host: string): void;
 }
 

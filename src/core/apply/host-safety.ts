@@ -1,5 +1,6 @@
 /**
- * @module Says in the error of a plug-in whether the host was left safe. Only the core knows: it carries the operations out.
+ * @module Determines whether a failed step may have changed its host, and adds that information to the errors of
+ * plug-ins. A plug-in cannot determine this itself, because the core runs its operations.
  */
 import { ForeignFault } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -7,15 +8,18 @@ import { HostError } from "../../host/ssh/index.ts";
 import { diagnosticOf } from "../context.ts";
 import type { AnyStep } from "../read/ours.ts";
 
-/** How far the operations of a step have come. */
+/** The progress of a step's operations. */
 export interface Done {
-  /** How many were carried out completely. */
+  /** The number of operations that have completed. */
   done: number;
-  /** Whether a command was begun, whatever came of it. */
+  /** Whether a command was started, regardless of its outcome. */
   beganCommand?: boolean;
 }
 
-/** Whether a step that ended with this error may have changed its host. A plug-in's script may have failed halfway. */
+/**
+ * Checks whether a step that failed with the given error may have changed its host. A plug-in's script may have failed
+ * halfway through.
+ */
 export const hasTouchedHost = (
   { program }: AnyStep,
   error: unknown,
@@ -23,11 +27,17 @@ export const hasTouchedHost = (
 ): boolean =>
   done > 0 || (error instanceof HostError ? error.started : program !== undefined && beganCommand);
 
-/** Whether the host may still be carrying out what ended with this error: what is missing now may yet be made. */
+/**
+ * Checks whether the operation that failed with the given error may still be running on the host, and so may yet create
+ * its object.
+ */
 export const mayGoOn = (error: unknown): boolean =>
   error instanceof HostError && error.started && ["lost", "closed", "timeout"].includes(error.code);
 
-/** Like `diagnosticOf`, for what ended the apply of a step. */
+/**
+ * Converts the error of a failed step into a diagnostic. For a plug-in, the detail also states whether the host may
+ * have changed.
+ */
 export function applyDiagnostic(kind: AnyStep, error: unknown, progress: Done): Diagnostic {
   const diagnostic = diagnosticOf(error);
   const adding = (host: string) => ({ ...diagnostic, detail: `${diagnostic.detail}\n\n${host}` });

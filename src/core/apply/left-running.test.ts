@@ -7,7 +7,7 @@ import type { Failure } from "../context.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { outwaitLeftRunning } from "./left-running.ts";
 
-/** Says so many times that it runs. */
+/** Creates a session that reports an earlier command as running for the given number of polls. */
 function busy(times: number, runner: CommandOwner = "ours"): { session: Session; asked: RunRequest[][] } {
   const asked: RunRequest[][] = [];
   let left = times;
@@ -45,7 +45,7 @@ const outwait = async (
 };
 
 describe("outwaitLeftRunning", () => {
-  test("says what was waited for, and that it has to be looked at again", async () => {
+  test("warns about the command that it waited for, and returns true", async () => {
     const { session, asked } = busy(3);
     const { isLate, notes } = await outwait(session, [restart]);
     expect(isLate).toBe(true);
@@ -58,13 +58,13 @@ describe("outwaitLeftRunning", () => {
     ]);
   });
 
-  test("claims no interruption of what another project began", async () => {
+  test("does not describe another project's command as interrupted", async () => {
     const { notes } = await outwait(busy(1, "others").session, [restart]);
     expect(notes).toMatchObject([{ summary: "Waited for another project's run" }]);
     expect(notes[0]!.detail).not.toContain("interrupted");
   });
 
-  test("asks nothing where nothing is run on a channel of its own", async () => {
+  test("does not query the host for operations that are not tracked", async () => {
     const { session, asked } = busy(9);
     const reboot: Operation = { ...restart, endsConnection: true };
     const short: Operation = { ...restart, own: false };
@@ -72,7 +72,7 @@ describe("outwaitLeftRunning", () => {
     expect(asked).toEqual([]);
   });
 
-  test("does not outlast the work's own time limit by much", async () => {
+  test("fails soon after the earlier command's timeout has expired", async () => {
     const { session } = busy(Number.POSITIVE_INFINITY);
     const failure = await outwait(session, [{ ...restart, timeout: -16 }]).catch((error: Failure) => error);
     expect(failure).toMatchObject({
@@ -80,7 +80,7 @@ describe("outwaitLeftRunning", () => {
     });
   });
 
-  test("ends when the run is asked to end", async () => {
+  test("stops waiting when the run is interrupted", async () => {
     const failure = await outwait(busy(9).session, [restart], AbortSignal.abort()).catch(
       (error: Failure) => error,
     );

@@ -1,5 +1,6 @@
 /**
- * @module Before work starts on a host, waits for the same work that an interrupted run or another project left running there.
+ * @module Prevents a command from starting on a host while a copy from an interrupted run or another project is still
+ * running there.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -11,26 +12,27 @@ import { Failure } from "../context.ts";
 import { requestOf } from "./perform.ts";
 
 export interface LeftRunning {
-  /** What the instance is called in every run, where that is known. */
+  /** The name that identifies the instance across runs, if it is known. */
   readonly instance?: string | undefined;
-  /** Aborted when the run is asked to end. */
+  /** The signal that is aborted when the run is interrupted. */
   readonly stopping: AbortSignal;
-  /** Gets what was waited for, when it has ended. */
+  /** Receives a warning about the earlier command after it has finished. */
   readonly note: Report;
-  /** Waits so many milliseconds; for tests. */
+  /** The delay function, which tests replace. */
   readonly pause?: typeof standardPause;
 }
 
-/** Milliseconds between two looks: short at first, since most of it is over soon. */
+/** The initial delay between polls, in milliseconds. It is short because most commands finish quickly. */
 const firstPause = 250;
 const longestPause = 2000;
-/** Seconds beyond its own time limit that a host may need to end a command. */
+/** The additional time, in seconds, that a host may need to terminate a command after its timeout. */
 const grace = 15;
 
 /**
- * @returns whether anything was waited for: what was found on the host before is then to be looked at again
- * @throws Failure when it does not end within its time limit, or the run was asked to end
- * @throws HostError when the host cannot be asked
+ * Waits until no earlier copy of the given operations is running on the host.
+ * @returns true if it had to wait, in which case the caller must read the host again
+ * @throws Failure if the earlier command exceeds its timeout, or the run is interrupted
+ * @throws HostError if the host cannot be queried
  */
 export async function outwaitLeftRunning(
   session: Session,
@@ -61,7 +63,7 @@ export async function outwaitLeftRunning(
 
 const purposeOf = (operation: Operation): string => ("purpose" in operation ? operation.purpose : "");
 
-/** Seconds; undefined where one of them may run as long as it likes. */
+/** Returns the maximum time to wait, in seconds, or undefined if any of the requests has no timeout. */
 function limitOf({ login }: Session, requests: readonly RunRequest[]): number | undefined {
   const limits = requests.map(({ timeout }) => timeout ?? login.commandTimeout);
   return limits.includes(0) ? undefined : Math.max(...limits) + grace;

@@ -1,6 +1,4 @@
-/**
- * @module The bytes of a file on the controller, for the host: read while they are sent.
- */
+/** @module Loads files from the controller for upload to a host. Large files are streamed. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { StreamedContent } from "../../host/ssh/index.ts";
@@ -9,7 +7,10 @@ import type { LocalContent } from "../../resources/framework/operation.ts";
 import { Failure } from "../context.ts";
 import { hashFile } from "../read/local-files.ts";
 
-/** @throws Failure when the file cannot be read, or is not the one that was planned with any more */
+/**
+ * Returns the content of a local file, as a buffer if the file is small and as a stream otherwise.
+ * @throws Failure if the file cannot be read or has changed since the plan
+ */
 export async function localContent({ localPath, sha256 }: LocalContent): Promise<Buffer | StreamedContent> {
   const { size, now } = await look(localPath);
   if (now !== sha256) {
@@ -24,14 +25,17 @@ export async function localContent({ localPath, sha256 }: LocalContent): Promise
   return size <= largestWhole ? readRegular(localPath) : { size, sha256, open: () => pieces(localPath) };
 }
 
-/** As {@link localContent}; undefined for a file that would be streamed, which is not read. */
+/**
+ * Returns the content of a small local file, or undefined without reading the file if it is large enough to be
+ * streamed.
+ */
 export async function smallLocalContent(local: LocalContent): Promise<Buffer | undefined> {
   if ((await sizeOfRegular(local.localPath).catch(() => 0)) > largestWhole) return undefined;
   const content = await localContent(local);
   return Buffer.isBuffer(content) ? content : undefined;
 }
 
-/** Bytes; smaller files travel with the script that puts them in place. */
+/** The maximum size, in bytes, of a file that is sent together with the script that installs it. */
 const largestWhole = 32 * 1024;
 
 async function* pieces(path: string): AsyncIterable<Buffer> {

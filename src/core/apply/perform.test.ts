@@ -35,7 +35,7 @@ const detailOf = (work: Promise<unknown>): Promise<string> =>
   );
 
 describe("perform", () => {
-  test("carries operations out in order, ours in the fact shell, long ones and the user's apart", async () => {
+  test("runs operations in order, with a separate channel for long scripts and user commands", async () => {
     const session = scriptedSession([{}, {}, { stdout: "done" }]);
     const progress = { done: 0 };
     const answers = await perform(session, [operation(), operation({ own: true }), command()], progress);
@@ -44,7 +44,7 @@ describe("perform", () => {
     expect(answers.map(({ stdout }) => stdout.toString())).toEqual(["", "", "done"]);
   });
 
-  test("tells when the last one is under way in the fact shell, and of none that has a channel of its own", async () => {
+  test("calls onLastQueued only if the last operation is queued in the fact shell", async () => {
     const session = scriptedSession();
     const queued: string[][] = [];
     const note = () => queued.push([...session.log]);
@@ -55,7 +55,7 @@ describe("perform", () => {
     expect(queued).toHaveLength(1);
   });
 
-  test("stops at the first failure and knows how far it came", async () => {
+  test("stops at the first failure and counts the completed operations", async () => {
     const session = scriptedSession([{}, { status: 1, stderr: "mkdir: no space\n" }]);
     const progress = { done: 0 };
     const work = perform(session, [operation(), operation({ advice: "Free some." }), operation()], progress);
@@ -66,14 +66,14 @@ describe("perform", () => {
     expect(session.log).toHaveLength(2);
   });
 
-  test("nothing is done after a refusal", async () => {
+  test("runs no operations after a refusal", async () => {
     const session = scriptedSession();
     const refusal: Operation = { do: "refuse", code: "test-problem", summary: "No", detail: "It cannot be." };
     expect(await detailOf(perform(session, [refusal, operation()], { done: 0 }))).toBe("It cannot be.");
     expect(session.log).toEqual([]);
   });
 
-  test("a command's output is shown as the kind lets it, its end where it is long", async () => {
+  test("shows command output through the kind's filter, and only the last lines of long output", async () => {
     const long = Array.from({ length: 30 }, (_, i) => `line ${i}`).join("\n");
     const session = scriptedSession([
       { status: 3, stdout: "the secret" },
@@ -85,7 +85,7 @@ describe("perform", () => {
     expect(detail).toMatch(/line 29$/);
   });
 
-  test("a command that failed shows both its streams", async () => {
+  test("shows both output streams of a failed command", async () => {
     const session = scriptedSession([
       { status: 3, stdout: "2 tests failed\n", stderr: "the secret is old\n" },
     ]);
@@ -94,7 +94,7 @@ describe("perform", () => {
     );
   });
 
-  test("what is said about sensitive settings is not shown, whatever says it", async () => {
+  test("hides the output of every type of operation if the configuration is sensitive", async () => {
     const said = { status: 3, stderr: "s3cr3t" };
     const invalid = new HostError("invalid", "web1", "did not pass check s3cr3t", "It said:\ns3cr3t");
     const put: Operation = { do: "put", path: "/f", content: Buffer.from("s3cr3t"), follow: true };
@@ -134,7 +134,7 @@ describe("perform", () => {
     }
   });
 
-  test("another status than 0 may be fine", async () => {
+  test("accepts a non-zero exit status that the operation allows", async () => {
     const session = scriptedSession([{ status: 2 }]);
     const [answer] = await perform(session, [command({ accept: [0, 2] })], { done: 0 });
     expect(answer?.status).toBe(2);
@@ -145,14 +145,17 @@ describe("perform", () => {
     ["timeout", true, "fine"],
     ["lost", false, "a failure"],
     ["unreachable", false, "a failure"],
-  ] as const)("a connection %s (begun: %s) is %s where the host goes away", async (code, begun, verdict) => {
-    const error = new HostError(code, "web1", "gone", "", begun);
-    const work = perform(scriptedSession([error]), [operation({ own: true, endsConnection: true })], {
-      done: 0,
-    });
-    if (verdict === "fine") await work;
-    else await expect(work).rejects.toBe(error);
-  });
+  ] as const)(
+    "treats the error %s (started: %s) as %s for an operation that ends the connection",
+    async (code, begun, verdict) => {
+      const error = new HostError(code, "web1", "gone", "", begun);
+      const work = perform(scriptedSession([error]), [operation({ own: true, endsConnection: true })], {
+        done: 0,
+      });
+      if (verdict === "fine") await work;
+      else await expect(work).rejects.toBe(error);
+    },
+  );
 });
 
 describe("put", () => {
@@ -169,19 +172,19 @@ describe("put", () => {
     follow: true,
   });
 
-  test("sends a local file that is still the one that was planned with", async () => {
+  test("uploads a local file that has not changed since the plan", async () => {
     const session = scriptedSession();
     await perform(session, [put(join(directory, "file"), "bytes")], { done: 0 });
     expect(session.log).toEqual(["put /srv/file bytes"]);
   });
-  test("reads a large one only while it is sent", async () => {
+  test("streams a large local file", async () => {
     const content = "x".repeat(1_000_000);
     writeFileSync(join(directory, "large"), content);
     const session = scriptedSession();
     await perform(session, [put(join(directory, "large"), content)], { done: 0 });
     expect(session.log).toEqual(["put /srv/file 1000000 bytes"]);
   });
-  test("sends no other", async () => {
+  test("refuses a local file that has changed or been deleted since the plan", async () => {
     const session = scriptedSession();
     const work = perform(session, [put(join(directory, "file"), "planned")], { done: 0 });
     expect(await detailOf(work)).toContain("Create a new plan");

@@ -1,6 +1,4 @@
-/**
- * @module Carries out operations on a host, one after another.
- */
+/** @module Runs operations on a host in order. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -34,30 +32,33 @@ import { type Done, mayGoOn } from "./host-safety.ts";
 import { put, putNew, type Queueing } from "./put.ts";
 import { waitFor } from "./wait-for.ts";
 
+/** The options and progress counters for running the operations of one step. */
 export interface Progress extends Done {
-  /** Aborted when the run is asked to end: then nothing is waited for. */
+  /** The signal that is aborted when the run is interrupted, which ends any wait operation. */
   readonly stopping?: AbortSignal;
-  /** Whether output of the host is left out of messages, because it may be sensitive. Default false. */
+  /** Whether to omit the host's output from messages because it may be sensitive. Defaults to false. */
   readonly isQuiet?: boolean;
-  /** Gets what an operation complained of although it succeeded. */
+  /** Receives the warnings of operations that succeed. */
   readonly note?: Report;
-  /** The instance's name in every run, if known. */
+  /** The name that identifies the instance across runs, if it is known. */
   readonly instance?: string | undefined;
 }
 
-/** Replaces output that is not shown. */
+/** The text that replaces sensitive output in messages. */
 const notShown = "(output hidden because the configuration contains sensitive values)";
 
 const shownUnless = (isQuiet: boolean, output: string): string =>
   isQuiet && output !== "" ? notShown : output;
 
 /**
- * @param progress is counted up, so that after a failure it shows whether anything was changed
- * @param onLastQueued is called once the session answers whatever it is asked from then on after all operations, while the
- *   answer of the last one is still to come: the next question need not wait for that
- * @returns what each operation answered; those that answer nothing have an empty success
- * @throws Failure when an operation is refused or fails on the host
- * @throws HostError when the host has failed as a whole
+ * Runs operations on a host in order, and stops at the first failure.
+ * @param progress is updated as operations complete, so that the caller can determine after a failure whether the host
+ *   was changed
+ * @param onLastQueued is called when the last operation is queued in the fact shell. Later queries run after that
+ *   operation, so the caller can send them without waiting for its response.
+ * @returns one response for each operation; operations without output return an empty successful response
+ * @throws Failure if an operation is refused or fails on the host
+ * @throws HostError if the connection or the host fails
  */
 export async function perform(
   session: Session,
@@ -77,16 +78,15 @@ export async function perform(
   return answers;
 }
 
-/** The operations of one step. */
+/** The operations of one step, together with their progress counters. */
 interface Job {
   readonly operations: readonly Operation[];
   readonly progress: Progress;
 }
 
 /**
- * As {@link perform} for each job, but queues all operations at once.
- *
- * @param chain gets them as its next links; they must then be `chainable`
+ * Queues the operations of several steps without waiting for responses, and returns a promise of each step's responses.
+ * @param pipeline if given, the operations are appended to this pipeline, and must have passed `prepareForPipeline`
  */
 export function performAtOnce(
   session: Session,
@@ -106,7 +106,10 @@ export function performAtOnce(
   return jobs.map(({ operations, progress }) => allAnswers(sent.splice(0, operations.length), progress));
 }
 
-/** All are waited for, so that nothing is still being written when a failure is reported. */
+/**
+ * Returns the responses of a step's operations. It waits for all of them, so that no write is still in progress when a
+ * failure is reported.
+ */
 async function allAnswers(
   sent: readonly Promise<CommandResponse | undefined>[],
   progress: Progress,
@@ -152,7 +155,7 @@ async function performOne(
   }
 }
 
-/** Passes on what a successful operation complained of, where that is to be read. */
+/** Reports the standard error of a successful script as a warning, if the operation has `warns` set. */
 function noting(
   { login }: Session,
   { warns }: ScriptOperation,
@@ -222,19 +225,25 @@ async function runCommand(
   throw failed(session, { purpose, subject, hasStarted }, outcomeOf(answer, isQuiet), output, advice);
 }
 
-/** These statuses do not prove that the command never started, because any line of a script can cause them. See sh(1p). */
+/**
+ * Hints for the exit statuses that sh(1p) defines. They do not prove that a command never started, because any line of
+ * a script can cause them.
+ */
 const shellStatusHints: Readonly<Record<number, string>> = {
   126: "Exit status 126 usually means that a program is not executable.",
   127: "Exit status 127 usually means that a program was not found. Check its name and PATH, or install it in an earlier step.",
 };
 
-/** Either may have the cause: a warning on standard error must not hide the failed test on standard output. */
+/**
+ * Formats both output streams of a failed command. Either may contain the cause, so a warning on standard error must
+ * not hide a failed test on standard output.
+ */
 function bothStreams(stdout: string, stderr: string): readonly string[] {
   if (stdout === "" || stderr === "" || stdout === stderr) return shownLines(stderr || stdout);
   return ["Standard output:", ...shownLines(stdout), "Standard error:", ...shownLines(stderr)];
 }
 
-/** What an operation runs on a channel of its own; undefined when it runs nothing there. */
+/** Returns the request that runs an operation on a separate channel, or undefined if the operation does not use one. */
 export function requestOf(operation: Operation, instance?: string): RunRequest | undefined {
   if (operation.do !== "command" && !(operation.do === "script" && operation.own)) return undefined;
   const { timeout, work } = operation;
@@ -243,30 +252,36 @@ export function requestOf(operation: Operation, instance?: string): RunRequest |
     const { script, stdin } = operation;
     const input = stdin === undefined ? {} : { stdin };
     const run = `${script}\0${stdin?.toString("latin1") ?? ""}`;
-    // Its text may have been edited since: its instance is the same.
+    // The instance name still identifies a running command if its script has been edited since it started.
     const own = [...(work === undefined ? [run] : []), ...(instance ? [`instance ${instance}`] : [])];
     return { script, ...input, ...limit, work: own, ...sharedOf(work) };
   }
   const script = operation.script.text;
-  // A reboot ends whatever ran before it.
+  // A reboot terminates all earlier commands, so it does not need to be tracked.
   if (operation.endsConnection) return { script, ours: true, ...limit };
   return { script, ours: true, ...limit, work: work === undefined ? [script] : [], ...sharedOf(work) };
 }
 
-/** What has a name of its own is one on the host, whichever project does it. */
+/**
+ * Returns the `sharedWork` option for a named operation. The name identifies the operation on the host across all
+ * projects.
+ */
 const sharedOf = (work: string | undefined): Pick<RunRequest, "sharedWork"> =>
   work === undefined ? {} : { sharedWork: [work] };
 
-/** What a script of ours wrote: its errors, or where it wrote none, its output. */
+/** Returns the standard error of a built-in script, or its standard output if standard error is empty. */
 function reported({ stdout, stderr }: CommandResponse): string {
   const complaint = stderr.toString("utf8").trim();
   return complaint === "" ? stdout.toString("utf8").trim() : complaint;
 }
 
-/** How many lines of output a message has: the last ones, which usually say why a command ended. */
+/**
+ * The maximum number of output lines in a message. The last lines are shown because they usually contain the cause of a
+ * failure.
+ */
 const linesShown = 20;
 
-/** The last lines, indented. */
+/** Returns the last lines of a command's output, indented for use in a message. */
 function shownLines(output: string): readonly string[] {
   const lines = output === "" ? [] : output.split("\n");
   const shown =
@@ -279,7 +294,10 @@ function shownLines(output: string): readonly string[] {
   return shown.map((line) => `  ${line}`);
 }
 
-/** Returns the status and the cause of a failure. Hidden output hides its cause too, so that no advice reveals it. */
+/**
+ * Returns the exit status and the cause of a failure. If the output is hidden, the cause is omitted so that no advice
+ * reveals it.
+ */
 const outcomeOf = ({ status, cause }: CommandResponse, isQuiet: boolean) => ({
   status,
   cause: isQuiet ? undefined : cause,

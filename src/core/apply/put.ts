@@ -1,6 +1,4 @@
-/**
- * @module Carries out the operations that write files.
- */
+/** @module Runs the operations that write files on a host. */
 
 import {
   HostError,
@@ -13,12 +11,16 @@ import {
 import type { PutOperation } from "../../resources/framework/operation.ts";
 import { localContent } from "./local-content.ts";
 
-/** How an operation is ordered with other requests to the fact shell. */
+/** Options that order an operation relative to other requests in the fact shell. */
 export interface Queueing {
   readonly onQueued?: (() => void) | undefined;
   readonly link?: PipelineSlot | undefined;
 }
 
+/**
+ * Writes one file on a host. If `isQuiet` is true, the content and the validation output are hidden from logs and
+ * errors.
+ */
 export async function put(
   session: Session,
   { content, ...request }: PutOperation,
@@ -35,7 +37,7 @@ export async function put(
   }
 }
 
-/** The error without the validation's text and output, which may have parts of the content. */
+/** Returns a validation error without the command and its output, which may quote sensitive file content. */
 const quietly = ({ code, host, started, failureCause }: HostError, path: string): HostError =>
   new HostError(
     code,
@@ -47,7 +49,10 @@ const quietly = ({ code, host, started, failureCause }: HostError, path: string)
     started,
   );
 
-/** @returns for each file what {@link put} would; those after one that is refused reject with `PipelineAbortedError` */
+/**
+ * Writes several new files in one request.
+ * @returns one promise for each file; the files after a failed one reject with `PipelineAbortedError`
+ */
 export function putNew(
   session: Session,
   files: readonly NewFilePut[],

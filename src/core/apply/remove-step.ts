@@ -26,7 +26,10 @@ import { outwaitLeftRunning } from "./left-running.ts";
 import { type Progress, perform } from "./perform.ts";
 import { expectGone } from "./verified.ts";
 
-/** Deletes what Conn3x made and keeps what was there before, unless the object says otherwise. */
+/**
+ * Removes a step from a host. By default, an object that Conn3x created is deleted and an adopted object is kept. The
+ * `on_remove` setting overrides this.
+ */
 export async function removeStep(
   context: Context,
   kind: AnyStep,
@@ -48,7 +51,7 @@ export async function removeStep(
       context.machines.idOf(session),
       expectAsPlanned(context, kind, session, request),
     ]);
-    // The machine that it was made on is gone, and the object with it.
+    // The original machine has been replaced, so the object no longer exists.
     if (isAnotherMachine(data, machine)) return gone(request);
     const removal = { kind, prior, data, request, session };
     const left = await applyLock(context, session, kind, prior, () => remove(context, removal, progress));
@@ -69,13 +72,13 @@ interface Removal {
   readonly session: Session;
 }
 
-/** @returns why the object was left on the host after all */
+/** Deletes an object while its lock is held. Returns a warning if the object had to stay on the host. */
 async function remove(
   context: Context,
   { kind, prior, data, request, session }: Removal,
   progress: Progress & Required<Pick<Progress, "stopping" | "note">>,
 ): Promise<Diagnostic | undefined> {
-  // The object as it was last applied is removed, not what somebody else has made of it since.
+  // Remove the object as it was last applied, regardless of later drift.
   const applied = plainObject(lastApplied(request.prior, data));
   const decide = async () => {
     const found = await context.facts.read(session, kind, prior, "act");
@@ -91,7 +94,7 @@ async function remove(
     );
   };
   const first = await decide();
-  // Another instance may write it by another name, which only that look at the host showed.
+  // Check again, because the read may have revealed that another instance wrote the same object under an alias.
   if (context.objects.isWrittenByAnother(hostOf(session), kind, prior))
     return writtenByAnother(session, kind, prior);
   const isLate = await outwaitLeftRunning(session, first, progress);

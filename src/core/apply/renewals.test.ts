@@ -5,7 +5,7 @@ const restart = { what: "service web", isRestart: true };
 const reload = { what: "service web", isRestart: false };
 const done = async () => {};
 
-test("a reload is superfluous after a restart, of that service on that host", async () => {
+test("treats a reload as redundant after a restart of the same service on the same host", async () => {
   const renewals = createRenewals();
   expect(renewals.isSuperfluous("a", reload)).toBe(false);
   await renewals.during("a", restart, done);
@@ -16,7 +16,7 @@ test("a reload is superfluous after a restart, of that service on that host", as
   expect(renewals.isSuperfluous("a", undefined)).toBe(false);
 });
 
-test("restarts and reloads of others change nothing of that", async () => {
+test("keeps a reload redundant when other services are restarted or reloaded", async () => {
   const renewals = createRenewals();
   await renewals.during("a", restart, done);
   await renewals.during("a", { what: "service other", isRestart: true }, done);
@@ -24,21 +24,21 @@ test("restarts and reloads of others change nothing of that", async () => {
   expect(renewals.isSuperfluous("a", reload)).toBe(true);
 });
 
-test("not after a reload, and not after a restart that failed", async () => {
+test("does not treat a reload as redundant after a reload or a failed restart", async () => {
   const renewals = createRenewals();
   await renewals.during("a", reload, done);
   await expect(renewals.during("a", restart, () => Promise.reject(new Error("no")))).rejects.toThrow("no");
   expect(renewals.isSuperfluous("a", reload)).toBe(false);
 });
 
-/** B is done when, from A's begin to its end, in every order of the two. */
+/** The cases cover each order in which another change can overlap or follow the restart. */
 test.each([
-  ["after it", "restart-begins restart-ends change-begins change-ends"],
-  ["during it", "restart-begins change-begins change-ends restart-ends"],
-  ["beyond its end", "restart-begins change-begins restart-ends change-ends"],
-  ["from before it, beyond its end", "change-begins restart-begins restart-ends change-ends"],
-  ["from before it until it is under way", "change-begins restart-begins change-ends restart-ends"],
-])("not where something else was done %s", async (_, order) => {
+  ["follows the restart", "restart-begins restart-ends change-begins change-ends"],
+  ["happens during the restart", "restart-begins change-begins change-ends restart-ends"],
+  ["starts during the restart and ends after it", "restart-begins change-begins restart-ends change-ends"],
+  ["starts before the restart and ends after it", "change-begins restart-begins restart-ends change-ends"],
+  ["starts before the restart and ends during it", "change-begins restart-begins change-ends restart-ends"],
+])("does not treat a reload as redundant if another change %s", async (_, order) => {
   const renewals = createRenewals();
   const ends = new Map<string, () => void>();
   const running: Promise<void>[] = [];
@@ -56,7 +56,7 @@ test.each([
   expect(renewals.isSuperfluous("a", reload)).toBe(false);
 });
 
-test("but where all else was done before it began", async () => {
+test("treats a reload as redundant if all other changes ended before the restart", async () => {
   const renewals = createRenewals();
   await renewals.during("a", undefined, done);
   await expect(renewals.during("a", undefined, () => Promise.reject(new Error("no")))).rejects.toThrow("no");
@@ -66,14 +66,14 @@ test("but where all else was done before it began", async () => {
 
 describe("a service that a step has started", () => {
   const web = { what: "service web", isComplete: true };
-  /** Begins and ends as a step does that sees that it does not run, and starts it. */
+  /** Simulates a step that finds the service stopped and starts it. */
   async function start(renewals: Renewals, meanwhile: () => Promise<void> = done) {
     const before = renewals.changes("a");
     await renewals.during("a", undefined, meanwhile);
     renewals.started("a", web, before);
   }
 
-  test("is fresh until something else is done on its host", async () => {
+  test("counts as recently started until another change is made to its host", async () => {
     const renewals = createRenewals();
     await renewals.during("a", undefined, done);
     expect(renewals.fresh("a", restart)).toBeUndefined();
@@ -91,7 +91,7 @@ describe("a service that a step has started", () => {
     expect(renewals.fresh("a", restart)).toBeUndefined();
   });
 
-  test("is not where something else was done meanwhile, or since it was seen not to run", async () => {
+  test("does not count as recently started if another change happened after it was found stopped", async () => {
     const during = createRenewals();
     await start(during, () => during.during("a", undefined, done));
     expect(during.fresh("a", restart)).toBeUndefined();
@@ -103,7 +103,7 @@ describe("a service that a step has started", () => {
     expect(between.fresh("a", restart)).toBeUndefined();
   });
 
-  test("is not where nothing was started: another has", async () => {
+  test("does not count as recently started if the step ran no operation", async () => {
     const renewals = createRenewals();
     renewals.started("a", web, renewals.changes("a"));
     expect(renewals.fresh("a", restart)).toBeUndefined();

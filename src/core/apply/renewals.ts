@@ -1,40 +1,43 @@
 /**
- * @module Tracks services that this run has just started or restarted, so that redundant handlers are skipped: a reload after
- * either, and a restart after a start. Any later change on the host ends that.
+ * @module Tracks the services that this run has just started or restarted, so that redundant handlers can be skipped. A
+ * reload is redundant after a start or restart, and a restart is redundant after a start, until the next change to the
+ * host.
  */
 import type { ServiceRestart, ServiceStart } from "../../resources/framework/kind.ts";
 
+/** The record of service starts, restarts and other changes on each host. */
 export interface Renewals {
   /**
-   * Does something on a host.
-   *
-   * @param renewal what of the host reads everything anew by it; undefined where it changes anything else there
+   * Runs `work` and records it as activity on the host.
+   * @param renewal the restart or reload that `work` performs, or undefined for any other change
    */
   during<T>(host: string, renewal: ServiceRestart | undefined, work: () => Promise<T>): Promise<T>;
-  /** Whether it would do again what was done, and nothing is there that it could bring. */
+  /** Checks whether a reload is redundant because the service was restarted after the last change to the host. */
   isSuperfluous(host: string, renewal: ServiceRestart | undefined): boolean;
-  /** A number that grows by whatever is begun or ended on a host by {@link during}, without a renewal. */
+  /** Returns a counter that increases whenever a change other than a restart or reload starts or ends on the host. */
   changes(host: string): number;
   /**
-   * Takes down that a step has started what had not been running.
-   *
-   * @param before the changes there were before it was seen not to run
+   * Records that a step has started a service that was not running.
+   * @param before the host's change count from before the service was found stopped
    */
   started(host: string, start: ServiceStart, before: number): void;
-  /** Its start by a step, if nothing else was done on the host since it was seen not to run. */
+  /**
+   * Returns the record of a step starting the service, if no other change was made to the host since the service was
+   * found stopped.
+   */
   fresh(host: string, renewal: ServiceRestart | undefined): ServiceStart | undefined;
 }
 
 interface Host {
-  /** How often anything else was begun or ended there. */
+  /** The number of times that a change other than a restart or reload has started or ended. */
   changes: number;
-  /** What has read everything, and the changes that there were when it began to. */
+  /** The change count at the beginning of each service's last restart. */
   readonly renewed: Map<string, number>;
-  /** What was started, and the changes that there were when it was. */
+  /** The services that steps have started, each with the change count after its start. */
   readonly started: Map<string, { readonly start: ServiceStart; readonly changes: number }>;
 }
 
-/** A step is begun and ended once. */
+/** The amount that one step adds to the change count: one when it starts and one when it ends. */
 const ofOneStep = 2;
 
 export function createRenewals(): Renewals {

@@ -8,7 +8,7 @@ const file = kinds.get("conn3x_file") as AnyStep;
 const command = kinds.get("conn3x_command") as AnyStep;
 const object = (path: string, revision: string) => ({ path, id: path, revision });
 
-test("what was written with another revision is another one's", () => {
+test("attributes an object that was written with a different revision to another instance", () => {
   const objects = createRunObjects();
   objects.wrote("h", file, object("/a", "new"));
   expect(objects.isWrittenByAnother("h", file, object("/a", "old"))).toBe(true);
@@ -17,20 +17,20 @@ test("what was written with another revision is another one's", () => {
   expect(objects.isWrittenByAnother("g", file, object("/a", "old"))).toBe(false);
 });
 
-test("what was deleted since is nobody's", () => {
+test("forgets an object after it is removed", () => {
   const objects = createRunObjects();
   objects.wrote("h", file, object("/a", "new"));
   objects.left("h", file, object("/a", "new"));
   expect(objects.isWrittenByAnother("h", file, object("/a", "old"))).toBe(false);
 });
 
-test("a command is no object on a host", () => {
+test("does not track commands, which have no object on the host", () => {
   const objects = createRunObjects();
   objects.wrote("h", command, { run: "true", id: "true", revision: "new" });
   expect(objects.isWrittenByAnother("h", command, { run: "true", id: "true", revision: "old" })).toBe(false);
 });
 
-test("by another name of it, it is the same object", () => {
+test("recognises an object under an alias of its path", () => {
   const names = createKnownNames();
   const objects = createRunObjects(names);
   objects.wrote("h", file, object("/run/a", "new"));

@@ -1,5 +1,6 @@
 /**
- * @module Objects that this process has written on hosts: an instance does not delete what another one has written.
+ * @module Tracks the objects that this process has written, so that one instance does not delete an object that another
+ * has just written.
  */
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
@@ -8,18 +9,24 @@ import { realId } from "../objects/same-object.ts";
 import { createKnownNames, type KnownNames } from "../read/known-names.ts";
 import type { AnyStep } from "../read/ours.ts";
 
+/** The record of the objects that this process has written on each host. */
 export interface RunObjects {
-  /** An instance's object was written: it has this revision now. */
+  /** Records that an object was written, together with its new revision. */
   wrote(host: string, kind: AnyStep, object: PlainObject): void;
-  /** Whether the object is on its host as another instance, or another object of the same one, has written it. */
+  /**
+   * Checks whether another instance, or the replacement of this instance, has written the same object during this run.
+   */
   isWrittenByAnother(host: string, kind: AnyStep, object: PlainObject): boolean;
-  /** The object was removed. */
+  /** Records that an object was removed from its host. */
   left(host: string, kind: AnyStep, object: PlainObject): void;
 }
 
-/** @param names what hosts call the objects otherwise */
+/**
+ * Creates an empty record of written objects.
+ * @param names the canonical names, which identify an object that has several aliases
+ */
 export function createRunObjects(names: KnownNames = createKnownNames()): RunObjects {
-  /** The last written revision by object. */
+  /** The revision that was last written for each object key. */
   const written = new Map<string, Plain>();
   return {
     wrote(host, kind, object) {
@@ -37,11 +44,14 @@ export function createRunObjects(names: KnownNames = createKnownNames()): RunObj
   };
 }
 
-/** Undefined for what is no object on a host, as commands are. */
+/**
+ * Returns a key that identifies an object across hosts, or undefined for kinds such as `command` that manage no object.
+ */
 function nameOf(host: string, kind: AnyStep, object: PlainObject, names: RealNames): string | undefined {
   const isObject = Object.values(kind.schema.attributes).some(({ identity }) => identity);
   if (!isObject) return undefined;
   const id = typeof object.id === "string" ? object.id : kind.id.of(object);
-  // Joined, it is one string: a template would keep its five parts for each of thousands of objects.
+  // `join` produces one flat string. A template literal would retain its five parts in memory for each of thousands of
+  // objects.
   return [host, kind.type, JSON.stringify(realId(id, names))].join(" ");
 }

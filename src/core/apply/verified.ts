@@ -1,6 +1,4 @@
-/**
- * @module Checks that an object is as wanted after its operations.
- */
+/** @module Verifies that an object is in the desired state after its operations have run. */
 
 import { isDeepStrictEqual } from "node:util";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -15,8 +13,9 @@ import { Failure } from "../context.ts";
 import { type AnyStep, exactNames, isOurs } from "../read/ours.ts";
 
 /**
- * @returns the object as the host has it, with its facts and exact names
- * @throws Failure when it is not as wanted
+ * Compares the facts that were read after an apply with the desired settings.
+ * @returns the facts, the observed settings and their exact names on the host
+ * @throws Failure if the object is unreadable, missing or not in the desired state
  */
 export function verified(kind: AnyStep, want: PlainObject, after: ReadResult<unknown>, show: Show) {
   const mismatch = mismatchOf(kind, want, after, show);
@@ -42,7 +41,7 @@ export function verified(kind: AnyStep, want: PlainObject, after: ReadResult<unk
     const setting = quoted(displayName(kind.schema, name));
     const withoutValues = `${setting} does not have the expected value`;
     const withValues = `${setting} is ${formatValue(observed[name])} instead of ${formatValue(want[name])}`;
-    // A hash or flag that stands for another setting must not appear as that setting's value.
+    // A hash or flag that represents another setting must not be shown as the value of that setting.
     const isStandIn = setting !== quoted(name) && name !== "rendered";
     const isHidden = isStandIn || isSensitive(kind.schema, want, name);
     throw mismatch((isHidden ? "" : show(withValues)) || withoutValues, withoutValues);
@@ -66,7 +65,10 @@ function formatValue(value: Plain | undefined): string {
   return text.length > longestValue ? `${text.slice(0, longestValue)}…` : text;
 }
 
-/** @throws Failure unless the object is gone */
+/**
+ * Verifies that a removed object no longer exists.
+ * @throws Failure if the object still exists or cannot be read
+ */
 export function expectGone(kind: AnyStep, prior: PlainObject, after: ReadResult<unknown>): void {
   const mismatch = mismatchOf(kind, prior, after, hideValues);
   if (after.state === "unreadable") throw mismatch(`the object ${after.why}`);
@@ -90,7 +92,10 @@ const mismatchOf =
     return new Failure(withFailureCause(error, after.state === "unreadable" ? after.cause : undefined));
   };
 
-/** Returns the first differences as further sentences without the last full stop, or nothing if values may not be shown. */
+/**
+ * Formats the first five differences as sentences without a final full stop. Returns an empty string if values must be
+ * hidden.
+ */
 const listDifferences = (differences: readonly Difference[], show: Show): string =>
   show(
     differences

@@ -34,7 +34,7 @@ describe("waitFor", () => {
     vi.restoreAllMocks();
   });
 
-  test("asks until the answer is yes, and gives it", async () => {
+  test("polls until the query succeeds, and returns its response", async () => {
     const time = waiting();
     const session = scriptedSession([failing, failing, { stdout: "here" }]);
     const answer = await waitFor(session, operation(), time);
@@ -43,7 +43,7 @@ describe("waitFor", () => {
     expect(session.log).toHaveLength(3);
   });
 
-  test("tells what was seen last when the time is over", async () => {
+  test("reports the last result after a timeout", async () => {
     const work = waitFor(
       scriptedSession([failing]),
       operation({ timeout: 0, advice: "Look there." }),
@@ -59,26 +59,23 @@ describe("waitFor", () => {
     [60, 60, 2],
     [600, 60, 2],
     [0.02, 0.05, 4],
-  ])(
-    "looks for the last time when the time is over: interval %s, timeout %s",
-    async (interval, timeout, looks) => {
-      const session = scriptedSession(Array(looks).fill(failing));
-      let now = 0;
-      vi.spyOn(performance, "now").mockImplementation(() => now);
-      const pause = async (milliseconds: number) => {
-        now += milliseconds;
-      };
-      await expect(waitFor(session, operation({ interval, timeout }), { pause })).rejects.toBeInstanceOf(
-        Failure,
-      );
-      expect([now, session.log.length]).toEqual([timeout * 1000, looks]);
-      now = 0;
-      const late = scriptedSession([failing, { stdout: "here" }]);
-      expect((await waitFor(late, operation({ interval: 60, timeout: 60 }), { pause })).status).toBe(0);
-    },
-  );
+  ])("polls one last time at the deadline: interval %s, timeout %s", async (interval, timeout, looks) => {
+    const session = scriptedSession(Array(looks).fill(failing));
+    let now = 0;
+    vi.spyOn(performance, "now").mockImplementation(() => now);
+    const pause = async (milliseconds: number) => {
+      now += milliseconds;
+    };
+    await expect(waitFor(session, operation({ interval, timeout }), { pause })).rejects.toBeInstanceOf(
+      Failure,
+    );
+    expect([now, session.log.length]).toEqual([timeout * 1000, looks]);
+    now = 0;
+    const late = scriptedSession([failing, { stdout: "here" }]);
+    expect((await waitFor(late, operation({ interval: 60, timeout: 60 }), { pause })).status).toBe(0);
+  });
 
-  test("tells the status and both streams of what the user wrote", async () => {
+  test("reports the exit status and both output streams of a user's command", async () => {
     const question = { type: "command", script: "x" } as const;
     const said = async (answer: { status: number; stdout?: string; stderr?: string }) => {
       const work = waitFor(scriptedSession([answer]), operation({ question, timeout: 0 }), waiting());
@@ -90,14 +87,14 @@ describe("waitFor", () => {
     expect(await said({ status: 1 })).toContain("Last result: exit status 1, no output");
   });
 
-  test("waits no longer when the run is asked to stop", async () => {
+  test("stops waiting when the run is interrupted", async () => {
     const session = scriptedSession([failing, failing, failing]);
     const failure = await waitFor(session, operation(), waiting(2)).catch((error: unknown) => error);
     expect((failure as Failure).diagnostic.summary).toBe("Run interrupted");
     expect(session.log).toHaveLength(2);
   });
 
-  test("neither a long interval nor a question that hangs is waited for then", async () => {
+  test("cuts a long interval or a hanging query short when the run is interrupted", async () => {
     const hanging = { ...scriptedSession(), ask: () => new Promise<never>(() => undefined) };
     for (const session of [scriptedSession([failing]), hanging]) {
       const stop = new AbortController();
@@ -108,28 +105,25 @@ describe("waitFor", () => {
     }
   });
 
-  test("a host that is away is waited for all the same: what took it away has been begun", async () => {
+  test("keeps waiting for a rebooting host after an interrupt", async () => {
     const session = scriptedSession([at("lost"), failing, {}]);
     const stopping = AbortSignal.abort();
     expect((await waitFor(session, operation({ reconnect: true }), { stopping })).status).toBe(0);
   });
 
-  test("an answer that comes with the request to stop counts", async () => {
+  test("accepts a successful response that coincides with an interrupt", async () => {
     const answer = await waitFor(scriptedSession(), operation(), { stopping: AbortSignal.abort() });
     expect(answer.status).toBe(0);
   });
 
-  test.each([true, false])(
-    "a question that hangs does not outlast the time (reconnect: %s)",
-    async (reconnect) => {
-      const session = { ...scriptedSession(), ask: () => new Promise<never>(() => undefined) };
-      const work = waitFor(session, operation({ timeout: 1, reconnect }), waiting());
-      const failure = await work.catch((error: unknown) => error);
-      expect((failure as Failure).diagnostic.detail).toContain("no response within 1 s");
-    },
-  );
+  test.each([true, false])("abandons a hanging query at the deadline (reconnect: %s)", async (reconnect) => {
+    const session = { ...scriptedSession(), ask: () => new Promise<never>(() => undefined) };
+    const work = waitFor(session, operation({ timeout: 1, reconnect }), waiting());
+    const failure = await work.catch((error: unknown) => error);
+    expect((failure as Failure).diagnostic.detail).toContain("no response within 1 s");
+  });
 
-  test("what the user wrote is ended on the host with the waiting, and may be slow once", async () => {
+  test("limits a user's command to the remaining time, and retries it after a timeout", async () => {
     const timeouts: (number | undefined)[] = [];
     const session = scriptedSession([at("timeout"), {}]);
     const run: typeof session.run = (request) => {
@@ -142,31 +136,34 @@ describe("waitFor", () => {
     expect(timeouts).toEqual([7, 7, 2]);
   });
 
-  test("a host that may not be away must answer", async () => {
+  test("fails on a lost connection unless reconnect is set", async () => {
     await expect(waitFor(scriptedSession([at("lost")]), operation(), waiting())).rejects.toMatchObject({
       code: "lost",
     });
   });
 
-  test("a host that may be away is connected to anew for each question", async () => {
+  test("opens a new connection for each poll if reconnect is set", async () => {
     const replies = [at("lost"), at("unreachable"), at("login_refused"), at("no_shell"), failing, {}];
     const session = scriptedSession(replies);
     await waitFor(session, operation({ reconnect: true }), waiting());
     expect(session.log.filter((entry) => entry === "reset")).toHaveLength(replies.length);
   });
 
-  test.each(["host_key_changed", "login_settings"] as const)("%s does not pass by waiting", async (code) => {
-    const work = waitFor(scriptedSession([at(code)]), operation({ reconnect: true }), waiting());
-    await expect(work).rejects.toMatchObject({ code });
-  });
+  test.each(["host_key_changed", "login_settings"] as const)(
+    "does not retry after the permanent error %s",
+    async (code) => {
+      const work = waitFor(scriptedSession([at(code)]), operation({ reconnect: true }), waiting());
+      await expect(work).rejects.toMatchObject({ code });
+    },
+  );
 
-  test("what the user wrote is asked on a channel of its own", async () => {
+  test("runs a user's command on a separate channel", async () => {
     const session = scriptedSession();
     await waitFor(session, operation({ question: { type: "command", script: "app ready" } }), waiting());
     expect(session.log).toEqual(["run app ready"]);
   });
 
-  test("a wait that fails is told as a failure", async () => {
+  test("throws a Failure if the host is still unreachable at the deadline", async () => {
     const work = waitFor(
       scriptedSession([at("unreachable")]),
       operation({ reconnect: true, timeout: 0 }),

@@ -1,6 +1,4 @@
-/**
- * @module Waits for something on a host by asking again and again, so that neither a lost connection nor a reboot ends it.
- */
+/** @module Waits for a condition on a host by polling, so that a wait can survive a lost connection or a reboot. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { CommandResponse, Probe, WaitOperation } from "../../resources/framework/operation.ts";
@@ -8,29 +6,33 @@ import { pause as standardPause } from "../concurrency.ts";
 import { Failure } from "../context.ts";
 import { askHost, writtenUnless } from "../hosts/ask-host.ts";
 
-/** Seconds for one answer where the host may be going away: a connection to a host that vanished reports nothing. */
+/**
+ * The timeout, in seconds, of one poll while a host may be rebooting. A connection to a host that has gone down hangs
+ * without an error.
+ */
 const longestAnswer = 20;
 
 export interface Waiting {
-  /** Aborted when the run is asked to end: nothing is waited for then but a host that is away. */
+  /** The signal that is aborted when the run is interrupted. It ends every wait except a wait for a rebooting host. */
   readonly stopping?: AbortSignal;
-  /** For tests. */
+  /** The delay function, which tests replace. */
   readonly pause?: typeof standardPause;
-  /** Whether what was seen last is left out of messages. Default false. */
+  /** Whether to omit the last result from messages because it may be sensitive. Defaults to false. */
   readonly isQuiet?: boolean;
 }
 
 /**
- * @returns the answer that ended the waiting
- * @throws Failure when the time is over, or the run was asked to end and the host is not away
- * @throws HostError when the host cannot be asked, unless it may be away
+ * Polls a host until the operation's query succeeds.
+ * @returns the successful response
+ * @throws Failure on a timeout, or on an interrupt unless the operation has `reconnect` set
+ * @throws HostError if the host cannot be queried, except for transient errors with `reconnect`
  */
 export async function waitFor(
   session: Session,
   operation: WaitOperation,
   { isQuiet = false, pause = standardPause, ...waiting }: Waiting,
 ): Promise<CommandResponse> {
-  // A reboot has been begun, and would be begun again by the next run if its end were not seen.
+  // Ignore interrupts during a reboot. If its completion were not recorded, the next run would reboot the host again.
   const stopping = operation.reconnect ? undefined : waiting.stopping;
   const deadline = performance.now() + operation.timeout * 1000;
   for (let isLast = false; ; ) {
@@ -42,7 +44,7 @@ export async function waitFor(
     if (stopping?.aborted) throw new Failure(stopped(session, operation));
     const left = deadline - performance.now();
     if (isLast || left <= 0) throw new Failure(tooLong(session, operation, isQuiet ? undefined : answer));
-    // However long an interval is: the last look is when the time is over.
+    // The last poll happens at the deadline, even if the interval is longer than the remaining time.
     isLast = left <= operation.interval * 1000;
     await pause(isLast ? left : operation.interval * 1000, stopping);
     if (stopping?.aborted) throw new Failure(stopped(session, operation));
@@ -50,9 +52,8 @@ export async function waitFor(
 }
 
 /**
- * An answer that does not come in time is none: not even a question that hangs outlasts the deadline.
- *
- * @returns why the host could not be asked, where that may pass
+ * Sends the query of a wait operation once, and abandons it at the deadline if it hangs.
+ * @returns the response, or the error if the failure may be transient
  */
 async function ask(
   session: Session,
@@ -74,13 +75,13 @@ async function ask(
   }
 }
 
-/** What the user wrote is ended on the host when its time is over. */
+/** Limits the timeout of a query, so that the host terminates a user's command when the wait ends. */
 function limited(question: Probe, seconds: number): Probe {
   if (question.type === "script") return question;
   return { ...question, timeout: Math.min(question.timeout ?? seconds, seconds) };
 }
 
-/** @returns the answer, or that there was none in time, or before the run was asked to end */
+/** Returns the response, or a timeout error if the time limit expires or the run is interrupted first. */
 async function withinSeconds(
   seconds: number,
   { login }: Session,
@@ -99,7 +100,10 @@ async function withinSeconds(
   }
 }
 
-/** While a host boots it refuses connections, then logins (pam_nologin), and breaks off what it accepted. */
+/**
+ * Checks whether an error is expected while a host boots. A booting host refuses connections, then refuses logins
+ * (pam_nologin), and may drop accepted connections.
+ */
 const mayPass = ({ code }: HostError): boolean =>
   ["unreachable", "login_refused", "become_refused", "no_shell", "lost", "timeout"].includes(code);
 
@@ -117,10 +121,13 @@ const inVain = ({ login }: Session, { purpose }: WaitOperation, { stderr }: Comm
     `${login.host}: cannot wait for ${purpose}: ${stderr.toString("utf8").trim()}.`,
   );
 
-/** How many lines of each stream a message has: the last ones. */
+/** The maximum number of lines that a message shows from the end of each output stream. */
 const linesShown = 10;
 
-/** The user's script may print anything and have any status; our own questions say what is wrong. */
+/**
+ * Describes the last poll for a timeout message. Built-in queries explain the problem on standard error. For a user's
+ * command, the exit status and both streams are shown.
+ */
 function lastSeen(last: CommandResponse | HostError | undefined, isCommand: boolean): string {
   if (last === undefined) return "";
   if (last instanceof HostError) return last.message;

@@ -1,6 +1,6 @@
 /**
- * @module Asks a host one question: our own scripts in the fact shell, the user's scripts on a channel of their own;
- * and URLs from here.
+ * @module Sends a single query. Built-in scripts run in the host's fact shell, users' scripts run on a separate
+ * channel, and URLs are requested from the controller.
  */
 
 import { raw } from "../../host/shell/script.ts";
@@ -16,15 +16,18 @@ import type { CommandResponse, Probe } from "../../resources/framework/operation
 import { askUrl } from "./ask-url.ts";
 
 export interface Asking {
-  /** What a log may show of it, if not all. */
+  /** The options that restrict how the query is logged. By default, it is logged in full. */
   readonly written?: LogOptions;
-  /** Aborted when the answer is no longer needed. */
+  /** The signal that is aborted when the response is no longer needed. */
   readonly stopping?: AbortSignal | undefined;
-  /** Whether it shares the time that the host has for what is read there. Default false. */
+  /** Whether the query counts towards the host's shared time limit for reads. Defaults to false. */
   readonly reads?: boolean;
 }
 
-/** @throws HostError when the host cannot be asked */
+/**
+ * Sends a query and returns its exit status and output.
+ * @throws HostError if the host cannot be queried
+ */
 export function askHost(
   session: Session,
   question: Probe,
@@ -50,10 +53,12 @@ export function askHost(
   return session.run({ script: question.script, reads, ...limit, written: { ...text, ...written } });
 }
 
-/** For answers with contents of files: more people may read a log than those files. */
+/**
+ * The log options for responses that contain file contents. More users may have access to a log than to those files.
+ */
 export const withoutAnswer: LogOptions = { output: () => "(file contents hidden)" };
 
-/** Everything, or nothing if the configuration has sensitive values in it. */
+/** Returns the log options for a request. If `isQuiet` is true, only its purpose is logged. */
 export const writtenUnless = (isQuiet: boolean, purpose: string): LogOptions =>
   isQuiet ? { ...hiddenFromLog, purpose } : { purpose };
 

@@ -21,12 +21,12 @@ test.each<[string, readonly number[], boolean, number, string]>([
   ["/302", [200], true, 1, "the server returned HTTP status 302"],
   ["/500", [200], false, 0, ""],
   ["/200", [200], false, 1, "the server returned HTTP status 200"],
-])("%s, wanted with %j: %j", async (path, statuses, wanted, status, said) => {
+])("compares the status of %s with %j (match expected: %j)", async (path, statuses, wanted, status, said) => {
   const answer = await askUrl({ type: "url", url: base + path, statuses, wanted });
   expect([answer.status, answer.stderr.toString()]).toEqual([status, said]);
 });
 
-test("a server that does not answer is asked no longer than the question may take, or the run goes on", async () => {
+test("abandons a request to an unresponsive server on a timeout or an interrupt", async () => {
   const silent = createServer(() => undefined);
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(silent.address() as AddressInfo).port}/`;
@@ -44,7 +44,7 @@ test("a server that does not answer is asked no longer than the question may tak
   silent.close();
 });
 
-test("nobody there", async () => {
+test("reports a failure if no server is listening", async () => {
   const answer = await askUrl({ type: "url", url: "http://127.0.0.1:9/", statuses: [200], wanted: true });
   expect([answer.status, answer.stderr.toString()]).toEqual([1, expect.stringMatching(/\w/)]);
 });

@@ -1,15 +1,13 @@
-/**
- * @module Asks a URL from the controller.
- */
+/** @module Checks the HTTP status of a URL from the controller. */
 import type { CommandResponse, UrlProbe } from "../../resources/framework/operation.ts";
 
-/** Seconds for one answer. */
+/** The maximum time to wait for one HTTP response, in seconds. */
 const patience = 10;
 
 /**
- * Status 0 when it answers as expected; otherwise standard error says what it did. Never rejects.
- *
- * @param stopping aborted when nobody waits for the answer any more
+ * Requests a URL and returns the result in the form of a command response. The promise never rejects.
+ * The exit status is 0 if the HTTP status meets the condition. Otherwise, standard error describes the result.
+ * @param stopping cancels the request when it is aborted
  */
 export async function askUrl(
   { url, statuses, wanted, timeout = patience }: UrlProbe,
@@ -31,7 +29,7 @@ async function statusOf(
 ): Promise<{ readonly status?: number; readonly answered: string }> {
   try {
     const answer = await fetch(url, { redirect: "manual", signal });
-    // Its status is all that counts, and a body may have no end.
+    // Only the status is needed, and the body could be endless.
     await answer.body?.cancel();
     return { status: answer.status, answered: `the server returned HTTP status ${answer.status}` };
   } catch (error) {
@@ -39,7 +37,10 @@ async function statusOf(
   }
 }
 
-/** Only what the system and the network say: other messages have the URL in them, which may have a password. */
+/**
+ * Describes a failed request. Only system and network errors are quoted, because other messages contain the URL, which
+ * may include a password.
+ */
 function whyNot({ name, cause }: Error): string {
   if (name === "TimeoutError") return "the request timed out";
   if (!(cause instanceof Error)) return "the request could not be sent";

@@ -1,6 +1,6 @@
 /**
- * No diagnostic of a provider has a secret that it was handed, whichever program printed it: plain engines show them as they
- * are, and have no other way to know.
+ * Tests that the provider's diagnostics contain none of the secrets from its requests, even if a program on the host
+ * prints them. External engines display diagnostics unchanged and cannot mask them.
  */
 
 import { describe, expect, test } from "vitest";
@@ -16,7 +16,7 @@ import { scriptedSession } from "../testing/session.ts";
 import { createSecrets } from "./conceal.ts";
 import { operationError } from "./host-diagnostics.ts";
 
-/** In each place that a provider knows to be secret. */
+/** One secret for each type of setting that the provider treats as sensitive. */
 const secrets = {
   password: "login-HUSH's",
   passphrase: "phrase HUSH\nof two lines",
@@ -26,11 +26,11 @@ const secrets = {
   environment: "env-HUSH",
   content: "content-HUSH\nsecond-HUSH",
 };
-/** Shorter than the secrets that what is said of others is searched for. */
+/** A secret that is too short to be masked in diagnostics about other objects. */
 const short = "HUS4";
 const printed = Object.values(secrets).join(" and ");
 
-/** Every program on the hosts fails, and prints all that is secret. */
+/** Creates a session pool in which every program fails and prints all secrets. */
 function tellingSessions(fails: "status" | "connection"): SessionPool {
   const answer = { status: 3, stdout: Buffer.from(printed), stderr: Buffer.from(printed) };
   const tell = async () => {
@@ -74,7 +74,7 @@ const settings: Readonly<Record<string, PlainObject>> = {
   conn3x_facts: {},
 };
 
-/** Everything but null where nothing is set. */
+/** Builds a complete object of a resource type, with null for each setting that is not given. */
 function objectOf(type: string, set: PlainObject): PlainObject {
   const { attributes, blocks } = kinds.get(type)!.schema;
   const none = Object.keys(attributes).map((name) => [name, null]);
@@ -95,8 +95,8 @@ const expectClean = (answers: readonly { readonly summary: string; readonly deta
   return text;
 };
 
-describe.each(["status", "connection"] as const)("where programs fail by their %s", (fails) => {
-  test("a short secret is left out of what is said of its own object", () => {
+describe.each(["status", "connection"] as const)("when programs fail with a %s error", (fails) => {
+  test("masks a short secret in diagnostics about its own object", () => {
     const provider = createProvider({ sessions: tellingSessions(fails) });
     const { schema } = kinds.get("conn3x_command")!;
     const config = fromPlain(
@@ -108,7 +108,7 @@ describe.each(["status", "connection"] as const)("where programs fail by their %
     expect(told).not.toContain(short);
   });
 
-  test.each([...kinds.keys()])("%s tells no secret", async (type) => {
+  test.each([...kinds.keys()])("reveals no secret in the diagnostics of %s", async (type) => {
     const { schema } = kinds.get(type)!;
     const provider = createProvider({ sessions: tellingSessions(fails) });
     const block = Object.fromEntries(
@@ -123,7 +123,7 @@ describe.each(["status", "connection"] as const)("where programs fail by their %
         schemaType(providerBlock),
       ),
     );
-    // The secrets of others are as secret.
+    // The secrets of other resources must be masked too.
     for (const other of ["conn3x_file", "conn3x_command"]) {
       const { schema: theirs } = kinds.get(other)!;
       const passphrase = { passphrase: secrets.passphrase };

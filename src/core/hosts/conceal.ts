@@ -12,43 +12,50 @@ import { registerSensitiveSettings, secretParts, textsOf } from "../../values/se
 import type { Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
 
+/** The collection of secrets that one provider has received, which masks them in diagnostics. */
 export interface Secrets {
   /**
-   * Learns the values at sensitive paths, for as long as the provider lives.
-   *
-   * @param paths sensitive paths in addition to those of the schema
-   * @returns them all, for {@link hide}
+   * Registers the values at an object's sensitive paths for the lifetime of the provider.
+   * @param paths sensitive paths in addition to those in the schema
+   * @returns the secrets that were found, to be passed to {@link hide}
    */
   learn(schema: BlockSchema, object: Value, paths?: readonly Path[]): readonly string[];
-  /** @param own secrets of the request that they answer, which are left out whatever their size is */
+  /**
+   * Returns the diagnostics with all registered secrets masked.
+   * @param own the secrets of the current request, which are masked regardless of their length
+   */
   hide(diagnostics: readonly Diagnostic[], own?: readonly string[]): readonly Diagnostic[];
 }
 
 const loginPath = at("ssh");
 
-/** What a diagnostic shows instead of a secret. */
+/** The text that replaces a secret in a diagnostic. */
 const mask = "(sensitive value)";
 
 /**
- * Characters of a secret that diagnostics about other objects are searched for: shorter ones are words of theirs, such as
- * `true` in a command's environment, and what is much longer is not quoted as a whole.
+ * The range of lengths, in characters, within which a secret is also masked in diagnostics about other objects. Shorter
+ * values, such as `true` in a command's environment, match ordinary words. Longer values are never quoted in full.
  */
 const sought = { least: 8, most: 64 * 1024 };
 
-/** @param lacksSensitivePaths whether requests do not identify their sensitive settings, so that every setting is searched */
+/**
+ * Creates an empty secret masker.
+ * @param lacksSensitivePaths whether requests do not identify their sensitive settings, so that every setting is
+ *   searched
+ */
 export function createSecrets(
   { conceal, maskLogins = (text) => text }: Pick<SessionPool, "conceal" | "maskLogins">,
   lacksSensitivePaths = false,
 ): Secrets {
   const everywhere = createRedactor(mask);
-  /** Learned and not looked for yet: most runs have nothing to report. */
+  /** The secrets that are not in the redactor yet. They are added lazily because most runs produce no diagnostics. */
   const learned = new Set<string>();
   return {
     learn(schema, object, paths = []) {
       const values = paths
         .map((path) => getPath(object, path))
         .filter((value): value is Value => value !== undefined && value.data !== null);
-      // A login that is only in the state was not evaluated in this run.
+      // A login that exists only in the state was not evaluated in this run, so its secrets are not registered yet.
       const login = paths.flatMap((path) => (within(path, loginPath) ? (getPath(object, path) ?? []) : []));
       registerSensitiveSettings(login.flatMap(textsOf));
       addSensitive(sensitivePart(schema), object, values);
@@ -79,7 +86,7 @@ export function createSecrets(
   };
 }
 
-/** What of a schema is sensitive: its attributes, and the blocks in which something is. */
+/** The sensitive attributes of a schema, and the nested blocks that contain sensitive attributes. */
 interface SensitivePart {
   readonly names: readonly string[];
   readonly blocks: readonly { readonly name: string; readonly part: SensitivePart }[];
@@ -95,7 +102,7 @@ const sensitivePart = memoize(
   }),
 );
 
-/** Adds the values at the sensitive paths of a block; of a repeated one, in each of its elements. */
+/** Appends the values of a block's sensitive attributes to `found`. For a repeated block, it visits each element. */
 function addSensitive({ names, blocks }: SensitivePart, { data }: Value, found: Value[]): void {
   if (isElements(data)) {
     for (const element of data) addSensitive({ names, blocks }, element, found);

@@ -9,18 +9,18 @@ import { loginOf } from "./configured-login.ts";
 
 const block = (settings: PlainObject) => fromPlain(settings, schemaType(sshBlock));
 
-describe("loginOf", () => {
+describe("loginFromBlocks", () => {
   test.each<[PlainObject, string]>([
     [{ address: "web1" }, "web1"],
     [{ address: "web1", port: 22 }, "web1"],
     [{ address: "127.0.0.1", port: 2201 }, "127.0.0.1:2201"],
     [{ address: "::1", port: 2201 }, "[::1]:2201"],
     [{ address: "::1" }, "::1"],
-  ])("%j is called %s", (settings, host) => {
+  ])("labels the host of %j as %s", (settings, host) => {
     expect(loginOf(block(settings))).toMatchObject({ host, address: settings.address });
   });
 
-  test("later blocks win, where they say something", () => {
+  test("lets later blocks override the settings that they set", () => {
     const login = loginOf(
       block({ address: "a", user: "one", port: 2201 }),
       undefined,
@@ -31,13 +31,13 @@ describe("loginOf", () => {
 
   const gate = { address: "gate", user: "jump", port: 2222 };
 
-  test("bastions with their own settings, in their order", () => {
+  test("keeps the order and the settings of bastions", () => {
     const login = loginOf(block({ address: "a", bastion: [gate, { address: "second", host_key: "k" }] }));
     expect(login).toMatchObject({ bastions: [gate, { address: "second", hostKey: "k" }] });
     expect(Object.keys((login as Login).bastions![1]!)).toEqual(["address", "hostKey"]);
   });
 
-  test("a later way replaces an earlier one as a whole", () => {
+  test("replaces the entire jump path if a later block sets one", () => {
     const outer = block({ address: "a", bastion: [gate, gate] });
     const inner = (settings: PlainObject) => loginOf(outer, block(settings)) as Login;
     expect(inner({ bastion: [{ address: "other" }] }).bastions).toEqual([{ address: "other" }]);
@@ -47,7 +47,7 @@ describe("loginOf", () => {
     expect(loginOf(block({ proxy_command: "c" }), outer)).not.toHaveProperty("proxyCommand");
   });
 
-  test("secrets of bastions that stand apart", () => {
+  test("merges bastion secrets that are supplied separately", () => {
     const entry = fromPlain(
       { password: "p", "bastion/1/password": "q", "bastion/1/passphrase": null },
       mapOf(stringType),
@@ -56,7 +56,7 @@ describe("loginOf", () => {
     expect(login).toMatchObject({ password: "p", bastions: [gate, { address: "second", password: "q" }] });
   });
 
-  test("bastions that are not known yet", () => {
+  test("reports a login with unknown bastions as unknown", () => {
     const problem = { problem: expect.stringContaining("known only after apply"), unknown: true };
     expect(loginOf(block({ address: "a", bastion: new Unknown() }))).toMatchObject(problem);
     expect(loginOf(block({ address: "a", bastion: [{ address: new Unknown() }] }))).toMatchObject(problem);
@@ -65,7 +65,7 @@ describe("loginOf", () => {
   test.each([
     [{}, "No address"],
     [{ address: "a", user: new Unknown() }, "known only after apply"],
-  ] as const)("%j: %s", (settings, problem) => {
+  ] as const)("reports a problem for %j: %s", (settings, problem) => {
     expect(loginOf(block(settings))).toMatchObject({ problem: expect.stringContaining(problem) });
   });
 });

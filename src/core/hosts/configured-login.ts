@@ -1,20 +1,27 @@
 /**
- * @module How a host is logged in to: the one module that joins an `ssh` block with the provider's configuration.
+ * @module Resolves the login for a host. This is the only module that merges a resource's `ssh` block with the provider
+ * configuration.
  */
 
 import { circuitLogin, loginSettings, missingEntryAdvice, type NoLogin } from "../../host/login/index.ts";
 import { type Login, resolveLogin } from "../../host/ssh/index.ts";
 import type { Value } from "../../values/value.ts";
 
-/** What the provider's configuration says about logins. */
+/** The login settings in the provider configuration. */
 export interface ProviderLogins {
-  /** The provider's own `ssh` block, the defaults of all resources; undefined before it is configured. */
+  /**
+   * The provider's `ssh` block, which holds the defaults for all resources. It is undefined until the provider is
+   * configured.
+   */
   readonly sshDefaults: Value | undefined;
-  /** The provider's `circuit_logins`. */
+  /** The value of the provider's `circuit_logins` setting. */
   readonly circuitLogins: Value | undefined;
 }
 
-/** @param block of a resource; undefined or null without one */
+/**
+ * Returns the login for a resource, or the reason why no login can be resolved.
+ * @param block the resource's `ssh` block, or undefined or null if it has none
+ */
 export function configuredLogin(
   { sshDefaults, circuitLogins }: ProviderLogins,
   block: Value | undefined,
@@ -27,7 +34,7 @@ export function configuredLogin(
   return refusalAdvice === undefined ? login : { ...login, refusalAdvice };
 }
 
-/** @param blocks as {@link loginSettings} takes them */
+/** Merges `ssh` blocks into a login. Later blocks override earlier ones, as described for {@link loginSettings}. */
 export function loginOf(...blocks: readonly (Value | undefined)[]): Login | NoLogin {
   const settings = loginSettings(...blocks);
   return "problem" in settings ? settings : resolveLogin(settings);

@@ -8,7 +8,7 @@ import {
   operationError,
 } from "./host-diagnostics.ts";
 
-describe("what is said about a host", () => {
+describe("a host diagnostic", () => {
   test.each([
     ["web1:2201", "no answer", "web1:2201: no answer."],
     ["web1:2201", "no connection to web1 port 2201", "no connection to web1 port 2201."],
@@ -19,7 +19,7 @@ describe("what is said about a host", () => {
     expect(hostError(new HostError("unreachable", host, message)).detail).toBe(detail);
   });
 
-  test("is followed by advice, and by what it means", () => {
+  test("includes the advice and the consequences", () => {
     const lost = new HostError("lost", "web1", "web1 was lost", "Look there", true);
     expect(hostError(lost)).toMatchObject({
       severity: "error",
@@ -31,14 +31,14 @@ describe("what is said about a host", () => {
     });
   });
 
-  test("is known to be about the whole host", () => {
+  test("is recognised as a host-level diagnostic", () => {
     const error = new HostError("login_refused", "web1", "web1 refused");
     expect(isAboutWholeHost(hostWarning(error))).toBe(true);
     expect(isAboutWholeHost({ code: "unknown-package" })).toBe(false);
   });
 });
 
-test("a file that cannot be written even by root may be immutable", () => {
+test("suggests checking the immutable attribute if a write is not permitted", () => {
   const refused = (message: string) => hostError(new HostError("write", "web1", message)).detail;
   expect(refused("web1: mv: cannot move: Operation not permitted")).toContain("chattr -i");
   expect(refused("web1: No space left on device")).not.toContain("chattr");
@@ -48,11 +48,14 @@ test.each([
   ["10.0.0.1", "restart the service web", ["  no"], "Could not restart the service web (exit status 1)"],
   ["[::1]:2201", "install it", [], "Could not install it (exit status 1)"],
   ["web1", "remove /a\nb", [], "Operation failed on the host"],
-])("gives the reason for a failure on %s to %j, whatever the detail is", (host, purpose, output, reason) => {
-  const error = operationError({ host, purpose, status: 1, output, advice: ["Look there."] });
-  const reworded = { ...error, detail: "Reworded." };
-  expect(failureReason(reworded)).toBe(reason);
-});
+])(
+  "gives a reason that does not depend on the detail for a failure on %s to %j",
+  (host, purpose, output, reason) => {
+    const error = operationError({ host, purpose, status: 1, output, advice: ["Look there."] });
+    const reworded = { ...error, detail: "Reworded." };
+    expect(failureReason(reworded)).toBe(reason);
+  },
+);
 
 test("uses the summary as the reason for any other failure", () => {
   expect(failureReason(hostError(new HostError("unreachable", "web1", "no answer")))).toBe(

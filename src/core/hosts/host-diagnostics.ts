@@ -1,6 +1,4 @@
-/**
- * @module Diagnostics about what could not be done on a host.
- */
+/** @module Creates the diagnostics for failed connections and failed operations on a host. */
 import {
   type Diagnostic,
   type DiagnosticTitle,
@@ -36,8 +34,8 @@ const titles: Readonly<Record<HostErrorCode, DiagnosticTitle>> = {
 };
 
 /**
- * A failure as an error: something could not be done.
- * @param isOnce whether no later run looks what has become of it
+ * Converts a `HostError` into an error diagnostic.
+ * @param isOnce whether the operation is a one-off command whose effect no later run will check
  */
 export function hostError(error: HostError, isOnce = false): Diagnostic {
   const interrupted =
@@ -51,8 +49,8 @@ export function hostError(error: HostError, isOnce = false): Diagnostic {
 }
 
 /**
- * A failure to read a host as a warning: the stored objects are used until it answers again (C12). Its text is the
- * same for stored and for planned objects, so that there is one warning for each host.
+ * Converts a failure to read a host into a warning that the stored state is used until the host responds again (C12).
+ * The text is the same for stored and planned objects, so that each host produces only one warning.
  */
 export const hostWarning = (error: HostError): Diagnostic =>
   warningDiagnostic(
@@ -67,10 +65,13 @@ export const hostWarning = (error: HostError): Diagnostic =>
 
 const wholeHosts: ReadonlySet<string> = new Set(Object.values(titles).map(({ code }) => code));
 
-/** Whether a diagnostic is about a host as a whole, and not about one request. */
+/** Checks whether a diagnostic concerns a host as a whole rather than a single request. */
 export const isAboutWholeHost = ({ code }: Pick<Diagnostic, "code">): boolean => wholeHosts.has(code);
 
-/** Most messages name the host themselves, by its label or as `ADDRESS port PORT`. */
+/**
+ * Returns the message of an error, prefixed with the host unless it already contains the host's label or
+ * `ADDRESS port PORT`.
+ */
 function withHost({ host, message }: HostError): string {
   const spelledOut = host.replace(/^\[?(.*?)\]?:(\d+)$/, "$1 port $2");
   return message.includes(host) || message.includes(spelledOut) ? message : `${host}: ${message}`;
@@ -84,22 +85,25 @@ const sentences = (...parts: readonly string[]): string =>
 
 export const isNotPermitted = (words: string): boolean => words.includes("Operation not permitted");
 
-/** Advice for root about an immutable file, since the system's own error gives no reason. See chattr(1). */
+/** The advice about immutable files. It is needed because the system's error message gives no reason. See chattr(1). */
 export const notPermitted =
   "If the effective user is root, the file or its directory may be immutable or append-only. Check with lsattr, and clear the attribute with chattr -i or chattr -a.";
 
 export interface OperationFailure {
   readonly host: string;
-  /** What the operation does, as a verb phrase: `restart the service web`. */
+  /** The purpose of the operation as a verb phrase, such as `restart the service web`. */
   readonly purpose: string;
-  /** The name of a user's command, as a noun phrase: `the command`. The message then uses it instead of the purpose. */
+  /**
+   * The name of a user's command as a noun phrase, such as `the command`. If it is set, the message uses it instead of
+   * the purpose.
+   */
   readonly subject?: string | undefined;
-  /** False if the command's preparation failed, so that no part of it ran. Default true. */
+  /** Whether the command started. It is false if the preparation failed, and defaults to true. */
   readonly hasStarted?: boolean;
   readonly status: number;
-  /** The lines of the operation's output that are shown. */
+  /** The lines of the operation's output to include in the message. */
   readonly output: readonly string[];
-  /** Lines that follow the output. */
+  /** The lines of advice that follow the output. */
   readonly advice: readonly string[];
 }
 
@@ -129,7 +133,9 @@ export const failureReason = ({
 }: Pick<Diagnostic, "summary" | "shortReason">): string =>
   shortReason ? `${shortReason[0]!.toUpperCase()}${shortReason.slice(1)}` : summary;
 
-/** The words of the C library, of systemd and of polkit; not OpenSSH's for a login. */
+/**
+ * Matches the permission errors of the C library, systemd and polkit, but not OpenSSH's message for a refused login.
+ */
 const denied =
   /Permission denied(?! \([a-z,-]+\)|, please)|Access denied|Interactive authentication required/;
 

@@ -1,24 +1,27 @@
 /**
- * @module Import ids: the object and the host that it is on. `ssh://USER@ADDRESS:PORT/IDENTITY`, or a host of a
- * circuit, `CIRCUIT/HOST:IDENTITY`.
+ * @module Parses import IDs, which identify a host and an object on it. The two forms are
+ * `ssh://USER@ADDRESS:PORT/IDENTITY` and `CIRCUIT/HOST:IDENTITY`.
  */
 import type { PlainObject } from "../../values/plain.ts";
 
 export interface ImportTarget {
-  /** Settings of an `ssh` block. */
+  /** The settings for the `ssh` block of the imported instance. */
   readonly ssh: PlainObject;
-  /** The part from the slash on, taken as it is: blanks and colons are not escaped. */
+  /**
+   * The path or name of the object, including the leading slash. It is used literally, so spaces and colons need no
+   * escaping.
+   */
   readonly identity: string;
 }
 
-/** A host as circuits name it. */
+/** A host that is identified by its circuit and its name in that circuit. */
 export interface CircuitHost {
-  /** With the module that it is in, or without. */
+  /** The name of the circuit, optionally prefixed with the address of its module. */
   readonly circuit: string;
   readonly host: string;
 }
 
-/** @returns undefined for an id without an address */
+/** Parses an import ID of the form `ssh://USER@ADDRESS:PORT/IDENTITY`. Returns undefined for any other form. */
 export function addressedTarget(id: string): ImportTarget | undefined {
   const match = /^ssh:\/\/(?:([^@/]+)@)?(?:\[([^\]]+)\]|([^:/[\]]+))(?::(\d+))?(\/.+)$/.exec(id);
   if (match === null) return undefined;
@@ -34,7 +37,7 @@ export function addressedTarget(id: string): ImportTarget | undefined {
   };
 }
 
-/** @returns undefined for an id that does not name a host of a circuit */
+/** Parses an import ID of the form `CIRCUIT/HOST:IDENTITY`. Returns undefined for any other form. */
 export function namedTarget(id: string): (CircuitHost & Pick<ImportTarget, "identity">) | undefined {
   const match = /^([^/:]+)\/([A-Za-z0-9._-]+):(.+)$/.exec(id);
   if (match === null) return undefined;

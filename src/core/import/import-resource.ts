@@ -1,7 +1,4 @@
-/**
- * @module Imports an existing object, named by its location: `ssh://USER@ADDRESS:PORT/IDENTITY`, or by its
- * circuit and host: `CIRCUIT/HOST:IDENTITY`.
- */
+/** @module Imports an existing object from a host into the state. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { circuitLogin, sshBlock } from "../../host/login/index.ts";
@@ -26,10 +23,11 @@ export interface ImportResponse {
 }
 
 /**
- * @param id `ssh://`, a login whose other settings are the provider's, and the object's path or name after a slash; or a
- *   circuit's host, a colon, and the same
- * @param login where it is known: the `ssh` object of the host that the id names; else of the instance that it becomes,
- *   whose settings count beside the id's
+ * Reads the object that an import ID identifies, and returns it as a new instance.
+ * @param id `ssh://USER@ADDRESS:PORT/IDENTITY` or `CIRCUIT/HOST:IDENTITY`, where the identity is the object's path or
+ *   name
+ * @param login the configured `ssh` block, if it is known. For a circuit ID, this is the block of the named host. For
+ *   an SSH ID, it is the block of the target instance, which supplies the settings that the ID omits.
  */
 export async function importResource(
   context: Context,
@@ -92,15 +90,19 @@ async function importOne(
   };
 }
 
-/** The `id` that a state shows is not always what an import takes, so every error about an identity says what is. */
+/**
+ * Returns a sentence that describes a kind's import ID. Errors include it because the `id` in the state is not always a
+ * valid import ID.
+ */
 function formOf({ name, id, importForm }: Pick<StepKind<unknown>, "name" | "id" | "importForm">): string {
   const form = importForm ?? id.from[0]?.toUpperCase() ?? "any word, because a host has only one such object";
   return `For ${name}, the part of the import ID after the host is ${form}.`;
 }
 
 /**
- * @param form a sentence on the kind's identity
- * @throws Failure when the id has no login, or one that is not allowed
+ * Resolves an import ID to the identity of an object and the `ssh` block for its host.
+ * @param form a sentence that describes the kind's import ID, for use in errors
+ * @throws Failure if the ID is malformed, contains a password or names an unknown host
  */
 function targetOf(
   context: Context,
@@ -130,7 +132,10 @@ function targetOf(
   return { identity: target.identity, ssh: loginAt(target.ssh, login) };
 }
 
-/** By the entry of the provider's `circuit_logins` of that name, where that says the address. */
+/**
+ * Returns an `ssh` block that refers to a host's entry in `circuit_logins`. Throws a `Failure` unless that entry has an
+ * address.
+ */
 function loginNamed({ configured }: Context, circuit: string, host: string): Value {
   const login = `${circuit}/${host}`;
   const ssh = fromPlain({ login, bastion: [] }, schemaType(sshBlock));
@@ -145,7 +150,10 @@ function loginNamed({ configured }: Context, circuit: string, host: string): Val
   return ssh;
 }
 
-/** The configured login where it leads to the same address, as whom and where the id says. */
+/**
+ * Returns the `ssh` block for an SSH import ID. If the configured login has the same address, it supplies the settings
+ * that the ID omits.
+ */
 function loginAt(target: PlainObject, configured: Value | undefined): Value {
   const named = fromPlain(target, schemaType(sshBlock));
   if (configured === undefined || !isEntries(configured.data) || !isEntries(named.data)) return named;

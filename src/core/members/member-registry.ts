@@ -2,7 +2,10 @@
  * @module Records which instances of a run declare each member of a list, and which members Conn3x added: see `StepKind.members`.
  */
 
-/** The members of one kind on one host. An owner is any string that identifies an instance. */
+/**
+ * The list members that the instances of one kind declare on one host. An owner is any string that identifies an
+ * instance.
+ */
 export interface MemberRegistry {
   /** Replaces the members that the owner declares. */
   declare(owner: string, members: readonly string[]): void;
@@ -11,8 +14,8 @@ export interface MemberRegistry {
   /** The members that Conn3x added, in this run or according to the state of an instance that this run has seen. */
   readonly added: Set<string>;
   /**
-   * Whether this process refreshed the instances, and so planned the whole run. If it only applies an external engine's
-   * plan, it does not know an instance before that instance's turn.
+   * Whether this process refreshed the instances, and therefore planned the whole run. A process that only applies an
+   * external engine's plan learns about each instance when that instance is applied.
    */
   hasWholePlan: boolean;
 }

@@ -23,7 +23,7 @@ import type { AnyStep } from "../read/ours.ts";
 import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 
-/** An instance's kind and host. */
+/** The kind and the host session that select a member registry. */
 export interface MemberScope {
   readonly context: Context;
   readonly session: Session;
@@ -33,7 +33,9 @@ export interface MemberScope {
 const registryFor = ({ context, session, kind }: MemberScope) =>
   context.plannedChanges.members(hostOf(session), kind.type);
 
-/** Returns no members while the settings that identify them are unknown. */
+/**
+ * Returns the list members that an object declares, or an empty list while the settings that identify them are unknown.
+ */
 function declaredMembers({ members, id }: AnyStep, object: Value): readonly string[] {
   const fields = fieldsOf(object);
   if (members === undefined || fields === undefined || wasSkipped(fields)) return [];
@@ -48,11 +50,17 @@ export function memberNames(type: string, object: Value): readonly string[] {
   return kind?.role === "step" ? declaredMembers(kind, object) : [];
 }
 
-/** The plugin protocol has no addresses. A stored instance is identified by its revision, and a new one by its members. */
+/**
+ * Returns the registry key of an instance. The plugin protocol passes no addresses, so a stored instance is identified
+ * by its revision and a new instance by its members.
+ */
 const ownerName = (prior: Value, members: readonly string[]): string =>
   isNull(prior) ? `new ${members.join()}` : String(plainObject(prior).revision);
 
-/** Without a record for each member, `existedBefore` applies to all of them. */
+/**
+ * Returns the members that Conn3x added. If the private data does not list them, `existedBefore` applies to all
+ * members.
+ */
 const addedMembers = (members: readonly string[], { added, existedBefore }: PrivateData): readonly string[] =>
   added ?? (existedBefore === false ? members : []);
 

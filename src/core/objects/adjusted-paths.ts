@@ -1,6 +1,4 @@
-/**
- * @module Reports an instance that sets the mode or owner of a path for which one of another kind wants something else.
- */
+/** @module Detects instances of different kinds that set different modes or owners for the same path. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { endpointText } from "../../host/login/index.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -9,11 +7,15 @@ import { named, pointing } from "./holder.ts";
 import { disagree } from "./same-object.ts";
 import { type Claim, hidesPath, spelled } from "./shared-paths.ts";
 
+/**
+ * Returns an error for each instance that adjusts a path's mode or ownership in conflict with the instance that creates
+ * the path.
+ */
 export function adjustmentConflicts(claims: readonly Claim[]): readonly Diagnostic[] {
   const adjusters = claims.filter(({ adjusts }) => adjusts !== undefined);
   if (adjusters.length === 0) return [];
   const pathOnHost = ({ path, host }: Claim) => `${path} ${host}`;
-  // A kind's mode and owner are those of its `path`, not of further paths that it has.
+  // A kind's mode and owner apply only to its `path` setting, not to any other paths that it manages.
   const makers = groupBy(
     claims.filter(({ adjusts, setting }) => adjusts === undefined && setting === "path"),
     pathOnHost,

@@ -15,8 +15,8 @@ function declarationFor(type: string) {
 }
 
 /**
- * Returns whether removing a stored object deletes data. This needs no response of the provider, which engines do not
- * consult about the old object of a tainted instance or of `-replace`.
+ * Checks whether removing a stored object deletes data. It does not rely on a plan response, because engines do not
+ * call the provider for the old object of a tainted instance or of `-replace`.
  */
 export function removalDeletesData(type: string, stored: Value): boolean {
   const declaration = declarationFor(type);
@@ -41,6 +41,6 @@ export function describeDataLoss(change: ObjectChange): string | undefined {
   return isRemoved ? `${loss} if when turns out to be false` : undefined;
 }
 
-/** Returns whether the last refresh of a storage kind's object found another UUID than the recorded one. */
+/** Checks whether the last refresh of a storage object found a UUID that differs from the recorded UUID. */
 export const hasIdentityError = (stored: Value): boolean =>
   typeof fieldsOf(stored)?.get("identity_error")?.data === "string";

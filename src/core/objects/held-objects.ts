@@ -15,18 +15,19 @@ import { purgeConflicts, searchesDirectory } from "./purged-paths.ts";
 import { conflicts, identitiesOf } from "./same-object.ts";
 import { claimsOf, contentConflicts, pathConflicts } from "./shared-paths.ts";
 
+/** An index of planned instances that detects conflicts as the instances are added. */
 export interface HeldObjects {
   /**
-   * @param config what the holder is planned from: an instance may come again, and one with an equal configuration is the
-   *   same
-   * @returns why it and an earlier one cannot both be
+   * Adds an instance to the index, and returns its conflicts with the instances that were added earlier.
+   * @param config the instance's configuration. An instance may be planned repeatedly, so an equal configuration counts
+   *   as the same instance.
    */
   meet(holder: Holder, config: Value): readonly Diagnostic[];
 }
 
 interface Met {
   readonly holder: Holder;
-  /** Equal for equal configurations. */
+  /** A key that is equal for equal configurations. */
   readonly config: string;
 }
 
@@ -48,7 +49,10 @@ export function createHeldObjects(): HeldObjects {
   };
 }
 
-/** What an instance is found by, and what it finds others by: objects, paths, and what searches directories of a host. */
+/**
+ * Returns the keys under which an instance is indexed (`known`), and the keys that find its possible conflicts
+ * (`sought`). Keys represent objects, paths, and hosts on which a directory is purged or changed recursively.
+ */
 function keysOf(holder: Holder): { readonly known: readonly string[]; readonly sought: readonly string[] } {
   const claims = claimsOf(holder);
   const searches = searchesDirectory(holder);
@@ -62,10 +66,13 @@ function keysOf(holder: Holder): { readonly known: readonly string[]; readonly s
   };
 }
 
-/** Characters of a text that is kept for comparison: longer ones are compared by their hashes. */
+/** The maximum length of a string that the index stores. Longer strings are compared through their hash attributes. */
 const longestKept = 16 * 1024;
 
-/** Objects as small as they can be compared: thousands of them are kept. Equal logins and nulls are one value. */
+/**
+ * Creates a function that reduces the memory use of an object, because the index holds thousands of them. It shares
+ * equal logins and nulls, and drops long strings.
+ */
 function sharing(): (object: Value) => Value {
   const logins = new Map<string, Value>();
   const nulls = new Map<string, Value>();
@@ -88,7 +95,7 @@ function sharing(): (object: Value) => Value {
   };
 }
 
-/** Reports instances that contradict each other, so that each run would undo one to satisfy the other. */
+/** Returns errors for instances that conflict, meaning that every run would revert one of them to satisfy another. */
 export function contradictions(configured: readonly Holder[]): readonly Diagnostic[] {
   const instances = throughPlannedLinks(configured);
   const claims = instances.flatMap(claimsOf);

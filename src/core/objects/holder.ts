@@ -1,6 +1,4 @@
-/**
- * @module What is needed of an instance to find contradictions between instances.
- */
+/** @module Describes a planned instance for the purpose of conflict detection. */
 
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
@@ -13,35 +11,44 @@ import { displayName, type StepIdentity, stepName } from "../../values/step-name
 import { isNull, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 
+/** The information about a planned instance that is needed to detect conflicts with other instances. */
 export interface Holder {
   readonly type: { readonly name: string; readonly schema: ResourceSchema };
-  /** Without marks. */
+  /** The planned object, without marks. */
   readonly planned: Value;
-  /** Sensitive parts of it. */
+  /** The sensitive paths of the planned object. */
   readonly marks: readonly MarkedPath[];
-  /** Its address; where that is not known, what else it is called in messages. */
+  /** The address of the instance, or another name for use in messages if the address is unknown. */
   readonly subject: StepIdentity;
-  /** How its resource is configured, and what it comes after. Undefined where only the object is known. */
+  /**
+   * The resource's location in the configuration, and the addresses of all resources that are applied before it.
+   * Undefined if only the object is known.
+   */
   readonly loaded?:
     | {
         readonly resource: { readonly address: string; readonly range: SourceRange };
         readonly allAfter: readonly string[];
       }
     | undefined;
-  /** Unset where nothing was decided yet. */
+  /** The planned action, or undefined if the instance has not been planned yet. */
   readonly decision?: { readonly action: string };
-  /** What its host calls its object, where that was looked at and is another name. */
+  /**
+   * The canonical names of the object, if the host was read and reported names that differ from the configured ones.
+   */
   readonly realNames?: RealNames;
-  /** See {@link wantedSettings}. Default: those of the planned object, all of whose values count as configured. */
+  /** The result of {@link enforcedSettings}. By default, all values of the planned object count as configured. */
   readonly wanted?: ReadonlySet<string>;
 }
 
-/** Equal sets are one: there are thousands of instances, and few combinations of settings of a kind. */
+/**
+ * A cache that shares equal sets of setting names. There may be thousands of instances, but each kind has only a few
+ * combinations.
+ */
 const known = new WeakMap<ResourceSchema, Map<string, ReadonlySet<string>>>();
 
 /**
- * The settings that an instance brings back whenever they are otherwise on its host: those that are configured or have a
- * standard value, and what follows from them. Not what it leaves to others.
+ * Returns the names of the settings whose drift an instance reverts. These are the settings that are configured or have
+ * a default, and the attributes derived from them. Externally managed settings are excluded.
  */
 export function wantedSettings(schema: ResourceSchema, config: Value): ReadonlySet<string> {
   const fields = fieldsOf(config);
@@ -66,7 +73,7 @@ export function wantedSettings(schema: ResourceSchema, config: Value): ReadonlyS
 
 export const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
 
-/** Its name in a message, and where it is written. */
+/** Returns the display name of an instance, followed by its file and line if they are known. */
 export function named({ subject, loaded }: Holder): string {
   const range = loaded?.resource.range;
   return range === undefined
@@ -74,7 +81,7 @@ export function named({ subject, loaded }: Holder): string {
     : `${displayName(subject)} (${range.file.name}:${range.file.lineOf(range.start)})`;
 }
 
-/** Where a message about it points to. */
+/** Returns the address, step name and source range for a diagnostic about an instance. */
 export function pointing({ subject, loaded }: Holder) {
   const name = stepName(subject);
   const range = loaded?.resource.range;

@@ -5,7 +5,7 @@ import { schemaType } from "../../values/schema/schema.ts";
 import { withHostIds } from "../read/known-names.ts";
 import { findRetentions, type ManagedObject } from "./object-claims.ts";
 
-/** @param server the server's identity, if the host was read for this object */
+/** Creates a managed object. `server` is the identity of the database server, if the host was read for this object. */
 function managed(kind: string, address: string, settings: PlainObject, server?: string): ManagedObject {
   const { schema, type, id: identifier } = kinds.get(`conn3x_${kind}`)!;
   const name = "name" in schema.attributes && { name: "shop" };
@@ -24,7 +24,7 @@ test.each<[string, PlainObject, string | undefined, string | undefined, boolean]
   ["postgresql_database", { login_host: "db2.example.com" }, "one", undefined, false],
   ["postgresql_database", { login_port: 5432, name: "other" }, "one", undefined, false],
 ])(
-  "a %s that is declared again with %j, read as %s and %s, is kept: %s",
+  "decides whether to keep a %s that is declared again with %j and read as %s and %s: %s",
   (kind, edit, before, after, isKept) => {
     expect(findRetentions([managed(kind, "old", {}, before)], [managed(kind, "new", edit, after)])).toEqual([
       isKept ? { holder: "new", keeps: "shared" } : undefined,
@@ -39,7 +39,7 @@ test.each<[PlainObject, PlainObject, boolean]>([
   [{}, { regexp: "^x=", line: "x=2" }, false],
   [{}, { regexp: "^x=", path: "/etc/other" }, false],
   [{}, { regexp: "^x=", state: "absent" }, false],
-])("a line with %j that is declared again with %j is kept: %s", (before, after, isKept) => {
+])("decides whether to keep a line with %j that is declared again with %j: %s", (before, after, isKept) => {
   const line = (address: string, settings: PlainObject) =>
     managed("line", address, { path: "/etc/app", line: "x=1", regexp: null, ...settings });
   expect(findRetentions([line("old", before)], [line("new", after)])).toEqual([
@@ -52,27 +52,33 @@ test.each<[string, PlainObject, string, boolean]>([
   ["known_host", { user: "root" }, "/root/.ssh/known_hosts", true],
   ["known_host", { user: "kim" }, "/root/.ssh/known_hosts", false],
   ["ssh_config_option", { user: "kim", host: "*" }, "/home/kim/.ssh/config", true],
-])("a %s with %j that is declared again in %s is kept: %s", (kind, settings, path, isKept) => {
-  const declared = managed(kind, "new", { ...settings, user: null, path });
-  expect(findRetentions([managed(kind, "old", settings)], [declared])).toEqual([
-    isKept ? { holder: "new", keeps: "shared" } : undefined,
-  ]);
-});
+])(
+  "decides whether to keep a %s with %j that is declared again in %s: %s",
+  (kind, settings, path, isKept) => {
+    const declared = managed(kind, "new", { ...settings, user: null, path });
+    expect(findRetentions([managed(kind, "old", settings)], [declared])).toEqual([
+      isKept ? { holder: "new", keeps: "shared" } : undefined,
+    ]);
+  },
+);
 
 test.each([
   ["user:1001", true],
   ["user:1002", false],
-])("an ACL entry for the name of user 1001 is kept if a step declares %s: %s", (other, isKept) => {
-  const read = (address: string, entry: string, numeric: string): ManagedObject => {
-    const [path, identifier] = ["/srv/f", kinds.get("conn3x_acl")!.id];
-    const found = withHostIds(
-      identifier,
-      { id: `${path}:${entry}`, path },
-      { state: "present", facts: { numeric } },
-    );
-    return { ...managed("acl", address, { path, entry }), realNames: found.realNames ?? {} };
-  };
-  expect(findRetentions([read("old", "user:kim", "user:1001")], [read("new", other, other)])).toEqual([
-    isKept ? { holder: "new", keeps: "shared" } : undefined,
-  ]);
-});
+])(
+  "decides whether to keep an ACL entry for the name of user 1001 if a step declares %s: %s",
+  (other, isKept) => {
+    const read = (address: string, entry: string, numeric: string): ManagedObject => {
+      const [path, identifier] = ["/srv/f", kinds.get("conn3x_acl")!.id];
+      const found = withHostIds(
+        identifier,
+        { id: `${path}:${entry}`, path },
+        { state: "present", facts: { numeric } },
+      );
+      return { ...managed("acl", address, { path, entry }), realNames: found.realNames ?? {} };
+    };
+    expect(findRetentions([read("old", "user:kim", "user:1001")], [read("new", other, other)])).toEqual([
+      isKept ? { holder: "new", keeps: "shared" } : undefined,
+    ]);
+  },
+);

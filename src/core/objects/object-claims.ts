@@ -23,7 +23,9 @@ import { type Claim, claimsOf } from "./shared-paths.ts";
 
 /** The stored or planned object of an instance, without marks. */
 export interface ManagedObject extends HeldObject {
-  /** The instance's address. Where that is not known, any text that distinguishes it from other instances. */
+  /**
+   * The address of the instance or, if the address is unknown, any string that distinguishes it from other instances.
+   */
   readonly address: string;
   /** The host's name in its circuit. */
   readonly host?: string | undefined;
@@ -146,7 +148,8 @@ function declaredKeys(object: ManagedObject): readonly string[] {
 }
 
 function removedKeys(object: ManagedObject): readonly string[] {
-  // An object is at the path of its id, or in its only file, as a sudoers step is. Other paths are no reason to keep all of it.
+  // An object is located at the path in its ID, or in its only file, as for a sudoers step. A claim on one of its other
+  // paths does not justify keeping the whole object.
   const claims = pathClaims(object);
   const paths = claims.filter(
     ({ configured, whole }) => configured === field(object, "id").data || (whole && claims.length === 1),
@@ -161,13 +164,16 @@ function removedKeys(object: ManagedObject): readonly string[] {
   ];
 }
 
-/** Returns the keys of the object itself, without those of the directories around it. */
+/** Returns the keys of the object itself, without the keys of its parent directories. */
 const objectKeys = (object: ManagedObject): readonly string[] => [
   ...identityKeys(object),
   ...pathClaims(object).flatMap(fileKeys),
 ];
 
-/** The jump path may be edited together with the step, so the host's name in the circuit identifies the host as well. */
+/**
+ * Returns the keys that identify an object on its host. The jump path may be edited together with the step, so there is
+ * a second key that uses the host's name in the circuit.
+ */
 function identityKeys(object: ManagedObject): readonly string[] {
   const identities = [...possibleIdentities(object), ...equivalentIdentities(object)];
   if (identities.length === 0) return [];
@@ -193,7 +199,10 @@ const pathClaims = (object: ManagedObject): readonly Claim[] =>
 
 const spellings = ({ path, written }: Claim): readonly string[] => [path, written];
 
-/** Kinds that write a whole file, such as `file` and `download`, manage the same object if their paths are equal. */
+/**
+ * Returns the keys for a claim on a whole file. Kinds such as `file` and `download` manage the same object if their
+ * paths are equal.
+ */
 const fileKeys = (claim: Claim): readonly string[] =>
   claim.whole === undefined ? [] : spellings(claim).map((path) => `file ${path} ${claim.host}`);
 
@@ -204,7 +213,10 @@ const withAncestors = (path: string): readonly string[] =>
 
 const field = ({ planned }: ManagedObject, name: string): Value => fieldsOf(planned)!.get(name)!;
 
-/** Equal ids still name different objects if another identifying setting differs, such as the `engine` of a volume. */
+/**
+ * Checks whether two objects differ in an identifying setting that is not part of their ID, such as the `engine` of a
+ * volume.
+ */
 function differOutsideId(a: ManagedObject, b: ManagedObject): boolean {
   if (a.type.name !== b.type.name) return false;
   const { schema } = a.type;

@@ -6,16 +6,16 @@ import { plainPath } from "../../values/host-path.ts";
 import type { Holder } from "./holder.ts";
 import { type Claim, claimsOf } from "./shared-paths.ts";
 
-/** A symbolic link of one host. */
+/** A symbolic link that the run will create or change on a host. */
 interface PlannedLink {
   readonly claim: Claim;
   readonly target: string;
 }
 
-/** As many as the kernel follows; path_resolution(7). */
+/** The maximum number of symbolic links that the kernel follows in one path. See path_resolution(7). */
 const mostLinks = 40;
 
-/** The instances, with the paths of their objects as they will be once the links are there. */
+/** Returns the instances with their paths resolved through the symbolic links that the run will create. */
 export function throughPlannedLinks(instances: readonly Holder[]): readonly Holder[] {
   const links = instances.flatMap(linksOf);
   if (links.length === 0) return instances;
@@ -30,7 +30,10 @@ export function throughPlannedLinks(instances: readonly Holder[]): readonly Hold
   });
 }
 
-/** What is as it is to be is there, so that where it leads to was seen. */
+/**
+ * Returns the links that an instance will create or change. An unchanged link is omitted because the host has already
+ * resolved it.
+ */
 function linksOf(instance: Holder): readonly PlannedLink[] {
   if (instance.decision?.action === "none") return [];
   return claimsOf(instance).flatMap((claim) =>
@@ -59,7 +62,10 @@ function pathThrough(links: readonly PlannedLink[], { written, followsLinks, hol
 const isAfter = ({ loaded }: Holder, link: Holder): boolean =>
   link.loaded !== undefined && loaded?.allAfter.includes(link.loaded.resource.address) === true;
 
-/** By its text: what `..` leads to is another directory only below a further link. */
+/**
+ * Resolves `.` and `..` in a path lexically. The result differs from the kernel's only if `..` follows another symbolic
+ * link.
+ */
 function withoutDots(path: string): string {
   const parts: string[] = [];
   for (const part of plainPath(path).split("/").slice(1)) {

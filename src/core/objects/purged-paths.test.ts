@@ -21,7 +21,7 @@ function holder(kind: string, settings: PlainObject, marks: Holder["marks"] = []
 const purge = (more: PlainObject = {}) => holder("directory", { path: "/etc/d/", purge: true, ...more });
 const file = (path: string, more: PlainObject = {}) => holder("file", { path, content: "", ...more });
 
-test("what another instance puts there is named, with what to do", () => {
+test("names the managed path that a purge would delete, and suggests a fix", () => {
   expect(purgeConflicts([purge(), file("/etc/d/sub/f")].flatMap(claimsOf))).toMatchObject([
     {
       severity: "error",
@@ -34,7 +34,7 @@ test("what another instance puts there is named, with what to do", () => {
   ]);
 });
 
-test("so is what a recursion would set", () => {
+test("names the managed path that a recursion would change", () => {
   const recursion = holder("directory", { path: "/etc/d", recurse: true, owner: "root" });
   expect(purgeConflicts([recursion, file("/etc/d/sub/f")].flatMap(claimsOf))).toMatchObject([
     {
@@ -51,40 +51,46 @@ test("so is what a recursion would set", () => {
   }
 });
 
-describe("it is an error", () => {
+describe("reports a purge conflict", () => {
   test.each<[string, readonly Holder[]]>([
-    ["whichever is first", [file("/etc/d/f"), purge()]],
+    ["regardless of the order of the instances", [file("/etc/d/f"), purge()]],
     ["for links", [purge(), holder("link", { path: "/etc/d/l", target: "/x" })]],
     ["for directories", [purge(), holder("directory", { path: "/etc/d/e" })]],
     ["for lines", [purge(), holder("line", { path: "/etc/d/f", line: "x" })]],
-    ["for what commands make", [purge(), holder("command", { run: "x", creates: "/etc/d/c" })]],
-    ["where others are spared", [purge({ keep: ["g", "f?"], managed: ["/etc/d/h"] }), file("/etc/d/f")]],
-    ["below what a step put there", [purge({ managed: ["/etc/d/e"] }), file("/etc/d/e/f")]],
-    ["once for a directory", [purge(), file("/etc/d/f"), file("/etc/d/g")]],
-    ["where * is no star", [purge({ keep: ["[*]"] }), file("/etc/d/f")]],
+    ["for a path that a command creates", [purge(), holder("command", { run: "x", creates: "/etc/d/c" })]],
+    [
+      "if only other paths are exempt",
+      [purge({ keep: ["g", "f?"], managed: ["/etc/d/h"] }), file("/etc/d/f")],
+    ],
+    ["for a file inside a managed directory", [purge({ managed: ["/etc/d/e"] }), file("/etc/d/e/f")]],
+    ["only once for each directory", [purge(), file("/etc/d/f"), file("/etc/d/g")]],
+    ["if the keep pattern matches only a literal asterisk", [purge({ keep: ["[*]"] }), file("/etc/d/f")]],
   ])("%s", (_, instances) => {
     expect(purgeConflicts(instances.flatMap(claimsOf))).toHaveLength(1);
   });
 });
 
-describe("it is fine", () => {
+describe("reports no purge conflict", () => {
   test.each<[string, readonly Holder[]]>([
-    ["without purging", [purge({ purge: false }), file("/etc/d/f")]],
-    ["elsewhere", [purge(), file("/etc/dd/f"), file("/etc/d", { content: "x" })]],
-    ["on another host", [purge(), file("/etc/d/f", { ssh: { address: "10.0.0.2" } })]],
-    ["where the compiler knew it", [purge({ managed: ["/etc/d//f"] }), file("/etc/d/f")]],
-    ["where it is kept", [purge({ keep: ["f"] }), file("/etc/d/f")]],
-    ["where it is kept by its path", [purge({ keep: ["/etc/d/f"] }), file("/etc/d/f")]],
-    ["where a directory above it is kept", [purge({ keep: ["sub"] }), file("/etc/d/sub/deep/f")]],
-    ["where it is kept by a pattern", [purge({ keep: ["*.c[ao]nf?"] }), file("/etc/d/sub/a.conf2")]],
-    ["where the pattern says what it is not", [purge({ keep: ["[!a]"] }), file("/etc/d/f")]],
+    ["if purge is false", [purge({ purge: false }), file("/etc/d/f")]],
     [
-      "where something below it is kept",
+      "for paths that are not inside the directory",
+      [purge(), file("/etc/dd/f"), file("/etc/d", { content: "x" })],
+    ],
+    ["for a path on another host", [purge(), file("/etc/d/f", { ssh: { address: "10.0.0.2" } })]],
+    ["if the compiler has listed the path as managed", [purge({ managed: ["/etc/d//f"] }), file("/etc/d/f")]],
+    ["if keep lists the relative path", [purge({ keep: ["f"] }), file("/etc/d/f")]],
+    ["if keep lists the absolute path", [purge({ keep: ["/etc/d/f"] }), file("/etc/d/f")]],
+    ["if keep lists a parent directory", [purge({ keep: ["sub"] }), file("/etc/d/sub/deep/f")]],
+    ["if a keep pattern matches the path", [purge({ keep: ["*.c[ao]nf?"] }), file("/etc/d/sub/a.conf2")]],
+    ["if a negated character class matches the path", [purge({ keep: ["[!a]"] }), file("/etc/d/f")]],
+    [
+      "if keep lists a path inside the managed directory",
       [purge({ keep: ["e/f"] }), holder("directory", { path: "/etc/d/e" })],
     ],
-    ["of a step that is left out", [purge(), file("/etc/d/f", { skipped: true })]],
+    ["for a skipped step", [purge(), file("/etc/d/f", { skipped: true })]],
     [
-      "where there need be no file",
+      "for an absent line, which needs no file",
       [purge(), holder("line", { path: "/etc/d/f", line: "x", state: "absent" })],
     ],
   ])("%s", (_, instances) => {
@@ -92,7 +98,7 @@ describe("it is fine", () => {
   });
 });
 
-test("a secret path is not named", () => {
+test("omits a sensitive path from the error", () => {
   const marks = [{ path: at("path"), marks: ["sensitive"] }] as unknown as Holder["marks"];
   const [problem] = purgeConflicts(
     [purge(), holder("file", { path: "/etc/d/f", content: "" }, marks)].flatMap(claimsOf),

@@ -16,23 +16,26 @@ import { hideValues } from "../../values/schema/schema.ts";
 import { type Holder, named, pointing } from "./holder.ts";
 import { type Claim, hidesPath, knownSetting } from "./shared-paths.ts";
 
-/** A directory that is searched, on one host. */
+/** A directory on one host whose contents are purged or changed recursively. */
 interface Purged {
   readonly claim: Claim;
   readonly by: "purge" | "recurse";
-  /** The setting that names what stays. */
+  /** The name of the setting that lists the exempt paths: `keep` or `exclude`. */
   readonly setting: string;
-  /** Whether that names anything. */
+  /** Whether the `keep` or `exclude` list has any entries. */
   readonly hasExceptions: boolean;
   readonly spares: (path: string) => boolean;
 }
 
-/** Whether an instance removes or sets what others put into its directory. */
+/** Checks whether an instance purges or recursively changes the contents of its directory. */
 export const searchesDirectory = ({ type, planned }: Holder): boolean =>
   type.schema.attributes.managed !== undefined &&
   (["purge", "recurse"] as const).some((name) => knownSetting(planned, name) === true);
 
-/** One error for each directory, with the first thing that it would lose. */
+/**
+ * Returns one error for each directory whose purge or recursion would affect a managed path. The error names the first
+ * such path.
+ */
 export function purgeConflicts(claims: readonly Claim[]): readonly Diagnostic[] {
   const purged = claims.flatMap(purgedBy);
   if (purged.length === 0) return [];
@@ -56,7 +59,10 @@ export function purgeConflicts(claims: readonly Claim[]): readonly Diagnostic[] 
   });
 }
 
-/** A path in the directory, as the search meets it: that begins with the directory as it is configured. */
+/**
+ * Converts a canonical path inside a directory to the form that the traversal sees, which starts with the directory's
+ * configured path.
+ */
 const asSearched = (path: string, { path: real, written }: Claim): string =>
   `${written}${path.slice(real.length)}`;
 
@@ -67,7 +73,7 @@ function purgedBy(claim: Claim): readonly Purged[] {
   if (by === undefined) return [];
   const setting = "exclude" in type.schema.attributes ? "exclude" : "keep";
   const [managed, keep] = ["managed", setting].map((name) => knownSetting(planned, name));
-  // What is not known yet may name it.
+  // An unknown list may turn out to exempt the path.
   if (managed === undefined || keep === undefined) return [];
   const isKept = sparing(claim.written, texts(managed), setting === "keep" ? texts(keep) : []);
   const isExcluded = createExcludeMatcher(
@@ -86,7 +92,10 @@ function purgedBy(claim: Claim): readonly Purged[] {
 
 const texts = (list: unknown): readonly string[] => (Array.isArray(list) ? list.map(String) : []);
 
-/** Below what is kept, and above it: a directory goes only when it is empty. */
+/**
+ * Creates a predicate for the paths that a purge keeps. They include the contents of kept paths, and also their parent
+ * directories, because only empty directories are deleted.
+ */
 function sparing(directory: string, managed: readonly string[], keep: readonly string[]) {
   const managedPaths = managed.map(plainPath);
   const kept = keep.map((path) => plainPath(path.startsWith("/") ? path : `${directory}/${path}`));
@@ -97,7 +106,7 @@ function sparing(directory: string, managed: readonly string[], keep: readonly s
     kept.some((one) => isBelow(one, path));
 }
 
-/** The path and the directories that hold it, up to the purged one. */
+/** Returns a path and its parent directories, up to but excluding `directory`. */
 function upwards(path: string, directory: string): readonly string[] {
   const above = path.slice(0, path.lastIndexOf("/"));
   return above.length <= directory.length ? [path] : [path, ...upwards(above, directory)];

@@ -6,13 +6,13 @@ import { keptOnRemoval } from "./removes-object.ts";
 
 const steps = [...kinds.values()].filter((kind): kind is AnyStep => kind.role === "step");
 
-/** An object with nothing set, which Conn3x made. */
+/** Returns the reason to keep an object that Conn3x created and that has only default settings. */
 const reasonFor = (kind: AnyStep) => {
   const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
   return keptOnRemoval(kind, unset, { ...noPrivateData, existedBefore: false });
 };
 
-test("packages and services stay unless they are asked to go, and what Conn3x made goes", () => {
+test("keeps packages and services by default, and deletes the files that Conn3x created", () => {
   const reasons = steps.flatMap((kind) => {
     const reason = reasonFor(kind);
     return reason === "no_object" ? [] : [[kind.name, reason]];

@@ -11,7 +11,7 @@ import type { PrivateData } from "../stored/private-data.ts";
 
 /** The planned change of one instance, as all engines and the provider know it. */
 export interface ObjectChange {
-  /** The resource type: `conn3x_file`. */
+  /** The resource type, such as `conn3x_file`. */
   readonly type: string;
   readonly decision: Decision;
   /** The stored object; null for a create. */
@@ -56,7 +56,7 @@ export function keptOnRemoval(
   prior: PlainObject,
   { existedBefore, added = [] }: PrivateData,
 ): KeptBecause | undefined {
-  // A command that was run, facts that were found: there is nothing to say it of.
+  // Kinds without `on_remove`, such as commands and facts, have no object to delete.
   if (prior.on_remove === undefined) return "no_object";
   if (prior.on_remove === "keep") return "on_remove";
   if (prior.on_remove === "delete") return undefined;

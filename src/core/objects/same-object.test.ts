@@ -22,11 +22,11 @@ const line = (address: string, text: string) =>
 const file = (address: string, content: string, more: PlainObject = {}) =>
   planned("file", address, { id: "/a", path: "/a", content, ...more });
 
-describe("conflicts", () => {
+describe("findObjectConflicts", () => {
   test.each([
     ["one file with two contents", [file("a", "x"), file("b", "y")], 1],
     ["two time zones", ["UTC", "CET"].map((name) => planned("timezone", name, { id: "timezone", name })), 1],
-    ["one file twice, wanted alike", [file("a", "x"), file("b", "x")], 0],
+    ["one file that is declared twice with the same content", [file("a", "x"), file("b", "x")], 0],
     [
       "one file in two spellings of its path",
       ["/a/b", "/a//b", "/a/b/"].map((path, i) => file(`f${i}`, String(i), { id: path, path })),
@@ -43,12 +43,12 @@ describe("conflicts", () => {
       0,
     ],
     [
-      "one path at two ports",
+      "one path on two SSH ports",
       [file("a", "x"), file("b", "y", { ssh: { address: "10.0.0.1", port: 2222 } })],
       0,
     ],
     [
-      "one path, the usual port once said",
+      "one path, with the default port set explicitly once",
       [file("a", "x"), file("b", "y", { ssh: { address: "10.0.0.1", port: 22 } })],
       1,
     ],
@@ -60,7 +60,7 @@ describe("conflicts", () => {
       0,
     ],
     [
-      "one path through one bastion, logged in to by two",
+      "one path through one bastion with two different users",
       ["ann", "bob"].map((user) =>
         file(user, user, { ssh: { address: "10.0.0.1", bastion: [{ address: "gate", user }] } }),
       ),
@@ -68,13 +68,13 @@ describe("conflicts", () => {
     ],
     ["two lines of one file", [line("a", "10.0.0.2 db"), line("b", "10.0.0.3 cache")], 0],
     [
-      "two lines in the place of one",
+      "two lines that replace the same line",
       ["Port 22", "Port 2222"].map((text) =>
         planned("line", text, { id: "/etc/ssh/sshd_config:^Port", path: "/etc/ssh/sshd_config", line: text }),
       ),
       1,
     ],
-    ["a skipped one", [file("a", "x"), file("b", "y", { skipped: true })], 0],
+    ["a skipped instance", [file("a", "x"), file("b", "y", { skipped: true })], 0],
     [
       "two commands",
       [
@@ -83,12 +83,12 @@ describe("conflicts", () => {
       ],
       0,
     ],
-  ] as const)("%s", (_, instances, count) => {
+  ] as const)("counts the conflicts for %s", (_, instances, count) => {
     expect(conflicts(instances)).toHaveLength(count);
   });
 });
 
-/** As their hosts know them. */
+/** Returns an instance with the canonical names that its host would report. */
 const as = (holder: Holder, realNames: NonNullable<Holder["realNames"]>): Holder => ({
   ...holder,
   realNames,
@@ -136,7 +136,7 @@ describe("one object under two names", () => {
       "with different values for state",
     ],
     [
-      "a package, and a list that has it",
+      "a package and a list that contains it",
       [
         packages("a", { id: "git, vim", names: ["git", "vim"] }),
         packages("b", { id: "vim", name: "vim", state: "absent" }),
@@ -144,7 +144,7 @@ describe("one object under two names", () => {
       "both manage vim on 10.0.0.1 with different values for state",
     ],
     [
-      "two lists with one package of another state",
+      "two lists that require different states for one package",
       [
         packages("a", { id: "git, vim", names: ["git", "vim"] }),
         packages("b", { id: "nano, vim", names: ["nano", "vim"], state: "purged" }),
@@ -152,7 +152,7 @@ describe("one object under two names", () => {
       "both manage vim on",
     ],
     [
-      "a third that only the second is against",
+      "a third instance that conflicts only with the second",
       [
         service("ssh", { enabled: true }),
         service("ssh.service", { running: true }),
@@ -160,14 +160,14 @@ describe("one object under two names", () => {
       ],
       "with different values for running",
     ],
-  ])("%s", (_, instances, text) => {
+  ])("reports a conflict for %s", (_, instances, text) => {
     expect(conflicts(instances)).toMatchObject([{ summary: "Object is managed more than once" }]);
     expect(conflicts(instances)[0]!.detail).toContain(text);
   });
 
   test.each<[string, readonly Holder[]]>([
     [
-      "settings that are not against each other",
+      "settings that do not overlap",
       [service("dbus", { running: true }), as(service("messagebus", { enabled: true }), dbus)],
     ],
     [
@@ -178,7 +178,7 @@ describe("one object under two names", () => {
       ],
     ],
     [
-      "other words for the same",
+      "equivalent spellings of a value",
       [
         fileAt("/a", "x"),
         file("b", "x", { mode: "0644" }),
@@ -187,11 +187,11 @@ describe("one object under two names", () => {
       ],
     ],
     [
-      "a version that fits",
+      "a version that matches a pattern",
       ["1.0", "1.*"].map((version) => packages(version, { id: "vim", name: "vim", version })),
     ],
     [
-      "what is left to others",
+      "externally managed settings",
       [
         file("a", "x", { mode: "0600" }),
         file("b", "x", { mode: "0644", drift: { ignore: ["mode"] } }),
@@ -200,18 +200,18 @@ describe("one object under two names", () => {
       ],
     ],
     [
-      "what only one of them sets, while the host has another",
+      "a setting that only one instance enforces",
       [
         { ...service("ssh", { running: true, enabled: true }), wanted: new Set(["running", "enabled"]) },
         { ...service("ssh", { running: false, enabled: true }), wanted: new Set(["enabled"]) },
       ],
     ],
-  ])("%s", (_, instances) => {
+  ])("reports no conflict for %s", (_, instances) => {
     expect(conflicts(instances)).toEqual([]);
   });
 });
 
-test("a path that is a secret is not told", () => {
+test("omits a sensitive path from the error", () => {
   const hidden = { ...file("b", "y"), marks: [{ path: at("path"), marks: new Set(["sensitive"] as const) }] };
   const [conflict] = conflicts([file("a", "x"), hidden]);
   expect(conflict!.detail).toContain("a and b both manage the same object on");

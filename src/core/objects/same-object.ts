@@ -18,20 +18,21 @@ import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
 import { aliasKey } from "../read/known-names.ts";
 import { type Holder, isSkipped, named, pointing, wantedSettings } from "./holder.ts";
 
-/** What one instance holds. */
+/** The type, planned value and canonical names that identify an instance's object. */
 export type HeldObject = Pick<Holder, "type" | "planned" | "realNames">;
 
-/** One of the objects that an instance holds. */
+/** The name of one host object that an instance manages. */
 interface HeldName {
-  /** As it is configured. */
+  /** The name from the configuration, in normalised form. */
   readonly written: string;
-  /** Equal for one object at one address; whoever compares adds how that is reached. */
+  /** A key that is equal for the same object at the same host address. It does not include the jump path. */
   readonly identity: string;
 }
 
 /**
- * What says which objects on which host an instance holds, by their real names where these are known; several where it is
- * about a list of them. None for what is no object there, as actions and commands are, and where it is not known yet.
+ * Returns the names of the host objects that an instance manages, using canonical names if they are known. An instance
+ * with a list, such as a list of packages, has several. The result is empty for actions and commands, and while the ID
+ * or host is unknown.
  */
 function heldNames({ type: { name, schema }, planned, realNames }: HeldObject): readonly HeldName[] {
   const fields = fieldsOf(planned);
@@ -48,7 +49,9 @@ function heldNames({ type: { name, schema }, planned, realNames }: HeldObject): 
   }));
 }
 
-/** Equal for one object at one address; whoever compares adds how that is reached. */
+/**
+ * Returns a key for each host object that an instance manages. The keys include the host address but not the jump path.
+ */
 export const identitiesOf = (held: HeldObject): readonly string[] =>
   heldNames(held).map(({ identity }) => identity);
 
@@ -68,18 +71,27 @@ export function possibleIdentities({ type, planned, realNames }: HeldObject): re
   ];
 }
 
-/** Whether a host has exactly one such object, which therefore needs no identity: its name, its time zone. */
+/**
+ * Checks whether each host has exactly one object of a kind, such as its hostname or time zone. Such a kind has no
+ * identifying settings.
+ */
 const isSingle = ({ attributes }: ResourceSchema): boolean =>
   attributes.id?.reveals?.length === 0 &&
   Object.values(attributes).some(({ required, observed }) => required && observed);
 
-/** Settings that name several objects at once. A list that is an identity, as the key of a value in a file, names one. */
+/**
+ * Returns the settings that list several objects. A list that is itself an identity, such as the key path of a value in
+ * a file, identifies only one object.
+ */
 const namesIn = ({ attributes }: ResourceSchema): readonly string[] =>
   (attributes.id?.reveals ?? []).filter(
     (name) => attributes[name]?.type.kind !== "string" && !attributes[name]?.identity,
   );
 
-/** An id is a name, or begins with it, as that of a line does with its file's. */
+/**
+ * Returns an ID with the object's name replaced by its canonical name. The name is the whole ID or a prefix, such as
+ * the file path in the ID of a line.
+ */
 export function realId(id: string, realNames: RealNames | undefined): string {
   if (realNames === undefined) return id;
   const whole = realNames[id];
@@ -88,14 +100,16 @@ export function realId(id: string, realNames: RealNames | undefined): string {
   return begins === undefined ? id : `${begins[1]}${id.slice(begins[0].length)}`;
 }
 
-/** Paths with doubled slashes or one at the end, and units with and without their usual ending, are the same. */
+/**
+ * Normalises an ID by removing repeated and trailing slashes from a path, or the `.service` suffix from a unit name.
+ */
 const spelledAlike = (id: string): string =>
   id.startsWith("/") ? plainPath(id) : id.replace(/\.service$/, "");
 
 /**
- * A configured object as one that is planned, with what its `id` is made of in place of that.
- *
- * @returns undefined where that is not known or is a secret, and where the object may be skipped
+ * Returns a configured object with a provisional `id` built from its identifying settings, so that conflicts can be
+ * detected before planning.
+ * @returns undefined if those settings are unknown or sensitive, or if the instance may be skipped
  */
 export function identified(
   { schema }: Pick<Holder["type"], "schema">,
@@ -118,7 +132,10 @@ export function identified(
 
 const isAt = (step: PathStep, name: string): boolean => "attribute" in step && step.attribute === name;
 
-/** Instances that would undo each other's work for ever: the same object on the same host, wanted differently. */
+/**
+ * Returns errors for instances that manage the same object on the same host with different settings, and so would never
+ * converge.
+ */
 export function conflicts(instances: readonly Holder[]): readonly Diagnostic[] {
   const holders = new Map<string, HeldBy[]>();
   const fights = new Map<string, Fight>();
@@ -149,21 +166,21 @@ function fightAbout(holder: Holder, before: readonly HeldBy[]): Pick<Fight, "fir
 
 interface HeldBy {
   readonly holder: Holder;
-  /** What that calls it. */
+  /** The name under which the instance declares the object. */
   readonly written: string;
 }
 
-/** An object that several instances hold, and a setting that they want differently. */
+/** A conflict in which several instances require different values for one setting of the same object. */
 interface Fight {
   readonly first: HeldBy;
   readonly others: readonly HeldBy[];
   readonly name: string;
 }
 
-/** More addresses than these are counted. */
+/** The maximum number of instances that a message lists by name. Further instances are only counted. */
 const mostNamed = 2;
 
-/** A setting that is visible on the host and that the two want to be different. */
+/** Returns the name of the first observable setting for which two instances require different values. */
 function contradicting(a: Holder, b: Holder): string | undefined {
   const { schema } = a.type;
   const names = namesIn(schema);
@@ -172,13 +189,19 @@ function contradicting(a: Holder, b: Holder): string | undefined {
   )?.[0];
 }
 
-/** Whether both want a value for a setting, and not the same by the rules of the first one's kind. */
+/**
+ * Checks whether two instances enforce different values for a setting, using the comparison rules of the first
+ * instance's kind.
+ */
 export function disagree(a: Holder, b: Holder, name: string): boolean {
   const [one, other] = [wantedValue(a, name), wantedValue(b, name)];
   return one !== undefined && other !== undefined && !meansSame(a.type.schema.attributes[name]!, one, other);
 }
 
-/** Undefined where the instance does not want it to be anything, and where that is not known. */
+/**
+ * Returns the value that an instance enforces for a setting, or undefined if it enforces no value or the value is
+ * unknown.
+ */
 function wantedValue({ type: { schema }, planned, wanted }: Holder, name: string): Value | undefined {
   if (!(wanted ?? wantedSettings(schema, planned)).has(name)) return undefined;
   const attribute = schema.attributes[name]!;
@@ -195,11 +218,11 @@ function meansSame(attribute: AttributeSchema, one: Value, other: Value): boolea
   return fits !== undefined && typeof a === "string" && typeof b === "string" && (fits(a, b) || fits(b, a));
 }
 
-/** Whether its `id` is a secret, or reveals one. */
+/** Checks whether the `id` of an instance is sensitive or is derived from a sensitive setting. */
 const hidesId = ({ type, marks }: Holder): boolean =>
   withFollowing(type.schema, marks).some(({ path: [step] }) => step === undefined || isAt(step, "id"));
 
-/** One message for each object, however many instances hold it. */
+/** Creates a single error for an object, regardless of how many instances manage it. */
 function twice({ first, others, name }: Fight): Diagnostic {
   const all = [first, ...others];
   const names = [...new Set(all.map(({ written }) => written))];

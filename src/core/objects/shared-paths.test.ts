@@ -7,7 +7,7 @@ import { contradictions } from "./held-objects.ts";
 import type { Holder } from "./holder.ts";
 import { claimsOf, contentConflicts, pathConflicts } from "./shared-paths.ts";
 
-/** An instance of resource `conn3x_KIND.NAME`, which comes after others. */
+/** Creates an instance of the resource `conn3x_KIND.NAME` that is applied after the resources in `after`. */
 function holder(kind: string, name: string, settings: PlainObject, after: readonly string[] = []): Holder {
   const { schema } = kinds.get(`conn3x_${kind}`)!;
   const object = { ssh: { address: "10.0.0.1" }, ...settings };
@@ -29,48 +29,48 @@ const link = (more: PlainObject = {}, after?: readonly string[]) =>
 const line = (more: PlainObject = {}) => holder("line", "t", { path: "/srv/x", line: "x", ...more });
 const command = (more: PlainObject = {}) => holder("command", "c", { run: "x", creates: "/srv/x", ...more });
 
-describe("one path", () => {
+describe("instances that share a path", () => {
   test.each<[string, readonly Holder[]]>([
     ["a file and a directory", [file(), directory()]],
     ["a directory and a file", [directory(), file()]],
     ["a directory and a line", [directory(), line()]],
     ["a directory and a hard link", [directory(), link({ kind: "hard" })]],
     ["a link that comes after a file", [file(), link({}, ["conn3x_file.f"])]],
-    ["a link and a file of which nobody knows which is first", [link(), file()]],
+    ["a link and a file in no defined order", [link(), file()]],
     ["a link and a directory of two circuits", [link({ kind: "symbolic" }), directory()]],
     ["a link and a file that replaces it", [link(), file({ follow: false }, ["conn3x_link.l"])]],
     ["one path in two spellings", [file({ path: "/srv//x" }), directory({ path: "/srv/x/" })]],
-    ["three, told once", [file(), directory(), holder("directory", "e", { path: "/srv/x" })]],
-  ])("cannot be %s", (_, instances) => {
+    [
+      "three instances, with a single error",
+      [file(), directory(), holder("directory", "e", { path: "/srv/x" })],
+    ],
+  ])("conflict in the case of %s", (_, instances) => {
     expect(pathConflicts(instances.flatMap(claimsOf))).toMatchObject([{ summary: "Conflicting path types" }]);
   });
 
   test.each<[string, readonly Holder[]]>([
     ["a file and its lines", [file(), line(), line({ line: "y" })]],
-    ["a file and another name of it", [file(), link({ kind: "hard" })]],
+    ["a file and a hard link", [file(), link({ kind: "hard" })]],
     [
-      "two objects of one kind: that is told elsewhere",
+      "two objects of one kind, which another check compares",
       [file(), holder("file", "g", { path: "/srv/x", content: "y" })],
     ],
-    ["a directory in which no line of a file must be", [directory(), line({ state: "absent" })]],
-    ["what a command makes", [command(), file(), command(), directory({ path: "/srv/z" })]],
+    ["a directory and an absent line", [directory(), line({ state: "absent" })]],
+    ["a path that a command creates", [command(), file(), command(), directory({ path: "/srv/z" })]],
     [
       "a link before the file that is written through it",
       [link(), file({ follow: true }, ["conn3x_link.l"])],
     ],
-    [
-      "a link before the directory that it leads to",
-      [link(), directory({ follow: true }, ["conn3x_link.l"])],
-    ],
+    ["a link before a directory that follows it", [link(), directory({ follow: true }, ["conn3x_link.l"])]],
     ["a file in a directory", [directory({ purge: true }), file({ path: "/srv/x/f" })]],
-    ["on two hosts", [file(), directory({ ssh: { address: "10.0.0.2" } })]],
-    ["on two ports", [file(), directory({ ssh: { address: "10.0.0.1", port: 2222 } })]],
-    ["of a step that is left out", [file({ skipped: true }), directory()]],
-  ])("can be %s", (_, instances) => {
+    ["different hosts", [file(), directory({ ssh: { address: "10.0.0.2" } })]],
+    ["different SSH ports", [file(), directory({ ssh: { address: "10.0.0.1", port: 2222 } })]],
+    ["a skipped step", [file({ skipped: true }), directory()]],
+  ])("do not conflict in the case of %s", (_, instances) => {
     expect(pathConflicts(instances.flatMap(claimsOf))).toEqual([]);
   });
 
-  test("is told with both addresses, the host, and where it is written", () => {
+  test("are reported with both addresses, the host and the setting", () => {
     expect(pathConflicts([file(), directory()].flatMap(claimsOf))).toMatchObject([
       {
         severity: "error",
@@ -82,7 +82,7 @@ describe("one path", () => {
     ]);
   });
 
-  test("is not named where it is a secret", () => {
+  test("are reported without the path if it is sensitive", () => {
     const secret = {
       ...directory(),
       marks: [{ path: at("path"), marks: ["sensitive"] }],
@@ -99,7 +99,7 @@ describe("paths through links", () => {
   const fileIn = (path: string, name = path) => holder("file", name, { path, content: "x" });
   test.each<[string, readonly Holder[], string]>([
     [
-      "that the host has",
+      "an existing link",
       [
         holder("directory", "d", { path: "/run/x" }),
         seen(holder("file", "f", { path: "/var/run/x" }), { "/var/run/x": "/run/x" }),
@@ -107,7 +107,7 @@ describe("paths through links", () => {
       "Conflicting path types",
     ],
     [
-      "of a file and its line",
+      "an existing link between a file and its line",
       [
         holder("file", "f", { path: "/run/x", content: "a" }),
         seen(holder("line", "t", { path: "/var/run/x", line: "b" }), { "/var/run/x": "/run/x" }),
@@ -115,17 +115,17 @@ describe("paths through links", () => {
       "Conflicting file contents",
     ],
     [
-      "that the run makes",
+      "a planned link",
       [current, fileIn("/srv/v1/a"), holder("directory", "d", { path: "/srv/current/a" })],
       "Conflicting path types",
     ],
     [
-      "that the run makes, of two files",
+      "a planned link between two files",
       [current, ...["/srv/v1/a", "/srv/current/a"].map((path) => identifiedFile(path))],
       "Object is managed more than once",
     ],
     [
-      "that the run makes, one through the other",
+      "a chain of planned links",
       [
         current,
         holder("link", "up", { path: "/srv/v1/up", target: "../shared" }),
@@ -135,17 +135,17 @@ describe("paths through links", () => {
       "Conflicting path types",
     ],
     [
-      "that the run makes, into a directory that is purged",
+      "a planned link into a purged directory",
       [current, holder("directory", "d", { path: "/srv/v1", purge: true }), fileIn("/srv/current/a")],
       "Purge would delete a managed path",
     ],
-  ])("%s", (_, instances, summary) => {
+  ])("reports a conflict through %s", (_, instances, summary) => {
     expect(contradictions(instances)).toMatchObject([{ summary }]);
   });
 
   test.each<[string, readonly Holder[]]>([
     [
-      "a directory behind a link, and what its own circuit puts there",
+      "a purged directory behind a link and the files that its own circuit manages",
       [
         seen(holder("directory", "d", { path: "/var/run/a", purge: true, managed: ["/var/run/a/f"] }), {
           "/var/run/a": "/run/a",
@@ -154,7 +154,7 @@ describe("paths through links", () => {
       ],
     ],
     [
-      "a link that is to lead elsewhere",
+      "a link whose target will change",
       [
         { ...current, decision: { action: "update" } },
         fileIn("/srv/v0/a"),
@@ -162,14 +162,14 @@ describe("paths through links", () => {
       ],
     ],
     [
-      "links in a circle",
+      "a cycle of links",
       [
         holder("link", "a", { path: "/a", target: "/b" }),
         holder("link", "b", { path: "/b", target: "/a" }),
         fileIn("/a/x"),
       ],
     ],
-  ])("%s", (_, instances) => {
+  ])("reports no conflict for %s", (_, instances) => {
     expect(contradictions(instances)).toEqual([]);
   });
 });
@@ -189,7 +189,7 @@ describe("permissions of a path", () => {
     [{ mode: "0600" }, undefined, file({ mode: "0644", drift: { ignore: ["mode"] } })],
     [{ mode: "0600" }, undefined, file({ mode: "0644", path: "/srv/y" })],
     [{ mode: "0600" }, undefined, line()],
-  ])("%j: %s (%#)", (settings, summary, other) => {
+  ])("compares the permissions %j with another step: %s (%#)", (settings, summary, other) => {
     expect(contradictions([other, permissions(settings)])).toMatchObject(summary ? [{ summary }] : []);
   });
 });
@@ -202,30 +202,39 @@ const text = "a = 1\nx\n";
 
 describe("a file whose whole content a step writes", () => {
   test.each<[string, readonly Holder[]]>([
-    ["a line that is not in it", [file({ content: "a" }), line()]],
-    ["a line that comes first", [line(), file({ content: "a" })]],
-    ["a line that is another in it", [file({ content: text }), line({ regexp: "^a", line: "a = 2" })]],
-    ["no such line, and it has one", [file({ content: text }), line({ state: "absent" })]],
-    ["a line where it is in base64", [file({ content_base64: "YQ==" }), line()]],
-    ["a line where it is not known", [file({ source: "/a" }), line()]],
-    ["a line in another spelling of the path", [file({ content: "a" }), line({ path: "/srv//x" })]],
-  ])("must not have %s", (_, instances) => {
+    ["a line that the content lacks", [file({ content: "a" }), line()]],
+    ["a line that is declared before the file", [line(), file({ content: "a" })]],
+    [
+      "a line that differs from the content",
+      [file({ content: text }), line({ regexp: "^a", line: "a = 2" })],
+    ],
+    ["an absent line that the content contains", [file({ content: text }), line({ state: "absent" })]],
+    ["a line that the base64 content lacks", [file({ content_base64: "YQ==" }), line()]],
+    ["a line if the content is not known", [file({ source: "/a" }), line()]],
+    ["a line that uses another spelling of the path", [file({ content: "a" }), line({ path: "/srv//x" })]],
+  ])("conflicts with %s", (_, instances) => {
     expect(contentConflicts(instances.flatMap(claimsOf))).toMatchObject([
       { summary: "Conflicting file contents" },
     ]);
   });
 
   test.each<[string, readonly Holder[]]>([
-    ["lines that it has", [file({ content: text }), line(), line({ regexp: "^a", line: "a = 1" })]],
-    ["no line that it has not", [file({ content: text }), line({ line: "y", state: "absent" })]],
     [
-      "any line if the content is left to others",
+      "lines that the content contains",
+      [file({ content: text }), line(), line({ regexp: "^a", line: "a = 1" })],
+    ],
+    [
+      "an absent line that the content lacks",
+      [file({ content: text }), line({ line: "y", state: "absent" })],
+    ],
+    [
+      "any line if the content is externally managed",
       [file({ content: "a", drift: { ignore: ["content"] } }), line()],
     ],
     ["any line if it is only written once", [file({ content: "a", drift: { mode: "disabled" } }), line()]],
     ["lines on another host", [file({ content: "a" }), line({ ssh: { address: "10.0.0.2" } })]],
-    ["lines alone", [line(), line({ line: "y" })]],
-  ])("may have %s", (_, instances) => {
+    ["lines if no step writes the content", [line(), line({ line: "y" })]],
+  ])("does not conflict with %s", (_, instances) => {
     expect(contentConflicts(instances.flatMap(claimsOf))).toEqual([]);
   });
 });

@@ -18,24 +18,24 @@ import type { Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { type Holder, isSkipped, named, pointing } from "./holder.ts";
 
-/** An instance, and what it wants to be at a path. */
+/** An instance's requirement for the type or content of one path on a host. */
 export interface Claim extends Occupant {
-  /** In its plain spelling, without links where its host was asked. */
+  /** The normalised path, with symbolic links resolved if the host was read. */
   readonly path: string;
-  /** In its plain spelling, as it is configured. */
+  /** The normalised path, without symbolic links resolved. */
   readonly written: string;
-  /** As it is configured or derived. */
+  /** The path exactly as it is configured or derived from other settings. */
   readonly configured: string;
-  /** The setting that says the path. */
+  /** The name of the setting that specifies the path. */
   readonly setting: string;
-  /** Where its host is, for messages. */
+  /** The address and port of the host, for use in messages. */
   readonly endpoint: Endpoint;
-  /** Equal for one host that is reached by one jump path. */
+  /** A key that identifies the host by its endpoint and jump path. */
   readonly host: string;
   readonly holder: Holder;
 }
 
-/** One error for each path that cannot be what all want it to be, however many want it. */
+/** Returns one error for each path for which instances require incompatible types, such as a file and a directory. */
 export const pathConflicts = (claims: readonly Claim[]): readonly Diagnostic[] =>
   [
     ...groupBy([...claims, ...neededDirectories(claims)], ({ path, host }) => `${path} ${host}`).values(),
@@ -47,7 +47,10 @@ export const pathConflicts = (claims: readonly Claim[]): readonly Diagnostic[] =
     return [];
   });
 
-/** What is below a path that is to be absent needs a directory there. */
+/**
+ * Returns directory claims for the absent paths that have managed paths below them, because a parent must be a
+ * directory.
+ */
 function neededDirectories(claims: readonly Claim[]): readonly Claim[] {
   const absent = new Set(
     claims.flatMap(({ what, path, host }) => (what === "absent" ? `${path} ${host}` : [])),
@@ -63,7 +66,10 @@ function neededDirectories(claims: readonly Claim[]): readonly Claim[] {
     );
 }
 
-/** One error for each file of which one instance writes the whole content, and another a part that is otherwise there. */
+/**
+ * Returns one error for each file whose entire content is written by one instance and is overwritten or edited by
+ * another.
+ */
 export const contentConflicts = (claims: readonly Claim[]): readonly Diagnostic[] =>
   [...groupBy(claims, ({ path, host }) => `${path} ${host}`).values()].flatMap((here) => {
     const writer = here.find(({ whole }) => whole !== undefined);
@@ -101,11 +107,11 @@ function undone(writer: Claim, editor: Claim): Diagnostic {
   );
 }
 
-/** The path of one, and how the other calls that. */
+/** Formats the path of a claim for a message, and adds the other claim's path if it is spelled differently. */
 export const spelled = ({ written }: Claim, other: Claim): string =>
   written === other.written ? written : `${written} (the same path as ${other.written} on this host)`;
 
-/** A setting of an object, if it is known. */
+/** Returns the value of a setting, or undefined if any part of it is unknown. */
 export function knownSetting(planned: Value, name: string): Plain | undefined {
   const value = fieldsOf(planned)?.get(name);
   return value !== undefined && isWhollyKnown(value) ? toPlain(value) : undefined;
@@ -114,7 +120,7 @@ export function knownSetting(planned: Value, name: string): Plain | undefined {
 interface OccupyingSetting {
   readonly setting: string;
   readonly occupies: Occupies;
-  /** No text where there is no such path, or it is not known. */
+  /** Returns the path, or a value that is not a string if the path is unset or unknown. */
   readonly pathOf: (known: Parameters<Occupies>[0]) => Plain | undefined;
 }
 
@@ -142,7 +148,7 @@ function derivedSetting(schema: ResourceSchema, path: DerivedPath): OccupyingSet
   };
 }
 
-/** What an instance wants to be on its host, and where. */
+/** Returns the paths that an instance manages on its host, each with the type of object that it requires there. */
 export function claimsOf(holder: Holder): readonly Claim[] {
   const { type, planned, realNames } = holder;
   const occupying = occupyingSettings(type.schema);
@@ -174,7 +180,10 @@ export function claimsOf(holder: Holder): readonly Claim[] {
   });
 }
 
-/** Whether both cannot be true. A link that surely exists first is followed: what comes after is where it leads to. */
+/**
+ * Checks whether two claims on the same path are incompatible. A link is compatible with a claim that follows links and
+ * is applied after it, because that claim refers to the link's target.
+ */
 function excludes(a: Claim, b: Claim): boolean {
   const isAny = ({ what }: Claim) => what === "anything" || what === "nothing";
   if (a.what === b.what || isAny(a) || isAny(b)) return false;

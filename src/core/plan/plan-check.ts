@@ -1,9 +1,9 @@
 /**
- * @module Looks at the host while planning, so that whatever would make an apply fail, or exists already, shows before
- * anything is touched (P4).
+ * @module Reads the host during planning, so that the plan shows existing objects and the problems that would make the
+ * apply fail (P4).
  *
- * Never fails a plan for a host that does not answer, nor for what is missing on a host where the run changes more than
- * this one instance: an earlier step may bring it, and apply looks again.
+ * An unreachable host never causes the plan to fail. Neither does a missing prerequisite on a host that has other
+ * planned changes, because an earlier step may provide it. The apply checks again.
  */
 
 import { createHash } from "node:crypto";
@@ -37,7 +37,7 @@ import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only.ts";
 import { aroundRun, besidesIn, lookAt, nothingSeen, type PlanOutlook } from "./plan-outlook.ts";
 
-/** What was decided, and what by. */
+/** The planned change of an instance, together with the inputs from which it was decided. */
 export interface CheckedPlan extends Outcome {
   /** The configured object in the plan's request. */
   readonly config: Value;
@@ -46,6 +46,7 @@ export interface CheckedPlan extends Outcome {
   readonly priorPrivate: Uint8Array;
 }
 
+/** Runs the plan checks for a planned create, update or replacement, and returns their diagnostics and findings. */
 export async function checkPlan(
   context: Context,
   kind: Kind,
@@ -64,7 +65,7 @@ export async function checkPlan(
   if (wasSkipped(fieldsOf(planned))) return nothingSeen;
   if (context.down.has(session)) return { diagnostics: [], unseen: true };
   if (kind.role === "action") {
-    // Of a replacement, the second plan (of the new object) says what will run.
+    // A replacement is checked in its second plan, which plans the new object as a create.
     const look = decision.action === "create" ? kind.planCheck?.(object) : undefined;
     if (look === undefined) return entering(context, session);
     return checkAction(context, session, look, context.plannedChanges.hasOthers(host, instance));
@@ -123,7 +124,10 @@ export async function checkPlan(
   }
 }
 
-/** Whether the instance has not managed this object so far: it is new, its `when` was false, or its identity is edited. */
+/**
+ * Checks whether an instance starts to manage an object: the instance is new, its `when` was false, or its identity has
+ * changed.
+ */
 const isNewObject = (action: Outcome["decision"]["action"], prior: Value, { id }: PlainObject): boolean =>
   action === "create" ||
   wasSkipped(fieldsOf(prior)) ||
@@ -143,7 +147,7 @@ async function checkAction(
   }
 }
 
-/** What exists of a planned create when the plan is applied. */
+/** Reads the host again before an apply to determine whether the object of a planned create exists. */
 export async function lookForExisting(
   context: Context,
   kind: Kind,
@@ -164,7 +168,10 @@ export async function lookForExisting(
   }
 }
 
-/** A host that does not answer is a warning; one that cannot be worked on is an error. */
+/**
+ * Marks a session as failed and converts its error into a check result. An unreachable host is a warning, and any other
+ * host error is an error.
+ */
 function unseen(context: Context, session: Session, error: unknown): PlanOutlook {
   if (!(error instanceof HostError)) throw error;
   context.down.add(session);
@@ -173,8 +180,8 @@ function unseen(context: Context, session: Session, error: unknown): PlanOutlook
 }
 
 /**
- * Checks whether becoming another user is possible, when nothing is to be read. Sent together with whatever
- * else is asked of the host.
+ * Checks privilege escalation for a change that needs no other read. The check runs once for each session and shares a
+ * round trip with other queries.
  */
 async function entering(context: Context, session: Session): Promise<PlanOutlook> {
   if (!session.login.become || context.entered.has(session)) return nothingSeen;
@@ -199,11 +206,14 @@ const readNeed = (
     "plan_check",
   );
 
-/** Whether anything of the kind's objects can be found on a host. */
+/** Checks whether a kind has any attribute that can be observed on a host. */
 const readsHost = (kind: AnyStep): boolean =>
   Object.values(kind.schema.attributes).some(({ observed }) => observed);
 
-/** The object with values for computed attributes that were not known. */
+/**
+ * Returns the planned object with its unknown attributes set to the kind's predictions. Volatile attributes stay
+ * unknown.
+ */
 function expectedObject(kind: AnyStep, planned: Value, wanted: PlainObject): Value {
   const object = plainObject(planned);
   const known = Object.entries(wanted).filter(
@@ -215,7 +225,7 @@ function expectedObject(kind: AnyStep, planned: Value, wanted: PlainObject): Val
 const hashOfNames = (names: readonly string[]): string =>
   createHash("sha256").update(JSON.stringify(names)).digest("hex").slice(0, 16);
 
-/** What exists already of an object that is to be created. */
+/** Determines whether the object of a planned create already exists and, if so, whether it is in the desired state. */
 function foundAlready(
   kind: AnyStep,
   config: Value,
@@ -226,7 +236,7 @@ function foundAlready(
   if (found.state === "unreadable") return {};
   if (found.state === "absent" || !isOurs(kind, found.facts, object)) return { existedBefore: false };
   if (!(kind.isPresent?.(found.facts) ?? true)) return { existedBefore: true };
-  // It cannot be compared yet, but it is not new either.
+  // The object exists, but it cannot be compared with a configuration that contains unknown values.
   if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
   const want = Object.fromEntries(
     Object.entries(object).map(([name, value]) => [name, value instanceof Unknown ? null : value]),
@@ -242,19 +252,25 @@ function foundAlready(
   };
 }
 
-/** The planned object with what the host has of it. A setting that is sensitive is so on the host as well. */
+/**
+ * Returns the planned object with the values observed on the host. The observed value of a sensitive setting is marked
+ * as sensitive too.
+ */
 function existingObject(kind: AnyStep, planned: Value, observed: PlainObject): Value {
   return rebuild(planned, (value, step) => {
     const name = "attribute" in step ? step.attribute : "";
     const attribute = kind.schema.attributes[name];
-    // What is not configured stays as it is there.
+    // A setting that is not configured keeps its value on the host, so it is not a difference.
     if (attribute?.observed !== true || observed[name] === undefined || isUnknown(value)) return value;
     const there = fromPlain(observed[name], attribute.type);
     return containsHidden(value) || attribute.sensitive === true ? withMark(there, "sensitive") : there;
   });
 }
 
-/** The session; undefined when the login is not known yet, a diagnostic when it is not valid. */
+/**
+ * Returns the session for a planned object, undefined if the login is still unknown, or a result with an error if the
+ * login is invalid.
+ */
 function sessionOf(context: Context, planned: Value): Session | PlanOutlook | undefined {
   try {
     return sessionFor(context, fieldsOf(planned)!.get("ssh"));

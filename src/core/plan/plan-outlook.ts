@@ -1,6 +1,4 @@
-/**
- * @module What is seen of a host while planning a change.
- */
+/** @module Defines the result of a plan check, and helpers that the checks for changes and removals share. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { hostOf } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
@@ -12,29 +10,30 @@ import type { Value } from "../../values/value.ts";
 import type { Context } from "../context.ts";
 import type { AnyStep } from "../read/ours.ts";
 
+/** The information that a plan check has read from a host. */
 export interface PlanOutlook {
   readonly diagnostics: readonly Diagnostic[];
-  /** For a create: whether the object exists already. Undefined when that is unknown. */
+  /** Whether the object of a create already exists, or undefined if that is unknown. */
   readonly existedBefore?: boolean;
   readonly found?: NonNullable<Decision["found"]>;
   readonly existing?: NonNullable<Decision["existing"]>;
   readonly contents?: Decision["contents"];
   readonly removing?: NonNullable<Decision["removing"]>;
-  /** The planned object with values that were not known before looking. */
+  /** The planned object, including values that became known by reading the host. */
   readonly planned?: Value;
-  /** What is done besides. */
+  /** The side effects that the change has on other objects. */
   readonly besides?: SideEffects;
   /** The kind's facts about the planned object; absent if it was not read. */
   readonly facts?: unknown;
-  /** Whether the host did not answer. */
+  /** Whether the host was unreachable. */
   readonly unseen?: boolean;
-  /** See {@link ReadResult}. */
+  /** The canonical names that the host reported for the object. See {@link ReadResult}. */
   readonly realNames?: RealNames;
 }
 
 export const nothingSeen: PlanOutlook = { diagnostics: [] };
 
-/** What the facts show of other objects. */
+/** Returns the side effects of a change, as the kind derives them from the facts. */
 export function besidesIn(
   kind: AnyStep,
   found: ReadResult<unknown>,
@@ -75,6 +74,7 @@ export async function lookAt(
   { kind, object, about, evaluate }: HostCheck,
 ): Promise<readonly Diagnostic[]> {
   const found = await facts.read(session, kind, object, "plan_check");
-  // What other instances take away is known by now: they are planned at the same time.
+  // Instances are planned concurrently, so the other instances have recorded their removals by the time the read
+  // returns.
   return evaluate(found, { named: plannedChanges.takenAway(hostOf(session), about) });
 }

@@ -1,5 +1,6 @@
 /**
- * @module Plans one instance: `src/revision` decides; here the settings of all kinds are filled in, and the host is checked.
+ * @module Plans one instance. `src/revision` decides on the action, and this module fills in the common attributes and
+ * runs the plan checks.
  */
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isElsewhere } from "../../host/login/index.ts";
@@ -29,6 +30,7 @@ import { checkPlan } from "./plan-check.ts";
 import { nothingSeen, type PlanOutlook } from "./plan-outlook.ts";
 import { checkRemoval } from "./removal-check.ts";
 
+/** Plans the change of one instance. Failures are returned as diagnostics in the response. */
 export async function planResource(context: Context, request: PlanRequest): Promise<PlanResponse> {
   const kind = context.kinds.get(request.type)!;
   try {
@@ -76,7 +78,10 @@ export async function planResource(context: Context, request: PlanRequest): Prom
   }
 }
 
-/** Whether an object that is removed from the state, or whose `when` turns false, stays on its host. */
+/**
+ * Returns the reason why an object stays on its host when its instance is deleted, replaced or skipped. The result is
+ * empty if there is no such reason.
+ */
 function keeping(kind: Kind, { config, prior, priorPrivate }: PlanRequest, { action }: Decision) {
   const ends =
     action === "delete" || action === "replace" || (action === "update" && skips(fieldsOf(config)!));
@@ -86,7 +91,7 @@ function keeping(kind: Kind, { config, prior, priorPrivate }: PlanRequest, { act
   return keeps === undefined ? {} : { keeps };
 }
 
-/** Whether bringing the object into its planned state deletes data. */
+/** Checks whether bringing an object into its planned state deletes data. */
 function applyDeletesData(
   kind: Kind,
   config: Value,
@@ -98,7 +103,9 @@ function applyDeletesData(
   return kind.dataLoss.onApply(withAdvice(kind, plainObject(planned), config), facts);
 }
 
-/** What the plan shows to go besides goes with it; what an earlier one showed does not count. */
+/**
+ * Records in the private data which side-effect removals this plan displays, replacing the list from any earlier plan.
+ */
 function withShown(kind: Kind, bytes: Uint8Array, shown: readonly string[] | undefined): Uint8Array {
   if (kind.role === "action" || kind.sideEffects === undefined) return bytes;
   const { shown: before, ...planned } = decodePlanned(bytes);
@@ -156,8 +163,9 @@ async function decideAbout(
 }
 
 /**
- * `id` says which object on its host it is: known as soon as that is, and renewed with it. It is the same object where
- * somebody else changed what it is made of.
+ * Plans the `id` of an object, then runs the kind's own planning logic.
+ * The `id` identifies the object on its host, and is known as soon as the identifying settings are known. If one of
+ * those settings is externally managed, the prior `id` is preserved.
  */
 export function planWithId(
   kind: Kind,

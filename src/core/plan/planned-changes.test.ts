@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { createPlannedChanges } from "./planned-changes.ts";
 
-test("an instance is not its own reason to hope, however often it is planned", () => {
+test("does not count an instance as another change, however often it is planned", () => {
   const changes = createPlannedChanges();
   expect(changes.hasOthers("web1", "service nginx")).toBe(false);
   changes.add("web1", "service nginx");

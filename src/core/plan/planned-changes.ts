@@ -1,27 +1,33 @@
 /**
- * @module What a run plans to change on each host: what one step needs there, another may provide.
+ * @module Records the changes that a run plans on each host, so that plan checks can allow for prerequisites that other
+ * steps provide.
  */
 import type { PlainObject } from "../../values/plain.ts";
 import { createMemberRegistry, type MemberRegistry } from "../members/member-registry.ts";
 
+/** The changes that one run plans to make on each host. */
 export interface PlannedChanges {
-  /** @param instance distinguishes the instances of a host, and is the same whenever one is planned again */
+  /**
+   * Records that an instance will change the host.
+   * @param instance a key that is unique on the host and stays the same if the instance is planned again
+   */
   add(host: string, instance: string): void;
-  /** Whether anything else is to change on the host. */
+  /** Checks whether any other instance will change the host. */
   hasOthers(host: string, instance: string): boolean;
-  /** @param names of objects that an instance of a kind is to take away */
+  /** Records the names of the objects that an instance of the given type will remove from the host. */
   takeAway(host: string, type: string, names: readonly string[]): void;
-  /** Names of the objects of a kind that instances take away from the host. */
+  /** Returns the names of the objects of the given type that the run will remove from the host. */
   takenAway(host: string, type: string): ReadonlySet<string>;
-  /** @param names of objects that an instance of a kind is to bring */
+  /** Records the names of the objects that an instance of the given type will provide on the host. */
   provide(host: string, type: string, names: readonly string[]): void;
-  /** Names of the objects of a kind that instances bring to the host. */
+  /** Returns the names of the objects of the given type that the run will provide on the host. */
   provided(host: string, type: string): ReadonlySet<string>;
-  /** The members that the instances of a kind declare on the host. */
+  /** Returns the registry of the list members that instances of the given type declare on the host. */
   members(host: string, type: string): MemberRegistry;
   /**
-   * What the first plan of an instance has read of its computed attributes; `now` if this is the first. OpenTofu plans again
-   * during the apply, after earlier steps have changed the host, and refuses other values then (A2).
+   * Returns the computed attributes that the first plan of an instance predicted, or `now` if this is its first plan.
+   * OpenTofu plans again during the apply, after earlier steps have changed the host, and rejects values that differ
+   * from the first plan (A2).
    */
   predicted(host: string, instance: string, now: PlainObject): PlainObject;
 }

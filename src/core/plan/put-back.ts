@@ -1,6 +1,4 @@
-/**
- * @module What a plan would put back on a host, decided without asking the host again.
- */
+/** @module Determines which drifted settings a plan would revert, without reading the host again. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { kinds } from "../../resources/index.ts";
@@ -18,11 +16,11 @@ import { validateResource } from "../validate/validate.ts";
 import { planWithId } from "./plan-resource.ts";
 
 /**
- * @param objects without marks; `prior` as it was read
- * @param substituted settings whose value in `config` is the host's, by `ignore_changes`: where the plan takes that for an edit,
- * they count too
- * @returns names of the attributes that would not stay as they were read, and of those that are only warned of; undefined
- * when the instance cannot be planned
+ * Returns the names of the attributes that a plan would revert, including those whose drift only causes a warning.
+ * @param objects the objects without marks, where `prior` is the refreshed object
+ * @param substituted the settings whose value in `config` was taken from the host by `ignore_changes`. They are
+ *   included if the plan treats them as edited.
+ * @returns undefined if the instance cannot be planned
  */
 export async function settingsPutBack(
   type: string,

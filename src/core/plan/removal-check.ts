@@ -1,5 +1,5 @@
 /**
- * @module The plan check of a removal: reads the host so that the plan can show what else would be removed.
+ * @module Runs the plan checks for a removal, so that the plan can show which other objects would be removed with it.
  */
 
 import { hostOf } from "../../host/login/index.ts";
@@ -24,7 +24,10 @@ import { aroundRun, besidesIn, lookAt, nothingSeen, type PlanOutlook } from "./p
 
 type Removal = Pick<PlanRequest, "prior" | "priorPrivate" | "login" | "forgets" | "mayFollow">;
 
-/** A host that does not answer, or that cannot be logged in to, was reported when it was read. */
+/**
+ * Runs the plan checks for an object that will be deleted. Connection and login failures are ignored, because the
+ * refresh has already reported them.
+ */
 export async function checkRemoval(
   context: Context,
   kind: Kind,
@@ -89,6 +92,8 @@ async function checkGone(
   };
 }
 
-/** Whether the stored object is to go: also where it is replaced, or left out from now on. */
+/**
+ * Checks whether a decision removes the stored object, through a delete, a replacement or a `when` that becomes false.
+ */
 const ends = ({ action }: Decision, planned: Value): boolean =>
   action === "delete" || action === "replace" || (action === "update" && wasSkipped(fieldsOf(planned)));

@@ -7,7 +7,7 @@ import { buildHostResourceSchema } from "../../resources/framework/settings.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { createFactReader } from "./fact-reader.ts";
 
-/** Facts are the words of the answer, one for each subject. */
+/** Creates a test kind whose facts are the words of the response, one word for each subject. */
 function kindOf(closer?: FollowUpQuery<string>): StepKind<string> {
   return {
     role: "step",
@@ -41,16 +41,16 @@ const read = (
 };
 
 describe("createFactReader", () => {
-  test("asks one question about all that is wanted in one turn, equal subjects once", async () => {
+  test("combines the reads of one event loop turn into one query without duplicate subjects", async () => {
     const session = scriptedSession([{ stdout: "A B" }]);
     const found = await read(session, kindOf(), "a", "b", "a");
     expect(found).toEqual(["A", "B", "A"].map((facts) => ({ state: "present", facts })));
     expect(session.log).toEqual(["ask words a b"]);
   });
 
-  // What is made of it ends the sentence itself.
+  // The caller adds its own full stop to the reason.
   test.each(["", ".", "...", "… .", " "])(
-    "one that spoils the answer is alone unreadable, with what the host complained of (%j)",
+    "reports only the subject that breaks the response as unreadable, with the host's error (%j)",
     async (end) => {
       const replies = [
         { stdout: "A" },
@@ -66,7 +66,7 @@ describe("createFactReader", () => {
   );
 
   test.each(["lost", "unreachable", "timeout", "too_much"] as const)(
-    "a host that fails as a whole (%s) is not asked object by object",
+    "does not retry each object after the host error %s",
     async (code) => {
       const failure = new HostError(code, "web1", "it is away", "", true);
       const session = scriptedSession([failure]);
@@ -75,7 +75,7 @@ describe("createFactReader", () => {
     },
   );
 
-  test("an empty question is not asked", async () => {
+  test("does not send an empty query", async () => {
     const session = scriptedSession();
     const kind = kindOf();
     const silent = {
@@ -86,7 +86,7 @@ describe("createFactReader", () => {
     expect(session.log).toEqual([]);
   });
 
-  test("looks closer where the facts call for it", async () => {
+  test("runs a follow-up query if the facts require one", async () => {
     const session = scriptedSession([{ stdout: "A B" }, { stdout: "closer" }]);
     const closer: FollowUpQuery<string> = {
       buildProbe: (facts) => (facts === "B" ? { type: "command", script: "look" } : undefined),
@@ -97,7 +97,7 @@ describe("createFactReader", () => {
     expect(session.log[1]).toBe("run look");
   });
 
-  test("a closer look that takes too long is no fact", async () => {
+  test("reports an object as unreadable if its follow-up query times out", async () => {
     const closer: FollowUpQuery<string> = {
       buildProbe: () => ({ type: "command", script: "look" }),
       parse: () => "closer",
@@ -107,7 +107,7 @@ describe("createFactReader", () => {
     expect(found).toMatchObject([{ state: "unreadable", why: expect.stringContaining("2 s") }]);
   });
 
-  test("a closer look that tells nothing is no fact", async () => {
+  test("reports an object as unreadable if its follow-up response cannot be parsed", async () => {
     const closer: FollowUpQuery<string> = {
       buildProbe: () => ({ type: "script", script: script`look` }),
       parse: () => {

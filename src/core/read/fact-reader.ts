@@ -1,8 +1,8 @@
 /**
- * @module Reads facts so that one question per kind and host is asked, however many objects are asked about.
+ * @module Reads facts with one query for each kind and host, regardless of the number of objects.
  *
- * Requests of the same turn of the event loop are sent together; equal subjects once, and those of a query that kinds share
- * in one question for all of them.
+ * Reads from the same turn of the event loop are sent together, and duplicate subjects are queried once. Kinds that
+ * share a query are combined into a single request.
  */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
@@ -26,11 +26,13 @@ import type { Plain, PlainObject } from "../../values/plain.ts";
 import { askHost, withoutAnswer, writtenUnless } from "../hosts/ask-host.ts";
 import { createKnownNames, type KnownNames, withHostIds } from "./known-names.ts";
 
+/** A reader that combines concurrent reads into batched queries. */
 export interface FactReader {
   /**
-   * @param object identifies the subject
-   * @param look the purpose: for some, kinds look closer
-   * @throws HostError when the host cannot be asked
+   * Reads the facts about one object from its host.
+   * @param object the settings that identify the object
+   * @param look the purpose of the read, which determines whether the kind runs a follow-up query
+   * @throws HostError if the host cannot be queried
    */
   read<F, S extends Plain>(
     session: Session,
@@ -40,25 +42,31 @@ export interface FactReader {
   ): Promise<ReadResult<F>>;
 }
 
-/** The part of a kind that takes part in reading. */
+/** The members of a kind that are needed to read its facts. */
 export type Readable<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "followUp"> &
   Partial<Pick<StepKind<F, S>, "id">>;
 
 type AnyFacts = Query<unknown, Plain>;
 
-/** The question that is being collected for one kind, or one shared query, on one host. */
+/** A pending query that collects the subjects for one kind, or for one shared query, on one host. */
 interface Batch {
-  /** Of the kinds that ask, for logs. */
+  /** The resource types that use this query, for logging. */
   readonly types: Set<string>;
-  /** Subjects by their text: equal ones are asked about once. */
+  /** The subjects to query, keyed by their JSON text to remove duplicates. */
   readonly subjects: Map<string, Plain>;
   readonly answer: Promise<ReadonlyMap<string, ReadResult<unknown>>>;
 }
 
-/** Turns of the event loop: several kinds' questions leave together, since the session collects by turn, too. */
+/**
+ * Waits for the next turn of the event loop. The session also batches by turn, so the queries of several kinds share a
+ * round trip.
+ */
 const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));
 
-/** @param names learns what hosts call the objects */
+/**
+ * Creates a fact reader.
+ * @param names receives the canonical names that hosts report
+ */
 export function createFactReader(names: KnownNames = createKnownNames()): FactReader {
   const ask = createBatches();
   return {
@@ -76,13 +84,16 @@ export function createFactReader(names: KnownNames = createKnownNames()): FactRe
           ? await ask(session, type, lookup(facts, subject), acts ? `${type} acts` : type, acts)
           : await joined(facts.split(subject), (part) => ask(session, type, part, part.query, false));
       names.learn(hostOf(session), found.realNames);
-      // These names are not learned for the whole host: a database and a user may have the same id.
+      // Canonical IDs are not recorded for the whole host, because a database and a user may have the same ID.
       return lookCloser(session, kind, object, withHostIds(kind.id, object, found), look);
     },
   };
 }
 
-/** @returns a function that adds a subject to the batch with that key, which leaves in the next turn */
+/**
+ * Creates a function that adds a subject to the batch with a given key. Each batch is sent in the next turn of the
+ * event loop.
+ */
 function createBatches() {
   const open = new Map<Session, Map<unknown, Batch>>();
   const batchFor = (session: Session, key: unknown, query: AnyFacts, acts: boolean): Batch => {
@@ -131,8 +142,8 @@ async function joined<F>(
 type Subjects = readonly (readonly [key: string, subject: Plain])[];
 
 /**
- * When the answer cannot be read each object is asked about by itself, so that one object fails and not the whole host. A
- * host that does not answer in time is not asked again.
+ * Queries all subjects at once. If the response cannot be parsed, it queries each subject separately, so that one bad
+ * object does not fail the others. A `HostError` is not retried.
  */
 async function askAll(
   session: Session,
@@ -154,7 +165,10 @@ async function askAll(
   }
 }
 
-/** @param scriptCause the cause that the script has reported, which is more specific than that of the error */
+/**
+ * Converts a response error into an "unreadable" result.
+ * @param scriptCause the cause that the script reported, which is more specific than the error's cause
+ */
 const asUnreadable = (error: ResponseError, scriptCause?: FailureCause): ReadResult<never> =>
   unreadable(withoutEnd(error.message), scriptCause ?? error.failureCause);
 
@@ -167,7 +181,9 @@ const timeoutAsAnswerError = (error: unknown): unknown =>
       })
     : error;
 
-/** A part of a sentence, which has an end of its own: tools end theirs with a stop, with dots, or not. */
+/**
+ * Removes trailing full stops, ellipses and whitespace from a tool's message, so that it can be embedded in a sentence.
+ */
 const withoutEnd = (text: string): string => text.replace(/[\s.\u2026]+$/u, "");
 
 async function askTogether(

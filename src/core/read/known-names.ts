@@ -7,11 +7,12 @@ import { type ReadResult, withRealNames } from "../../resources/framework/fact-q
 import type { Identifier } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain.ts";
 
+/** The canonical object names that each host has reported. */
 export interface KnownNames {
   learn(host: string, names: RealNames | undefined): void;
-  /** The names of a host, by those that were asked about. */
+  /** Returns all canonical names for a host, keyed by the names that were queried. */
   of(host: string): RealNames;
-  /** One name as the host has it, or as it is where that is not known. */
+  /** Returns the canonical form of a name on a host, or the name itself if no canonical form is known. */
   real(host: string, name: string): string;
 }
 

@@ -1,5 +1,6 @@
 /**
- * @module Files on the controller that settings name: only their size and hash are planned with and stored.
+ * @module Inspects the files on the controller that settings refer to. Only their size and hash are stored in plans and
+ * in the state.
  */
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
@@ -11,7 +12,7 @@ import { maxDiffBytes } from "../../resources/framework/plan-display.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import type { Value } from "../../values/value.ts";
 
-/** Looks at the files that the object's settings name, as far as they are known. */
+/** Returns the size and hash of each local file that an object's settings refer to. Unknown paths are skipped. */
 export async function localFilesOf(kind: Kind, object: Value): Promise<LocalFiles> {
   const fields = fieldsOf(object)!;
   const paths = (kind.localFiles ?? [])
@@ -33,7 +34,10 @@ async function lookAt(path: string): Promise<LocalFile> {
   }
 }
 
-/** Read in pieces: a file may be larger than memory. */
+/**
+ * Returns the hexadecimal SHA-256 hash of a file. The file is streamed because it may be larger than the available
+ * memory.
+ */
 export async function hashFile(path: string): Promise<string> {
   const hash = createHash("sha256");
   for await (const chunk of streamFile(path)) hash.update(chunk as Buffer);

@@ -1,6 +1,6 @@
 /**
- * @module Directories on the controller that settings name. A fleet plans the same one for each host: those that do so at the
- * same time share one walk, and a file is hashed again only when it has changed.
+ * @module Lists the directories on the controller that settings refer to. The same directory is often planned for many
+ * hosts, so concurrent plans share one traversal, and a file is hashed again only after it changes.
  */
 import { lstat, readdir, readlink } from "node:fs/promises";
 import { join } from "node:path";
@@ -16,7 +16,10 @@ import { hashFile } from "./local-files.ts";
 const walking = new Map<string, Promise<LocalTree>>();
 const hashes = new Map<string, { readonly version: string; readonly sha256: string }>();
 
-/** @returns undefined for a kind without one, and while the settings that name it are not known */
+/**
+ * Lists the local directory that a configuration refers to. Returns undefined if the kind has no such directory or its
+ * settings are unknown.
+ */
 export function localTreeOf(kind: Kind, config: Value): Promise<LocalTree> | undefined {
   const request = kind.localTree?.(plainObject(config));
   if (request === undefined) return undefined;
@@ -49,7 +52,10 @@ async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTre
   }
 }
 
-/** Milliseconds. File systems keep coarse times: a file this fresh can change again and keep all of them. */
+/**
+ * The minimum age, in milliseconds, of a file whose hash is cached. File timestamps are coarse, so a newer file could
+ * change again without a new timestamp.
+ */
 const settledAfter = 2000;
 
 async function entryAt(path: string): Promise<LocalEntry> {

@@ -11,7 +11,7 @@ const session = (address: string, stdout: string | Error, port = 22): Session =>
 const id = "e40e11eff59a71a326c33a51dae26422";
 const [one, other] = [`machine ${id},boot1,net:[1]\n`, `machine ${id},boot1,net:[2]\n`];
 
-test("two addresses of one machine are told, once", async () => {
+test("warns once about two addresses of the same machine", async () => {
   const machines = createMachines();
   const [a, b] = [session("10.0.0.1", one), session("web.example", one)];
   expect(await machines.meet(a)).toBe(undefined);
@@ -26,14 +26,14 @@ test.each<[string, Session, Session]>([
   ["containers of one machine", session("10.0.0.1", one), session("10.0.0.2", other)],
   ["two logins at one address", session("10.0.0.1", one), session("10.0.0.1", one)],
   ["forwarded ports", session("127.0.0.1", one, 2201), session("localhost", one, 2202)],
-  ["hosts that do not tell", session("10.0.0.1", ""), session("10.0.0.2", "")],
-  ["hosts that do not answer", session("10.0.0.1", new Error()), session("10.0.0.2", new Error())],
-])("nothing is said of %s", async (_, a, b) => {
+  ["hosts that report no identity", session("10.0.0.1", ""), session("10.0.0.2", "")],
+  ["unreachable hosts", session("10.0.0.1", new Error()), session("10.0.0.2", new Error())],
+])("does not warn about %s", async (_, a, b) => {
   const machines = createMachines();
   expect([await machines.meet(a), await machines.meet(b)]).toEqual([undefined, undefined]);
 });
 
-test("a machine is told from another at its address, and never by its own id", async () => {
+test("distinguishes machines at the same address without exposing their machine-id", async () => {
   const of = (stdout: string | Error) => createMachines().idOf(session("10.0.0.1", stdout));
   const hash = await of(one);
   expect(hash).toMatch(/^[\da-f]{32}$/);
@@ -44,13 +44,13 @@ test("a machine is told from another at its address, and never by its own id", a
 
 test.each([
   ["without a machine-id", "machine ,boot1,net:[1]\n"],
-  ["that is not installed yet", "machine uninitialized,boot1,net:[1]\n"],
-  ["that does not answer", new Error()],
-])("a host %s has none", async (_, stdout) => {
+  ["whose machine-id is uninitialised", "machine uninitialized,boot1,net:[1]\n"],
+  ["that is unreachable", new Error()],
+])("returns no ID for a host %s", async (_, stdout) => {
   expect(await createMachines().idOf(session("10.0.0.1", stdout))).toBe(undefined);
 });
 
-test("a host is asked once, and again when it did not answer", async () => {
+test("queries a host once, and again only if the query failed", async () => {
   const machines = createMachines();
   const host = session("10.0.0.1", one);
   const both = await Promise.all([machines.meet(host), machines.idOf(host), machines.idOf(host)]);

@@ -1,6 +1,7 @@
 /**
- * @module Which machine a host is. Notices hosts that are one machine under several addresses: what is done for each is
- * then done twice there, and a service is restarted once for each. Also notices a machine that has replaced an earlier one.
+ * @module Identifies the machine behind each host. It detects a machine that is configured under several addresses,
+ * where every change and restart would run once for each address. It also detects a machine that has replaced an
+ * earlier one.
  */
 import { createHmac } from "node:crypto";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -8,53 +9,55 @@ import { hostOf } from "../../host/login/index.ts";
 import { script, tidy } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 
+/** The identities of the machines that a run connects to. */
 export interface Machines {
   /**
-   * Asks the host together with whatever else is asked in this turn of the event loop; once for each session.
-   *
-   * @returns a warning, once, when another address was found to lead to the same machine before
+   * Identifies the machine of a session. The query runs once for each session, together with the other queries of this
+   * event loop turn.
+   * @returns a warning, on the first call only, if the same machine is already registered under another address
    */
   meet(session: Session): Promise<Diagnostic | undefined>;
   /**
-   * Distinguishes the machine from another one at its address: one that was installed anew has another. Asked likewise.
-   *
-   * @returns a keyed hash of its machine-id(5), which must not be given away as it is; undefined where it has none
+   * Returns an ID that distinguishes the machine from others at the same address. A reinstalled machine has a new ID.
+   * @returns a keyed hash of the machine-id(5), which is confidential, or undefined if it is missing or cannot be read
    */
   idOf(session: Session): Promise<string | undefined>;
   /**
-   * Makes sure that the host is there, by the same question: of a command without guards nothing else is asked.
-   *
-   * @throws HostError when the host as a whole cannot be worked with
+   * Checks that the host is reachable by running the identity query. A command without guards sends no other query.
+   * @throws HostError if the host is down
    */
   reach(session: Session): Promise<void>;
 }
 
 /**
- * Clones of one image share its machine-id(5), and containers their kernel's boot: only together with the network they
- * are in (namespaces(7)) do they distinguish machines.
+ * The script that prints a machine's identity. Clones of an image share its machine-id(5), and containers share the
+ * kernel's boot ID, so the network namespace (namespaces(7)) is also needed.
  */
 const identify =
   tidy(script`{ read -r m </etc/machine-id; read -r b </proc/sys/kernel/random/boot_id; } 2>/dev/null
 n=$(readlink /proc/self/ns/net); echo "machine $m,$b,$n"`);
 
 interface Identity {
-  /** Hash of `/etc/machine-id`; undefined where there is none, or none yet. */
+  /** The hash of `/etc/machine-id`, or undefined if the file is missing or uninitialised. */
   readonly machine: string | undefined;
-  /** Distinguishes it from its clones; undefined where the host does not say. */
+  /**
+   * The boot ID and network namespace, which distinguish a machine from its clones. Undefined if the host does not
+   * report them.
+   */
   readonly running: string | undefined;
 }
 
 export function createMachines(): Machines {
   const met = new Set<Session>();
   const asked = new Map<Session, Promise<Identity>>();
-  /** By what identifies a machine: the host that it was first met as. */
+  /** The first session that was registered for each machine identity. */
   const known = new Map<string, Session>();
   const answerOf = (session: Session): Promise<Identity> => {
     const before = asked.get(session);
     if (before !== undefined) return before;
     const identity = ask(session);
     asked.set(session, identity);
-    // Who did not answer is asked again.
+    // Do not cache a failure, so that the next call queries the host again.
     identity.catch(() => asked.delete(session));
     return identity;
   };
@@ -92,11 +95,17 @@ async function ask(session: Session): Promise<Identity> {
   };
 }
 
-/** As machine-id(5) asks: "hashed with a cryptographic, keyed hash function, using a fixed, application-specific key". */
+/**
+ * Hashes a machine ID as machine-id(5) requires: "with a cryptographic, keyed hash function, using a fixed,
+ * application-specific key".
+ */
 const hashOf = (machine: string): string =>
   createHmac("sha256", "conn3x machine").update(machine).digest("hex").slice(0, 32);
 
-/** Whoever logs in. Forwarded ports of one's own machine lead to whatever was meant by them. */
+/**
+ * Checks whether two sessions use the same address, regardless of the user. All loopback addresses count as one,
+ * because their ports are forwarded deliberately.
+ */
 const isOneAddress = (a: Session, b: Session): boolean =>
   hostOf(a) === hostOf(b) || (isLoopback(a.login.address) && isLoopback(b.login.address));
 

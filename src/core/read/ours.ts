@@ -1,17 +1,18 @@
-/**
- * @module Whether the object that was found on a host is that of an instance.
- */
+/** @module Helpers that interpret the facts of any step kind. */
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 
-/** A kind of step, whatever its facts are. */
+/** A step kind with any type of facts. */
 export type AnyStep = StepKind<unknown, Plain>;
 
-/** @param made whether Conn3x made the object, as far as is known */
+/**
+ * Checks whether the object that the facts describe is the one that an instance manages.
+ * @param isCreatedByConn3x whether Conn3x is known to have created the object
+ */
 export const isOurs = (kind: AnyStep, facts: unknown, object: PlainObject, made = false): boolean =>
   kind.exists?.(facts, object, made) ?? true;
 
-/** The settings whose exact names differ from the observed values. */
+/** Returns the host's exact names for the settings whose observed values are spelled differently. */
 export const exactNames = (
   kind: AnyStep,
   facts: unknown,

@@ -1,6 +1,4 @@
-/**
- * @module Reads one instance of a data source. Nothing is stored to fall back on, so a host that does not answer is an error.
- */
+/** @module Reads one instance of a data source. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import type { DataSource } from "../../resources/framework/data-source.ts";
@@ -13,6 +11,9 @@ import { plainObject, withPlain } from "../objects.ts";
 import type { DataRequest, DataResponse } from "../provider.ts";
 import { untrustedFailure } from "./untrusted-reads.ts";
 
+/**
+ * Reads a data source from its host. An unreachable host is an error, because there is no stored state to fall back on.
+ */
 export async function readData(
   context: Context,
   source: DataSource,
@@ -25,7 +26,7 @@ export async function readData(
       );
     const session = sessionFor(context, sshOf(config));
     const settings = plainObject(config);
-    // Reads are coalesced by type, and the kind of the same name asks another question.
+    // Reads are batched by type, and the kind with the same name uses a different query, so the type needs a prefix.
     const readable = { type: `data.${source.type}`, facts: source.facts };
     const found = await context.facts.read(session, readable, settings, "refresh");
     if (found.state !== "present") {

@@ -33,9 +33,8 @@ import { withIntact } from "../stored/write-only.ts";
 import { type AnyStep, exactNames, isOurs } from "./ours.ts";
 
 /**
- * An action has nothing on the host: a refresh never changes it (C10).
- *
- * @param why `again`: to see whether the host is still as the plan saw it
+ * Refreshes one instance from its host. An action has no object on the host, so a refresh never changes it (C10).
+ * @param why `again` for the preflight check, which verifies that the host still matches the plan
  */
 export async function readResource(
   context: Context,
@@ -46,7 +45,7 @@ export async function readResource(
   if (kind.role === "action" || isLeftAlone(request.current)) return unchanged(request);
   try {
     const data = decodePrivate(kind.schema, request.private);
-    // What is looked for is what was applied, not what an earlier read found instead of it.
+    // Search for the object that was last applied, not for the drifted version that an earlier refresh found.
     const applied = lastApplied(request.current, data);
     const session = sessionFor(context, request.login ?? sshOf(request.current));
     if (why === "refresh") context.writes.startOver(hostOf(session));
@@ -68,13 +67,16 @@ export async function readResource(
   }
 }
 
-/** Where it was read, if it is stored to be elsewhere. */
+/** Returns the endpoint that a refresh connects to, if it differs from the stored endpoint. */
 function readAt({ login, current }: ReadRequest): Pick<PrivateData, "readAt"> {
   const endpoint = login && endpointOf(login);
   return endpoint === undefined || endpoint === endpointOf(sshOf(current)) ? {} : { readAt: endpoint };
 }
 
-/** A host that is down, or whose login this run has yet to make, hinders no plan. */
+/**
+ * Converts the error of a failed refresh into a diagnostic. An unreachable host or an unknown login is only a warning,
+ * so that the plan can continue.
+ */
 function whyUnread(error: unknown): Diagnostic {
   if (error instanceof HostError && error.hostDown) return hostWarning(error);
   if (!(error instanceof NotKnownYet)) return diagnosticOf(error);
@@ -86,7 +88,10 @@ function whyUnread(error: unknown): Diagnostic {
   );
 }
 
-/** Nothing of what was made on the machine before is on this one, whatever is found there. */
+/**
+ * Returns the response for a host whose machine has been replaced. The object counts as missing, even if the new
+ * machine has a similar one.
+ */
 const rebuilt = ({ current }: ReadRequest, { login }: Session): ReadResponse => ({
   state: nullValue(current.type),
   private: new Uint8Array(),
@@ -100,13 +105,16 @@ const rebuilt = ({ current }: ReadRequest, { login }: Session): ReadResponse => 
   ],
 });
 
-/** What a `when` leaves out has nothing on the host, and what `drift { mode = "disabled" }` says is not looked at. */
+/** Checks whether an instance is exempt from refresh, because it is skipped or has `drift { mode = "disabled" }`. */
 function isLeftAlone(stored: Value): boolean {
   const fields = fieldsOf(stored)!;
   return wasSkipped(fields) || ownershipOf(fields).mode === "disabled";
 }
 
-/** A state that was edited by hand, or damaged. What is kept beside an object is not shown anywhere else. */
+/**
+ * Returns a warning if the private data cannot be decoded, as in an edited or damaged state. No other output would
+ * reveal the problem.
+ */
 const unreadable = ({ private: kept }: ReadRequest): Diagnostic | undefined =>
   isReadablePrivate(kept)
     ? undefined
@@ -125,7 +133,7 @@ const onTrial = warningDiagnostic(
 const withWarning = (response: ReadResponse, warning: Diagnostic | undefined): ReadResponse =>
   warning === undefined ? response : { ...response, diagnostics: [warning, ...response.diagnostics] };
 
-/** The answer for an instance with nothing on its host. */
+/** Returns a response that leaves the stored object and its private data unchanged. */
 const unchanged = (request: ReadRequest): ReadResponse => ({
   state: request.current,
   private: request.private,
@@ -138,7 +146,10 @@ const unread = (request: ReadRequest, why: Diagnostic): ReadResponse => ({
   unread: true,
 });
 
-/** Whether a killed create got as far as the object's container: a live mount that has no entry in fstab yet. */
+/**
+ * Checks whether an interrupted create produced only the object's container, such as a live mount without its fstab
+ * entry.
+ */
 const isPartlyMade = (
   kind: AnyStep,
   data: PrivateData,
@@ -150,7 +161,10 @@ const isPartlyMade = (
   found.state === "present" &&
   kind.createsContainer?.(found) === false;
 
-/** Only what is positively not there counts as gone; what cannot be read keeps what is stored. */
+/**
+ * Builds the refresh response from the facts. An object counts as deleted only if it is definitely absent, and an
+ * unreadable object keeps its stored state.
+ */
 async function observed(
   { hashes }: Context,
   request: ReadRequest,
@@ -171,13 +185,14 @@ async function observed(
   }
   if (found.state === "present" && kind.isUnconfirmed?.(found.facts))
     return withWarning(unchanged(request), onTrial);
-  // It is empty unless an interrupted run had started to create the object.
+  // The planned data is empty unless an interrupted run had started to create the object.
   const planned = decodePlanned(request.private);
   if (found.state === "absent" || !isOurs(kind, found.facts, object, data.existedBefore === false)) {
     if (isPartlyMade(kind, data, planned, found)) return unchanged(request);
     return { state: nullValue(request.current.type), private: new Uint8Array(), diagnostics: [] };
   }
-  // Spelled as it was last applied where that means the same, so that drift which went away leaves no trace.
+  // Equivalent values keep the spelling that was last applied, so that drift which has been undone leaves no trace in
+  // the state.
   const seen = await withIntact(hashes, kind, kind.observe(found.facts, object), found.facts, data);
   const state = withPlain(kind.schema, applied, seen);
   return {
@@ -193,7 +208,10 @@ async function observed(
   };
 }
 
-/** Describes the drift from the facts, which are not kept. With `-untrusted`, no text from the host is reported. */
+/**
+ * Describes drift during the refresh, because the facts are not stored. With `-untrusted`, no text from the host is
+ * reported.
+ */
 function describeDrift(
   { differences: hooks }: AnyStep,
   expected: PlainObject,

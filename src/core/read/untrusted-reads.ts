@@ -48,7 +48,10 @@ export const restrictReads = (reader: FactReader): FactReader => ({
   },
 });
 
-/** With `-untrusted`, removes the details of plan checks whose kind reads file contents, because they can quote those. */
+/**
+ * Removes the details from the plan check diagnostics of kinds that read file contents. This applies only with
+ * `-untrusted`, because the details can quote those files.
+ */
 export function withholdContents<F, S extends Plain>(
   { facts }: Readable<F, S>,
   diagnostics: readonly Diagnostic[],
@@ -70,13 +73,19 @@ const notRun: ReadResult<never> = {
   why: "is read by a script or request, which -untrusted does not allow",
 };
 
-/** Only queries that run the user's script or request need their own channel. */
+/** Checks whether a kind's query runs a user's script or request. Only such queries use a separate channel. */
 const runsScript = <F, S extends Plain>({ facts }: Readable<F, S>): boolean => facts.ownChannel !== undefined;
 
-/** Guards run in a refresh and in an apply, but not when a change is planned. */
+/**
+ * Checks whether a command has a guard script. Guards run during a refresh and an apply, but not when a change is
+ * planned.
+ */
 const hasGuardScript = ({ type }: { readonly type: string }, { unless, only_if }: PlainObject): boolean =>
   type === "conn3x_command" && (typeof unless === "string" || typeof only_if === "string");
 
-/** libpq accepts a list of hosts, so a socket path must not contain a comma. */
+/**
+ * Checks whether a database host setting could refer to another machine. libpq accepts a list of hosts, so a socket
+ * path with a comma counts as remote.
+ */
 const isRemoteServer = (host: Plain | undefined): boolean =>
   typeof host === "string" && !/^(?:localhost|127\.0\.0\.1|::1|\/[^,]*)$/.test(host);

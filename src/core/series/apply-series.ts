@@ -1,6 +1,6 @@
 /**
- * @module Applies steps that follow each other on one host together: one round trip reads for all of them, one more changes and
- * verifies. Each has the response that it would have by itself.
+ * @module Applies adjacent steps on one host as a step batch. One round trip reads all objects, and a second one
+ * changes and verifies them. Each step gets the same response as if it were applied alone.
  */
 
 import { hostOf } from "../../host/login/index.ts";
@@ -15,6 +15,9 @@ import { candidates, decideMembers, type Member } from "./members.ts";
 import { type Outcome, pipeline } from "./pipeline.ts";
 import { transaction } from "./transaction.ts";
 
+/**
+ * Applies as many requests from the start of the list as can be batched, and reports their responses to the listener.
+ */
 export async function applySeries(
   context: Context,
   requests: readonly ApplyRequest[],

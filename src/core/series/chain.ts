@@ -1,5 +1,6 @@
 /**
- * @module Operations that are sent without waiting for each other. The host runs each only if all before it have succeeded.
+ * @module Prepares operations for a pipeline, which sends them without waiting for responses. The host runs each
+ * operation only if all earlier ones succeeded.
  */
 
 import { canSendInline } from "../../host/ssh/index.ts";
@@ -7,8 +8,9 @@ import type { Operation, PutOperation } from "../../resources/framework/operatio
 import { smallLocalContent } from "../apply/local-content.ts";
 
 /**
- * @returns the operations with local files read; undefined if one of them cannot run in the host's fact shell
- * @throws Failure when a local file cannot be read, or has changed
+ * Returns the operations with their local files loaded, or undefined if any operation cannot run in the host's fact
+ * shell.
+ * @throws Failure if a local file cannot be read or has changed since the plan
  */
 export async function chainable(operations: readonly Operation[]): Promise<readonly Operation[] | undefined> {
   const all = await withSmallContents(operations);
@@ -16,9 +18,8 @@ export async function chainable(operations: readonly Operation[]): Promise<reado
 }
 
 /**
- * The operations, with those local files read that are not streamed.
- *
- * @throws Failure as {@link chainable}
+ * Returns the operations with the content of small local files loaded into memory.
+ * @throws Failure if a local file cannot be read or has changed since the plan
  */
 export const withSmallContents = (operations: readonly Operation[]): Promise<readonly Operation[]> =>
   Promise.all(
@@ -29,7 +30,7 @@ export const withSmallContents = (operations: readonly Operation[]): Promise<rea
     ),
   );
 
-/** Whether it is a put that runs in the fact shell. */
+/** Checks whether an operation writes a file that can be sent inline through the fact shell. */
 export const isInlinePut = (one: Operation): one is PutOperation & { readonly content: Buffer } =>
   one.do === "put" &&
   one.validate === undefined &&

@@ -1,6 +1,4 @@
-/**
- * @module Decides which steps at the head of a series go to the host together, and their operations.
- */
+/** @module Selects the steps that can be applied in one step batch, and determines their operations. */
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -11,11 +9,12 @@ import { type Context, Failure } from "../context.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { chainable } from "./chain.ts";
 
+/** A step in a step batch, together with its operations. */
 export interface Member extends PreparedBatchStep {
   readonly work: Work;
 }
 
-/** The leading requests that may go together, as far as can be said without reading the host. */
+/** Returns the steps from the start of the list that are eligible for one batch, judged without reading the host. */
 export function candidates(context: Context, requests: readonly ApplyRequest[]): readonly Work[] {
   const works: Work[] = [];
   for (const request of requests) {
@@ -30,9 +29,9 @@ function candidate(context: Context, request: ApplyRequest): Work | undefined {
   const kind = context.kinds.get(request.type)!;
   if (kind.role !== "step" || wasSkipped(fieldsOf(request.planned)) || hasMoved(kind, request))
     return undefined;
-  // A query on a channel of its own could overtake the operations that it verifies.
+  // A query on a separate channel could run before the operations that it verifies.
   if (kind.facts.ownChannel !== undefined) return undefined;
-  // The messages of a merged transaction name the objects of all its steps.
+  // The messages of a merged transaction name the objects of all its steps, so they could reveal a sensitive value.
   if (request.sensitive === true && kind.batch!.merge !== undefined) return undefined;
   try {
     return workOn(context, kind, request);
@@ -42,7 +41,10 @@ function candidate(context: Context, request: ApplyRequest): Work | undefined {
   }
 }
 
-/** @param found for each of the works, before any of them was applied */
+/**
+ * Determines the operations of each step, and stops at the first step that cannot join the batch.
+ * @param found the facts for each step, read before any of the steps was applied
+ */
 export async function decideMembers(
   works: readonly Work[],
   found: readonly ReadResult<unknown>[],
@@ -50,7 +52,7 @@ export async function decideMembers(
   const members: Member[] = [];
   for (const [i, work] of works.entries()) {
     const changing = members.filter(({ operations }) => operations.length > 0);
-    // A step that cannot be decided is applied by itself, and reports why when its turn has come.
+    // If determining the operations fails, the step is applied alone later and reports the error then.
     const member = await decideMember(work, found[i]!, changing).catch(() => undefined);
     if (member === undefined) break;
     members.push(member);

@@ -1,20 +1,19 @@
-/**
- * @module Which operations are sent without waiting for each other, and which in one request.
- */
+/** @module Groups operations that can share a round trip or a single request. */
 
 import type { NewFilePut } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 import { isInlinePut } from "./chain.ts";
 
-/** Operations that share a round trip. */
+/** The maximum number of operations that share a round trip. */
 const mostConcurrent = 16;
-/** Bytes of files that share a request, and so its time limit. */
+/** The maximum total size, in bytes, of the files that share one request and therefore one timeout. */
 const mostInRequest = 128 * 1024;
 
 export const isChained = (one: Operation | undefined) => one?.do === "script" && one.chained === true;
 export const isConcurrent = (one: Operation | undefined) => one?.do === "put" && one.concurrent === true;
 
+/** Splits operations into groups of adjacent operations that can be sent without waiting for responses. */
 export const concurrentGroups = (operations: readonly Operation[]): readonly (readonly Operation[])[] =>
   adjacentGroups(
     operations,
@@ -22,7 +21,7 @@ export const concurrentGroups = (operations: readonly Operation[]): readonly (re
       group.length < mostConcurrent && [isChained, isConcurrent].some((is) => is(next) && is(group[0])),
   );
 
-/** For each request to the host either one of them, or several small new files. */
+/** Groups operations into requests. Each request holds either one operation or several small new files. */
 export function requestsOf<T extends { readonly operation: Operation }>(
   all: readonly T[],
 ): readonly (T | { readonly files: readonly NewFilePut[] })[] {

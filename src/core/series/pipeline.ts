@@ -12,10 +12,10 @@ import { settled } from "../concurrency.ts";
 import type { Member } from "./members.ts";
 import { type Write, writesOf } from "./writes.ts";
 
-/** What became of a member; undefined: it was not begun. */
+/** The result of applying one step of a batch, or undefined if the step was not started. */
 export type Outcome = PromiseSettledResult<After> | undefined;
 
-/** Yields one outcome for each member, in order, as the answers come. */
+/** Applies the steps of a batch as a pipeline, and yields the outcome of each step in order as the responses arrive. */
 export async function* pipeline(members: readonly Member[]): AsyncIterable<Outcome> {
   const results = await send(await writesOf(members));
   let isBroken = false;
@@ -47,7 +47,8 @@ async function send(
       results.set(first, settled(verify(first, performed)));
       for (const other of others) results.set(other, settled(verify(other, along(other, performed))));
     }
-    // The reads of one turn are queued in the next, as one question.
+    // The reads of this turn are queued as one query in the next turn, which must happen before the next group's
+    // writes.
     await nextTurn();
   }
   return results;
@@ -62,7 +63,10 @@ async function verify(
   return afterOperations(work, want, await performed, await after);
 }
 
-/** For a member whose edit an earlier one writes. A write that is refused is the failure of that one alone. */
+/**
+ * Waits for an earlier step's write that includes this step's edit. If the host refuses the write, only the earlier
+ * step fails and this step counts as not started.
+ */
 async function along({ work }: Member, performed: Promise<readonly CommandResponse[]>) {
   const answers = await performed.catch((error: unknown) => {
     throw error instanceof HostError && error.started
@@ -73,7 +77,10 @@ async function along({ work }: Member, performed: Promise<readonly CommandRespon
   return answers;
 }
 
-/** One read verifies many steps, but a file is read before a later write replaces it. */
+/**
+ * Groups the writes that one read can verify. A second write to the same file starts a new group, so that the first
+ * write is verified before it is replaced.
+ */
 function verifiedTogether(writes: readonly Write[]): readonly (readonly Write[])[] {
   const groups: Map<string, Write>[] = [];
   for (const write of writes) {

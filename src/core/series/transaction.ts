@@ -1,6 +1,6 @@
 /**
- * @module Does the work of several steps with merged operations. Those do not say whose fault a failure is: the steps that are
- * not as wanted afterwards are applied one by one, up to the first that fails.
+ * @module Applies several steps with one merged set of operations. A failure cannot be attributed to a single step, so
+ * the steps that are not in the desired state afterwards are applied one by one until the first of them fails.
  */
 
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
@@ -20,18 +20,23 @@ import { Failure } from "../context.ts";
 import type { Member } from "./members.ts";
 import type { Outcome } from "./pipeline.ts";
 
-/** Yields one outcome for each member, in order. At least two of them have operations. */
+/**
+ * Applies the steps of a batch as one transaction, and yields the outcome of each step in order. At least two steps
+ * must have operations.
+ */
 export async function* transaction(members: readonly Member[]): AsyncIterable<Outcome> {
   const merged = await settled(performMerged(members.filter(({ operations }) => operations.length > 0)));
-  // The host is lost, or the run was stopped: it is not known what is done.
+  // The connection was lost or the run was interrupted, so the result of every step is unknown.
   if (merged.status === "rejected") return yield* members.map(() => merged);
   const read = await settled(Promise.all(members.map(({ work, want }) => readAgain(work, want))));
-  // Likewise: none may count as not begun, or its change would go unrecorded and notify no handler.
+  // Fail every step here too. If a step counted as not started, its change would not be recorded and would notify no
+  // handler.
   if (read.status === "rejected") return yield* members.map(() => read);
   const done = await Promise.all(
     members.map((member, i) => ifDone(member, read.value[i]!).catch(() => undefined)),
   );
-  // Such as that of a package which no step names. It would have met the first step.
+  // The transaction can fail although every step converged, for example because of an unrelated package. The first
+  // changing step reports that failure, as it would if applied alone.
   const unexplained = done.includes(undefined) ? undefined : merged.value;
   let hasFailed = false;
   for (const [i, { work, operations }] of members.entries()) {
@@ -46,7 +51,7 @@ export async function* transaction(members: readonly Member[]): AsyncIterable<Ou
   }
 }
 
-/** @returns why the operations failed on the host, if they did */
+/** Runs the merged operations of several steps. Returns the failure if an operation fails on the host. */
 async function performMerged(members: readonly Member[]): Promise<Failure | undefined> {
   const { session, kind, progress } = members[0]!.work;
   const operations = kind.batch!.merge!(members);
@@ -62,7 +67,7 @@ async function performMerged(members: readonly Member[]): Promise<Failure | unde
   }
 }
 
-/** Undefined where something is left to do. */
+/** Returns the verified result of a step, or undefined if the step still needs operations. */
 async function ifDone({ work, want }: Member, after: ReadResult<unknown>): Promise<After | undefined> {
   const { operations } = await decideOperations(work, after);
   return operations.length === 0 ? afterOperations(work, want, [], after) : undefined;

@@ -1,19 +1,17 @@
-/**
- * @module Decides which members of a series share a write: edits of one file that follow each other replace it once.
- */
+/** @module Merges adjacent edits of the same file in a step batch, so that the file is written only once. */
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 import { decideOperations } from "../apply/converge.ts";
 import type { Member } from "./members.ts";
 
 export interface Write {
-  /** In order. */
+  /** The steps that share this write, in order. */
   readonly members: readonly [Member, ...Member[]];
-  /** Do the work of all of them. */
+  /** The operations that apply the changes of all steps in this write. */
   readonly operations: readonly Operation[];
 }
 
-/** @returns in order; members that change nothing are in none */
+/** Returns the writes for a step batch, in order. Steps without changes are omitted. */
 export async function writesOf(members: readonly Member[]): Promise<readonly Write[]> {
   const changing = members.filter(({ operations }) => operations.length > 0);
   const runs = adjacentGroups(changing, (run, next) => onlyEdits(solePut(run[0]), solePut(next)));
@@ -26,14 +24,20 @@ const alone = (member: Member): Write => ({ members: [member], operations: membe
 const solePut = ({ operations: [first, ...more] }: Member): PutOperation | undefined =>
   first?.do === "put" && more.length === 0 ? first : undefined;
 
-/** Whether the later put brings nothing but other content. Its backup would be of what is then never written. */
+/**
+ * Checks whether a later write changes only the content of the same file. A write with a backup does not qualify,
+ * because it would back up intermediate content that is never written.
+ */
 const onlyEdits = (first: PutOperation | undefined, later: PutOperation | undefined): boolean =>
   first !== undefined &&
   later?.path === first.path &&
   later.follow === first.follow &&
   (later.mode ?? later.owner ?? later.group ?? later.backup) === undefined;
 
-/** Each is verified in the last content, so this is undefined where a later edit undoes an earlier one. */
+/**
+ * Merges the edits of several steps into one write. Returns undefined if a later edit undoes an earlier one, because
+ * each step is verified against the final content.
+ */
 async function asOne(members: Write["members"]): Promise<Write | undefined> {
   if (members.length === 1) return undefined;
   const [first, last] = [members[0], members.at(-1)!];
@@ -41,7 +45,7 @@ async function asOne(members: Write["members"]): Promise<Write | undefined> {
     const found = member.work.kind.batch!.predict(member, [last]);
     return found !== undefined && (await decideOperations(member.work, found)).operations.length === 0;
   };
-  // An edit that cannot be decided anew is written as it was decided.
+  // If an edit cannot be checked against the final content, the steps are written separately.
   const held = await Promise.all(members.slice(0, -1).map((member) => holds(member).catch(() => false)));
   if (held.includes(false)) return undefined;
   return { members, operations: [{ ...solePut(first)!, content: solePut(last)!.content }] };

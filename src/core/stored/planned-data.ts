@@ -19,9 +19,9 @@ import {
 
 /** The decisions of a plan that its apply needs, and that the planned object does not show. */
 export interface PlannedData {
-  /** The `id` of the object that a create will make. */
+  /** The `id` of the object that is being created. */
   readonly creating?: string;
-  /** Whether an interrupted run had started this create, so that an existing object may be its work. */
+  /** Whether an interrupted run had started this create, and so may have created the object that exists now. */
   readonly begun?: boolean;
   /**
    * The encoded private data of the object that a create replaces. OpenTofu plans a replacement twice, keeps the response to the

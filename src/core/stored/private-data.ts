@@ -15,27 +15,38 @@ import { objectValue, type Value } from "../../values/value.ts";
 
 /** The origin of an object, and the record of its last apply. */
 export interface PrivateData {
-  /** Last applied values of the attributes that have drifted since, by name. */
+  /** The last applied values of the attributes that have drifted, keyed by attribute name. */
   readonly applied: ReadonlyMap<string, Value>;
   /** Whether the object was on the host before the instance was created; undefined when that is not known. */
   readonly existedBefore: boolean | undefined;
-  /** The members that Conn3x added: see `StepKind.members`. Absent: {@link existedBefore} applies to all members. */
+  /**
+   * The list members that Conn3x added (see `StepKind.members`). If this is absent, {@link existedBefore} applies to
+   * all members.
+   */
   readonly added?: readonly string[];
-  /** Whether the container of the object was created with it: the file of a line. */
+  /** Whether Conn3x also created the object's container, such as the file that holds a line. */
   readonly holderMade?: boolean;
-  /** The machine that it was created on, as `Machines.idOf` gives it; undefined when not known. */
+  /**
+   * The ID of the machine on which the object was created, from `MachineRegistry.getId`. Undefined if it is unknown.
+   */
   readonly machine?: string;
-  /** Where it was read since it was applied, if that is not where it is stored to be: its host has another address now. */
+  /** The endpoint from which the object was last read, if the host's address has changed since the last apply. */
   readonly readAt?: string;
-  /** Slow hashes of what was last written of write-only settings, by name. */
+  /** The slow hashes of the last applied write-only values, keyed by setting name. */
   readonly secrets: ReadonlyMap<string, string>;
-  /** Exact names of what settings have on the host, where these are others than the values. Absent: none. */
+  /** The host's exact names for the settings whose values are spelled differently, keyed by setting name. */
   readonly exact?: ReadonlyMap<string, string>;
-  /** An update failed after it may have changed the host: the revision is renewed, whatever is found now. */
+  /**
+   * Whether an update failed after it may have changed the host. The next apply then changes the revision even if the
+   * host is up to date.
+   */
   readonly unsettled?: boolean;
   /** The settings of `StepKind.explicitOnly` that the configuration has set. */
   readonly claimed?: readonly string[];
-  /** It was imported and not applied since: a difference from the configuration is not an edit. */
+  /**
+   * Whether the object was imported and has not been applied since. A difference from the configuration then does not
+   * count as an edit.
+   */
   readonly imported?: boolean;
 }
 
@@ -74,10 +85,13 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
 export const encodePrivateField = (json: JsonObject): Uint8Array =>
   bytesOf(Object.keys(json).length === 0 ? "" : jsonText(json));
 
-/** Shared by instances with the same data, as most on a host are. A copy: a small Buffer keeps the 8 KB of its pool. */
+/**
+ * Encodes a string as bytes that instances with the same private data share. The bytes are copied because a small
+ * Buffer would retain its whole 8 KB pool.
+ */
 const bytesOf = memoizeByText(1000, (text) => new Uint8Array(Buffer.from(text)));
 
-/** Data in an unknown form counts as none: it only serves to describe drift. */
+/** Decodes the persistent private data of an instance. Data in an unknown format is treated as empty. */
 export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): PrivateData {
   const json = decodePrivateField(bytes);
   if (json === undefined) return noPrivateData;
@@ -108,7 +122,7 @@ const textsIn = (json: Json | undefined): ReadonlyMap<string, string> =>
     Object.entries(asObject(json)).filter((entry): entry is [string, string] => typeof entry[1] === "string"),
   );
 
-/** Whether the private data can be read. */
+/** Checks whether private data is either empty or a valid JSON object. */
 export const isReadablePrivate = (bytes: Uint8Array): boolean =>
   bytes.length === 0 || decodePrivateField(bytes) !== undefined;
 
@@ -123,13 +137,13 @@ export function decodePrivateField(bytes: Uint8Array): JsonObject | undefined {
   }
 }
 
-/** The object as it was last applied: the stored one with its drifted attributes as they were. */
+/** Returns the object as it was last applied, by restoring the drifted attributes of the stored object. */
 export function lastApplied(stored: Value, data: PrivateData): Value {
   if (data.applied.size === 0 || !(stored.data instanceof Map)) return stored;
   return objectValue(new Map([...fieldsOf(stored)!, ...data.applied]));
 }
 
-/** What to keep of the last applied object after `observed` was read. */
+/** Returns the private data with the last applied value of each attribute that differs in the `observed` object. */
 export function rememberApplied(
   { attributes }: ResourceSchema,
   applied: Value,
@@ -144,6 +158,9 @@ export function rememberApplied(
   return { ...data, applied: new Map(drifted) };
 }
 
-/** @param machine which one the host is now; undefined where that is not known */
+/**
+ * Checks whether a host is now a different machine than the recorded one. Returns false if either machine ID is
+ * unknown.
+ */
 export const isAnotherMachine = ({ machine: before }: PrivateData, machine: string | undefined): boolean =>
   before !== undefined && machine !== undefined && before !== machine;

@@ -3,14 +3,14 @@ import { scryptSync } from "node:crypto";
 import { expect, onTestFinished, test } from "vitest";
 import { createSlowHashes } from "./slow-hash.ts";
 
-test("a hash is of its text, whoever made it", async () => {
+test("verifies a hash that another hasher created", async () => {
   const stored = await createSlowHashes().of("secret");
   const later = createSlowHashes();
   expect(await later.matches(stored, "secret")).toBe(true);
   expect(await later.matches(stored, "Secret")).toBe(false);
 });
 
-test("is scrypt with a salt of its own (RFC 7914), which two runs do not share", async () => {
+test("uses scrypt (RFC 7914) with a different salt in each run", async () => {
   const [one, other] = [await createSlowHashes().of("secret"), await createSlowHashes().of("secret")];
   expect(one).not.toBe(other);
   const [, salt, hash] = one.split(":");
@@ -19,13 +19,13 @@ test("is scrypt with a salt of its own (RFC 7914), which two runs do not share",
 });
 
 test.each(["", "scrypt", "scrypt::", "scrypt:AAAA:AAAA", "sha256:AAAA:AAAA"])(
-  "what is no hash matches nothing: %j",
+  "matches nothing against the malformed hash %j",
   async (stored) => {
     expect(await createSlowHashes().matches(stored, "")).toBe(false);
   },
 );
 
-test("one secret of many hosts costs one hash", async () => {
+test("computes the hash only once for a secret that many hosts share", async () => {
   const hashes = createSlowHashes();
   let derivations = 0;
   // Node.js creates an asynchronous resource of this type for each call of `scrypt`.

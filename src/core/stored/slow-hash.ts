@@ -1,23 +1,23 @@
 /**
- * @module Hashes that show whether a secret is still the same, and from which a short one cannot be guessed in good
- * time: scrypt (RFC 7914) with a salt.
+ * @module Hashes secrets with salted scrypt (RFC 7914). The hashes reveal whether a secret has changed, but make
+ * brute-force guessing slow even for short secrets.
  */
 import { randomBytes, scrypt, timingSafeEqual } from "node:crypto";
 
-/** 16 MiB and some 30 ms for each guess. */
+/** The scrypt parameters. Each guess needs 16 MiB of memory and about 30 ms. */
 const cost = { N: 2 ** 14, r: 8, p: 1 };
 const bytes = 32;
 
 export interface SlowHashes {
-  /** A hash to be stored. */
+  /** Returns a salted hash of a string for storage in the state. */
   readonly of: (text: string) => Promise<string>;
-  /** Whether a stored hash is that of the text; false for what is no such hash. */
+  /** Checks whether a stored hash matches a string. Returns false if the hash is malformed. */
   readonly matches: (stored: string, text: string) => Promise<boolean>;
 }
 
 /**
- * New hashes have one salt in common, and what was worked out is kept in memory as long as this lives: a secret that a
- * thousand hosts share costs one hash, not a thousand.
+ * Creates a hasher that uses one random salt for all new hashes and caches its results. A secret that a thousand hosts
+ * share is therefore hashed only once.
  */
 export function createSlowHashes(): SlowHashes {
   const salt = randomBytes(16);

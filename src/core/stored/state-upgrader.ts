@@ -1,6 +1,6 @@
 /**
- * @module Upgrades many stored objects. Most of the text of each is its `ssh` block, which is the same for all on a host:
- * that is read and checked once.
+ * @module Upgrades many stored objects efficiently. The `ssh` block makes up most of each object's JSON and is the same
+ * for all objects on a host, so it is parsed and validated only once.
  */
 import { fieldsOf } from "../../revision/proposal.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
@@ -14,7 +14,7 @@ import type { Value } from "../../values/value.ts";
 import { setPath } from "../../values/walk.ts";
 import { storedValue, upgradeState } from "./upgrade-state.ts";
 
-/** @returns gives the answers of {@link upgradeState} */
+/** Creates a function that returns the same results as {@link upgradeState}, but caches the parsed `ssh` blocks. */
 export function createStateUpgrader(): typeof upgradeState {
   const loginsOf = memoize((_: BlockSchema) => new Map<string, Value>());
   return (type, schema, version, text) => {
@@ -33,7 +33,10 @@ export function createStateUpgrader(): typeof upgradeState {
   };
 }
 
-/** The text of the `ssh` block, and the object without it. Undefined for what is no object. */
+/**
+ * Splits a stored object into the JSON text of its `ssh` block and its other members. Returns undefined if the text is
+ * not a JSON object.
+ */
 function splitLogin(text: string): { readonly login: string; readonly rest: JsonObject } | undefined {
   const scanner = new JsonScanner(text);
   const rest = newJsonObject();

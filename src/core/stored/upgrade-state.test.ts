@@ -1,4 +1,4 @@
-/** What an older Conn3x has stored is what today's would have. */
+/** Tests that objects stored by older versions of Conn3x are upgraded to the current format. */
 
 import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
@@ -12,7 +12,7 @@ const upgraded = (type: string, version: number, stored: object) => {
   return (name: string) => getPath(value!, at(name))?.data;
 };
 
-test("a line that was called by its text is called by the digest of that", () => {
+test("replaces the text in the ID of a line with its digest", () => {
   const path = "/etc/app.conf";
   const line = "password = hunter2";
   // printf 'password = hunter2' | sha256sum | cut -c 1-12
@@ -22,7 +22,7 @@ test("a line that was called by its text is called by the digest of that", () =>
     return [of("id"), of("line")];
   };
   expect(read(0, { line, id: `${path}:${line}` })).toEqual([id, line]);
-  // Somebody else has edited it since: it is the same line.
+  // The line has drifted on the host, but it keeps its identity.
   expect(read(0, { line: "theirs", id: `${path}:${line}` })).toEqual([id, "theirs"]);
   expect(read(0, { line, regexp: "^p", id: `${path}:^p` })).toEqual([`${path}:^p`, line]);
   expect(read(0, { id: path })).toEqual([path, null]);
@@ -32,18 +32,18 @@ test("a line that was called by its text is called by the digest of that", () =>
 test.each<[string, object, string]>([
   ["a required setting is null", { path: null }, "path is required, but its value is null."],
   ["a required setting is missing", { path: undefined }, "path is required, but its value is null."],
-  ["text has NUL", { path: "/a\0b" }, "path must not contain a NUL character (\\u0000)."],
   [
-    "a number is none to reckon with",
-    { ssh: { port: 1e300 } },
-    "ssh.port is too large to be represented as a number.",
+    "a string contains a NUL character",
+    { path: "/a\0b" },
+    "path must not contain a NUL character (\\u0000).",
   ],
+  ["a number is too large", { ssh: { port: 1e300 } }, "ssh.port is too large to be represented as a number."],
   [
-    "a hop has no address",
+    "a bastion has no address",
     { ssh: { bastion: [{}] } },
     "ssh.bastion[0].address is required, but its value is null.",
   ],
-])("an object is refused where %s", (_, changes, why) => {
+])("rejects a stored object if %s", (_, changes, why) => {
   const { schema } = kinds.get("conn3x_file")!;
   const stored = JSON.stringify({ path: "/a", content: "a\0b", sha256: "\0", ...changes });
   const { value, diagnostics } = upgradeState("conn3x_file", schema, schema.version, stored);
@@ -53,12 +53,12 @@ test.each<[string, object, string]>([
   ]);
 });
 
-test("what a host or a command has answered may be anything, and so may content", () => {
+test("accepts NUL characters in file content and in output from the host", () => {
   expect(upgraded("conn3x_file", 0, { path: "/a", content: "a\0b", sha256: "\0" })("content")).toBe("a\0b");
   expect(upgraded("conn3x_command", 0, { run: "x", stdout: "\0" })("stdout")).toBe("\0");
 });
 
-test("a login that was read before is shared, and changes no answer", () => {
+test("shares a login that was parsed before, and returns the same results as without caching", () => {
   const { schema } = kinds.get("conn3x_file")!;
   const upgrade = createStateUpgrader();
   const texts = [

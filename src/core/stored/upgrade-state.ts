@@ -1,6 +1,4 @@
-/**
- * @module Stored objects, of whatever version, as values of today's schema.
- */
+/** @module Converts stored objects of any schema version to values of the current schema. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
@@ -18,9 +16,10 @@ import { unfitSetting } from "../validate/validate-parts.ts";
 type Upgraded = { readonly value?: Value; readonly diagnostics: readonly Diagnostic[] };
 
 /**
- * What the kind has an upgrade for is upgraded. Settings that the schema has gained since are null, ones that it has lost are dropped.
- * @param version schema version of the stored object
- * @param text the object as JSON
+ * Converts a stored object to a value of the current schema, running the kind's upgrade function if the object is
+ * older. Settings that were added to the schema become null, and removed settings are dropped.
+ * @param version the schema version of the stored object
+ * @param text the stored object as JSON
  */
 export function upgradeState(type: string, schema: ResourceSchema, version: number, text: string): Upgraded {
   if (version > schema.version) {
@@ -40,21 +39,27 @@ export function upgradeState(type: string, schema: ResourceSchema, version: numb
   return storedValue(type, schema, today);
 }
 
-/** @param today a stored object of the schema's version */
+/** Decodes and validates a stored object that already has the current schema version. */
 export function storedValue(type: string, schema: ResourceSchema, today: Json): Upgraded {
   const read = fromJson(knownSettings(schema, today), schemaType(schema));
   if ("value" in read) return usable(type, schema, read.value);
   return unusable(type, `${formatPath(read.path)}: ${read.error}. Restore the state from a backup.`);
 }
 
-/** What no configuration could have reported would be asked of the host as something else. */
+/**
+ * Rejects a stored object with values that no configuration could produce, because they would not reach the host
+ * unchanged.
+ */
 function usable(type: string, schema: ResourceSchema, value: Value): Upgraded {
   const unfit = unfitSetting(schema, value) && unfitSetting(asImported(schema), value);
   if (unfit === undefined) return { value, diagnostics: [] };
   return unusable(type, `${unfit.detail} Restore the state from a backup.`);
 }
 
-/** An import knows what names an object and what the host shows of it; not, for one, the `command` of a timer. */
+/**
+ * Returns the schema without the requirements that an imported object cannot meet. An import sets only identifying and
+ * observable settings, so it lacks the `command` of a timer, for example.
+ */
 function asImported(schema: ResourceSchema): ResourceSchema {
   const attributes = attributesOf(schema).map(([name, one]) => [
     name,

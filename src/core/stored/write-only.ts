@@ -1,9 +1,8 @@
 /**
- * @module Write-only settings: how a change of one is noticed although no value is stored, and how a host that
- * differs is noticed.
+ * @module Detects edits and drift of write-only settings, whose values are never stored.
  *
- * What is kept of a value, in the instance's private data, is a salted slow hash of its fingerprint: the SHA-256 that
- * facts show of what a host has. So a refresh compares without any secret leaving the host.
+ * The private data of an instance holds a salted slow hash of each value's fingerprint. The fingerprint is the SHA-256
+ * hash that facts also report for the value on the host, so a refresh can compare them without transferring the secret.
  */
 import { createHash } from "node:crypto";
 import type { Kind } from "../../resources/framework/kind.ts";
@@ -20,19 +19,25 @@ import type { AnyStep } from "../read/ours.ts";
 import type { PrivateData } from "./private-data.ts";
 import type { SlowHashes } from "./slow-hash.ts";
 
-/** Hashes by the name of the setting. */
+/** The hashes of write-only values, keyed by setting name. */
 export type SecretHashes = ReadonlyMap<string, string>;
 
-/** Lower-case hexadecimal SHA-256 of a text in UTF-8, or of a map's sorted entries. */
+/** Returns the lower-case hexadecimal SHA-256 hash of a UTF-8 string, or of the sorted entries of a map. */
 const fingerprintOf = (value: Plain): string =>
   createHash("sha256")
     .update(isPlainObject(value) ? JSON.stringify(Object.entries(value).sort()) : String(value))
     .digest("hex");
 
-/** The key of a second hash, kept where the host has only something derived from the value: a password's verifier. */
+/**
+ * Returns the key of the second hash that is stored if the host holds only a derived value, such as a password
+ * verifier.
+ */
 const onHost = (name: string): string => `${name} on host`;
 
-/** The object with the configured values of write-only settings: for the kind alone, never to be stored or shown. */
+/**
+ * Returns the object with the configured values of its write-only settings. The result is for the kind only, and must
+ * never be stored or displayed.
+ */
 export function withWriteOnly(schema: ResourceSchema, object: PlainObject, config: Value): PlainObject {
   const fields = fieldsOf(config);
   const settings = fields === undefined ? [] : writeOnlySettings(schema);
@@ -43,15 +48,15 @@ export function withWriteOnly(schema: ResourceSchema, object: PlainObject, confi
   };
 }
 
-/** Whether the configuration sets any. */
+/** Checks whether a configuration sets any write-only setting. */
 export function setsWriteOnly({ schema }: Pick<Kind, "schema">, config: Value): boolean {
   const fields = fieldsOf(config);
   return fields !== undefined && writeOnlySettings(schema).some(({ name }) => !isNull(fields.get(name)!));
 }
 
 /**
- * The edits of write-only settings: those whose value is not the one that was applied, or not known yet. Before and after
- * say nothing: null, or unknown.
+ * Returns an edit for each write-only setting whose value is unknown or differs from the last applied value. The edits
+ * reveal no values: `before` and `after` are null or unknown.
  */
 export async function writeOnlyEdits(
   hashes: SlowHashes,
@@ -67,7 +72,7 @@ export async function writeOnlyEdits(
     const stored = secrets.get(name);
     const before = nullValue(value.type);
     if (isNull(value) && stored === undefined) continue;
-    // A new credential changes nothing that an engine could see: neither the revision nor any other value.
+    // Rotating a credential must not change the revision or any other value that an engine can see.
     const isRotated = stored !== undefined && !isNull(value) && isWhollyKnown(value);
     if (isRotated && schema.attributes[name]!.hostEffect === false) continue;
     if (!isWhollyKnown(value)) edits.push({ path: at(name), before, after: unknownValue(value.type) });
@@ -79,10 +84,10 @@ export async function writeOnlyEdits(
 }
 
 /**
- * The write-only settings that only replace another setting with the same content, or give it to one.
- *
- * @param prior as read, and as applied
- * @param planned what is planned of it
+ * Returns the write-only settings whose content has only moved to or from their non-secret counterpart, such as
+ * `content` and `secret_content`.
+ * @param prior the refreshed object
+ * @param planned the planned object
  */
 export async function sameSecrets(
   hashes: SlowHashes,
@@ -110,8 +115,8 @@ export async function sameSecrets(
 }
 
 /**
- * What is planned of the booleans that go with them. Always the same for the same settings, whatever their values: an
- * ephemeral value may be another when the plan is made again for the apply.
+ * Plans the `intact` flag of each write-only setting. A flag depends only on whether its setting is set, because an
+ * ephemeral value may differ when the plan is repeated during the apply.
  */
 export function planIntact(schema: ResourceSchema, diff: ResourceDiff): void {
   for (const { name, intact } of writeOnlySettings(schema)) {
@@ -122,7 +127,10 @@ export function planIntact(schema: ResourceSchema, diff: ResourceDiff): void {
   }
 }
 
-/** What to keep of the values that were applied; of those that are somebody else's, what was kept of them. */
+/**
+ * Returns the hashes to store for the applied write-only values. Externally managed settings keep their existing
+ * hashes.
+ */
 export async function hashesOfApplied(
   hashes: SlowHashes,
   kind: AnyStep,
@@ -144,7 +152,7 @@ export async function hashesOfApplied(
   return kept;
 }
 
-/** What to keep of what an import found. */
+/** Returns the hashes to store for the write-only values that an import found on the host. */
 export async function hashesOfFound(
   hashes: SlowHashes,
   kind: AnyStep,
@@ -159,7 +167,10 @@ export async function hashesOfFound(
   return kept;
 }
 
-/** The object with what its host says about whether its write-only settings are as they were written. */
+/**
+ * Returns the object with its `intact` flags set to whether each write-only value on the host still matches the last
+ * applied value.
+ */
 export async function withIntact(
   hashes: SlowHashes,
   kind: AnyStep,
@@ -171,7 +182,7 @@ export async function withIntact(
   for (const { name, intact } of writeOnlySettings(kind.schema)) {
     const stored = secrets.get(onHost(name)) ?? secrets.get(name);
     if (object[intact] === null || stored === undefined) continue;
-    // A credential is used, not kept: the host has nothing to compare it with.
+    // A credential is not stored on the host, so there is no value to compare.
     if (kind.schema.attributes[intact]?.observed !== true) continue;
     const found = kind.fingerprint?.(facts, name);
     reported[intact] = found !== undefined && (await hashes.matches(stored, found));

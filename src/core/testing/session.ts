@@ -1,6 +1,4 @@
-/**
- * @module A session that answers from a list, for tests of what is asked and done.
- */
+/** @module Provides a fake session that returns scripted responses and logs its requests, for use in tests. */
 import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
 import type { CommandResult, FilePut, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
@@ -10,11 +8,14 @@ export type Reply =
   | Error;
 
 export interface ScriptedSession extends Session {
-  /** What was asked for, in order: `ask …`, `run …`, `put PATH`, `reset`. */
+  /** The requests that the session has received, in order, such as `ask …`, `run …`, `put PATH` or `reset`. */
   readonly log: readonly string[];
 }
 
-/** @param replies in order, whatever is asked; without more of them every answer is an empty success */
+/**
+ * Creates a fake session that responds to each request with the next reply. After the last reply, every request
+ * succeeds with empty output.
+ */
 export function scriptedSession(replies: readonly Reply[] = []): ScriptedSession {
   const left = [...replies];
   const log: string[] = [];

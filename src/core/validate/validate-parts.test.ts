@@ -21,20 +21,20 @@ const text = string(plain);
 const problem = (attribute: AttributeSchema, value: Plain) =>
   unfitPart(attribute, fromPlain(value, attribute.type), [{ attribute: "x" }])?.detail;
 
-describe("of a setting", () => {
-  test("null is what is not set, but not where it is required", () => {
+describe("findValueError", () => {
+  test("accepts null unless the setting is required", () => {
     expect(problem(text, null)).toBeUndefined();
     expect(problem(string({ required: true, description: "" }), null)).toBe(
       "x is required, but its value is null.",
     );
   });
 
-  test("an element of a list is something, a map's may be nothing", () => {
+  test("rejects null in a list but accepts it in a map", () => {
     expect(problem(stringList(plain), ["a", null])).toBe("x[1] must not be null.");
     expect(problem(stringMap(plain), { a: null })).toBeUndefined();
   });
 
-  test("text has no NUL, but where it is bytes", () => {
+  test("rejects NUL characters unless the setting allows any character", () => {
     const refused = "must not contain a NUL character (\\u0000).";
     expect(problem(text, "a\0b")).toBe(`x ${refused}`);
     expect(problem(string({ ...plain, anyCharacter: true }), "a\0b")).toBeUndefined();
@@ -45,12 +45,15 @@ describe("of a setting", () => {
     );
   });
 
-  test.each([9007199254740993n, 10n ** 400n, -(10n ** 400n)])("%s is too large", (value) => {
-    expect(problem(number(plain), value)).toBe("x is too large to be represented as a number.");
-    expect(problem(number(plain), 1.5)).toBeUndefined();
-  });
+  test.each([9007199254740993n, 10n ** 400n, -(10n ** 400n)])(
+    "rejects the number %s as too large",
+    (value) => {
+      expect(problem(number(plain), value)).toBe("x is too large to be represented as a number.");
+      expect(problem(number(plain), 1.5)).toBeUndefined();
+    },
+  );
 
-  test("what is not known yet may be anything", () => {
+  test("accepts an unknown value", () => {
     expect(unfitPart(text, unknownValue(stringType), [])).toBeUndefined();
   });
 });
@@ -67,7 +70,7 @@ describe.each([...kinds])("%s", (type, { schema }) => {
   const lists = Object.entries(schema.attributes).filter(([, { type: of }]) => of.kind === "list");
   const needed = Object.entries(schema.attributes).filter(([, { required }]) => required);
 
-  test("says which setting must not be null, or have null in it", () => {
+  test("reports the path of a required setting or list element that is null", () => {
     expect(reported({}).map(({ attribute }) => attribute)).toEqual(
       expect.arrayContaining(needed.map(([name]) => [{ attribute: name }])),
     );

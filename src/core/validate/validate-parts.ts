@@ -1,6 +1,6 @@
 /**
- * @module Checks that apply at any depth of every setting: no null where a value is needed, and no numbers or characters that
- * would not reach the host unchanged. Unknown parts pass.
+ * @module Validates the values of all settings at any depth. It rejects null if a value is required, and numbers or
+ * characters that would not reach the host unchanged. Unknown values are accepted.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -15,7 +15,7 @@ import {
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries, isWhollyFinite } from "../../values/walk.ts";
 
-/** @returns the first thing that is wrong; undefined where nothing is */
+/** Returns the first error in the value of one setting, or undefined if the value is valid. */
 export function unfitPart(attribute: AttributeSchema, value: Value, path: Path): Diagnostic | undefined {
   if (isNull(value))
     return attribute.required ? invalid(path, "is required, but its value is null") : undefined;
@@ -24,9 +24,8 @@ export function unfitPart(attribute: AttributeSchema, value: Value, path: Path):
 }
 
 /**
- * The same of all that can be set in a block and its inner ones.
- *
- * @returns the first thing that is wrong; undefined where nothing is
+ * Returns the first error in the configurable settings of a block and its nested blocks, or undefined if all values are
+ * valid.
  */
 export function unfitSetting(schema: BlockSchema, block: Value, path: Path = []): Diagnostic | undefined {
   if (isElements(block.data)) {
@@ -68,7 +67,10 @@ function unfit(value: Value, path: Path, anyCharacter: boolean): Diagnostic | un
   return value.type.kind === "number" ? unfitNumber(value, path) : undefined;
 }
 
-/** Kinds reckon with doubles: larger numbers come as what they cannot be mixed with. */
+/**
+ * Returns an error for a number that does not fit into a JavaScript `number`, which is the type that kinds calculate
+ * with.
+ */
 function unfitNumber(value: Value, path: Path): Diagnostic | undefined {
   if (isUnknown(value)) return undefined;
   if (!isWhollyFinite(value)) return invalid(path, infinite);
@@ -78,7 +80,10 @@ function unfitNumber(value: Value, path: Path): Diagnostic | undefined {
     : invalid(path, "is too large to be represented as a number");
 }
 
-/** A host's shell leaves it out, or ends the text at it. */
+/**
+ * Checks whether a string contains a NUL character. A host's shell would drop the character or truncate the string at
+ * it.
+ */
 const hasNul = (text: string): boolean => text.includes("\0");
 const nul = "must not contain a NUL character (\\u0000)";
 

@@ -17,13 +17,13 @@ const login = (settings: Readonly<Record<string, Value>>): Value => {
 const problems = (settings: Readonly<Record<string, Value>>) =>
   validateBlock(sshBlock, login(settings), []).map(({ summary }) => summary);
 
-test("of settings that exclude each other one may be set", () => {
+test("allows only one of several mutually exclusive settings", () => {
   const both = { proxy_command: stringValue("nc %h %p"), proxy_jump: stringValue("bastion") };
   expect(problems(both)).toEqual(["Conflicting settings"]);
   expect(problems({ ...both, proxy_jump: nullValue(stringType) })).toEqual([]);
 });
 
-test("what is not known yet may turn out not to be set", () => {
+test("reports no conflict for an unknown value, which may turn out to be null", () => {
   const both = { proxy_command: unknownValue(stringType), proxy_jump: unknownValue(stringType) };
   expect(problems(both)).toEqual([]);
   expect(problems({ ...both, proxy_jump: stringValue("bastion") })).toEqual([]);

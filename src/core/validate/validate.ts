@@ -1,6 +1,4 @@
-/**
- * @module Validates a configured object without a host. Unknown values pass.
- */
+/** @module Validates a configured object without contacting a host. Unknown values are accepted. */
 
 import { defect } from "../../diagnostics/defect.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -26,6 +24,7 @@ import { unfitPart } from "./validate-parts.ts";
 
 const loginEntry = at("ssh", "login");
 
+/** Validates a configuration against its schema and, if it passes, with the kind's own checks. */
 export function validateResource(kind: Pick<Kind, "schema" | "check">, config: Value): readonly Diagnostic[] {
   const diagnostics = validateBlock(kind.schema, config, []);
   if (diagnostics.length > 0) return diagnostics;
@@ -38,12 +37,12 @@ export function validateResource(kind: Pick<Kind, "schema" | "check">, config: V
   }
 }
 
-/** What of a block there is to be looked at: found once, for thousands of objects. */
+/** The validation rules of a block schema, which are collected once and reused for thousands of objects. */
 interface Checks {
-  /** Nested blocks that have passed: the instances on a host share their `ssh` block. */
+  /** The nested blocks that have already passed validation. All instances on a host share one `ssh` block. */
   readonly valid: WeakSet<Value>;
   readonly checked: readonly (readonly [name: string, check: NonNullable<AttributeSchema["check"]>])[];
-  /** Names by the group of which only one may be set. */
+  /** The groups of mutually exclusive settings. */
   readonly groups: readonly (readonly string[])[];
   readonly blocks: readonly (readonly [name: string, schema: BlockSchema])[];
 }
@@ -63,7 +62,10 @@ const checksOf = memoize((schema: BlockSchema): Checks => {
   };
 });
 
-/** Each setting by its own check, and groups of which only one may be set. */
+/**
+ * Validates each setting of a block and its nested blocks, and checks that mutually exclusive settings are not
+ * combined.
+ */
 export function validateBlock(schema: BlockSchema, block: Value, path: Path): readonly Diagnostic[] {
   if (!(block.data instanceof Map)) return [];
   const fields = fieldsOf(block)!;
@@ -106,7 +108,10 @@ function validateNested(schema: BlockSchema, block: Value, path: Path): readonly
   return problems;
 }
 
-/** An empty list is what a repeated block is when there is none. What is not known yet may turn out to be null. */
+/**
+ * Checks whether a setting counts as unset. An omitted repeated block is an empty list, and an unknown value may turn
+ * out to be null.
+ */
 const isAbsent = (value: Value): boolean =>
   isNull(value) || isUnknown(value) || (isElements(value.data) && value.data.length === 0);
 
