@@ -426,7 +426,7 @@ describe("a host that changed between plan and apply", () => {
       failed: [{ address: 'test_file.web__b["h1"]', reason: "Host has changed since the plan" }],
       notDone: ['test_action.web__reload["h1"]'],
     });
-    expect(outcome.diagnostics[0]!.detail).toContain("content, sha changed");
+    expect(outcome.diagnostics[0]!.detail).toContain("has changed (content, sha)");
     expect(hosts.log).toEqual(["forget h2:nginx", "write h2:/b", "run h2:nginx"]);
     expect(actions(await plan(circuit("two")))['test_action.web__reload["h1"]']).toBe("replace triggers");
   });
