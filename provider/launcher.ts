@@ -3,7 +3,7 @@
  * starts its provider several times for each command. The cache cannot lie beside the program, since the lock file has a checksum
  * of that directory.
  */
-import { cacheOfUser } from "../src/platform/v8/cache-file.ts";
+import { createUserCache } from "../src/platform/v8/cache-file.ts";
 import { runCached } from "../src/platform/v8/code-cache.ts";
 
 /** Defined by `scripts/bundle.mjs`. */
@@ -14,7 +14,7 @@ declare const bundleSha256: string;
 // reported nothing, and its user with a page about that.
 process.on("SIGINT", () => undefined);
 
-const provider = runCached(__filename, readBundleSource(), cacheOfUser(bundleSha256));
+const provider = runCached(__filename, readBundleSource(), createUserCache(bundleSha256));
 process.on("exit", (status) => {
   if (status === 0) provider.save();
 });

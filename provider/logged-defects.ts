@@ -2,7 +2,7 @@
  * @module A provider whose defects are in the log, with where they happened: the protocol carries no more than their words.
  */
 import type { Provider } from "../src/core/index.ts";
-import { traceOf } from "../src/diagnostics/defect.ts";
+import { getStackTrace } from "../src/diagnostics/defect.ts";
 import type { Diagnostic } from "../src/diagnostics/diagnostic.ts";
 import type { Log } from "./log.ts";
 
@@ -19,7 +19,7 @@ export function loggingDefects(provider: Provider, log: Log): Provider {
     async (...request: Arguments): Promise<Response> => {
       const response = await call(...request);
       for (const diagnostic of response.diagnostics) {
-        const trace = traceOf(diagnostic);
+        const trace = getStackTrace(diagnostic);
         if (trace !== undefined) log("error", `internal error while ${name}`, { error: trace });
       }
       return response;

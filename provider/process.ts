@@ -3,7 +3,7 @@
  * behind.
  */
 import type { Provider } from "../src/core/index.ts";
-import { unexpectedTrace } from "../src/diagnostics/defect.ts";
+import { formatStackTrace } from "../src/diagnostics/defect.ts";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import { type Certificate, selfSignedCertificate } from "../src/platform/grpc/certificate.ts";
 import { createSocketDirectory, type SocketDirectory } from "../src/platform/grpc/socket.ts";
@@ -51,7 +51,7 @@ export async function runProviderProcess({ openProvider, loadVersion }: Provider
   endWithParent(end);
   const faults = createFaults();
   const onFault = (error: unknown): void => {
-    log("error", "uncaught error", { error: unexpectedTrace(error) });
+    log("error", "uncaught error", { error: formatStackTrace(error) });
     faults.raise(error);
   };
   process.on("uncaughtException", onFault);

@@ -3,7 +3,7 @@
  */
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import type { Provider } from "../../src/core/index.ts";
-import { defect, PlainError, unexpectedTrace } from "../../src/diagnostics/defect.ts";
+import { formatStackTrace, internalErrorDiagnostic, PlainError } from "../../src/diagnostics/defect.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { createMethod, type Method, type MethodSchema } from "../../src/platform/grpc/protobuf.ts";
@@ -62,9 +62,11 @@ export async function answer(
     log("debug", `${call.name} finished`, { milliseconds: Math.round(performance.now() - start) });
     return response;
   } catch (error) {
-    log("error", `${call.name} failed`, { error: unexpectedTrace(error) });
+    log("error", `${call.name} failed`, { error: formatStackTrace(error) });
     const problem =
-      error instanceof WireValueError ? unusable(call.name, error) : defect(error, `handling ${call.name}`);
+      error instanceof WireValueError
+        ? unusable(call.name, error)
+        : internalErrorDiagnostic(error, `handling ${call.name}`);
     return call.response.encode(call.failed([problem]));
   }
 }

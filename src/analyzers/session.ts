@@ -1,5 +1,5 @@
 import { type Diagnostic, errorDiagnostic, hasErrors, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { suggestion } from "../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../diagnostics/nearest.ts";
 import { withoutModuleKeys } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
@@ -128,7 +128,7 @@ function misspelledAllowances(
   return declarations.allowances
     .filter(({ rule }) => rule.startsWith(`${name}/`) && !known.includes(rule))
     .map(({ rule, range }) =>
-      warningDiagnostic("unknown-rule", `Unknown rule "${rule}"`, suggestion(rule, known), {
+      warningDiagnostic("unknown-rule", `Unknown rule "${rule}"`, suggestOrListChoices(rule, known), {
         range,
       }),
     );

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { embeddedEngine, selectEngine } from "../engine/index.ts";
-import { keepHeapSmall, optimizeLater } from "../platform/v8/flags.ts";
+import { delayOptimization, keepHeapSmall } from "../platform/v8/flags.ts";
 import { settingsFile } from "../plugins/settings-file.ts";
 import type { ExitCode } from "./command.ts";
 import { type Parsed, parseCommandLine } from "./command-line/command-line.ts";
@@ -20,7 +20,7 @@ import { processTerminal, type Terminal } from "./terminal/terminal.ts";
 
 export async function runCli(argv: readonly string[]): Promise<ExitCode> {
   keepHeapSmall();
-  optimizeLater();
+  delayOptimization();
   const parsed = parseCommandLine(argv, commandSet);
   const plain = parsed.kind === "command" && parsed.options.flag("no-color");
   const terminal = processTerminal(!plain);

@@ -5,7 +5,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import type { Engine } from "../engine/index.ts";
-import { startNoPrograms } from "../platform/process/start.ts";
+import { disableProgramExecution } from "../platform/process/start.ts";
 import type { Command } from "./command.ts";
 import type { Options } from "./command-line/option.ts";
 import type { GlobalOption, HostLogOption } from "./command-line/shared-options.ts";
@@ -34,6 +34,6 @@ export function limitPrograms(
       "Conflicting options",
       `The ${flag} option cannot be used with the engine ${engine.name}, which is an external program that starts providers and any commands in the configuration. Use -engine=embedded instead.`,
     );
-  if (isRefused || (!logsIn && !startsPrograms && !runsItsOwn.includes(name))) startNoPrograms();
+  if (isRefused || (!logsIn && !startsPrograms && !runsItsOwn.includes(name))) disableProgramExecution();
   return undefined;
 }

@@ -4,10 +4,10 @@
  */
 
 import type { Report } from "../diagnostics/diagnostic.ts";
-import { type Diagnostic, errorDiagnostic, hasErrors, inFileOrder } from "../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors, sortByLocation } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
-import { touching } from "../diagnostics/touching.ts";
+import { createOverlapTest } from "../diagnostics/touching.ts";
 import { checkTopLevelCalls, warnAboutUncalledCircuits } from "./calls/check-calls.ts";
 import { generateModuleInterface } from "./calls/module-interface.ts";
 import { removeCircuitCycles } from "./check/circuit-cycles.ts";
@@ -111,7 +111,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     backend: selectBackend(found.backends, report),
     providers,
     circuitLogins: logins,
-    diagnostics: inFileOrder(deduplicateDiagnostics(diagnostics), files),
+    diagnostics: sortByLocation(deduplicateDiagnostics(diagnostics), files),
     incomplete: incomplete || [...modules.values()].some((module) => module.incomplete),
     ...(gaps.length > 0 ? { gaps } : {}),
     ...(skipped.blocks.size + skipped.members.size > 0 ? { skipped } : {}),
@@ -180,7 +180,7 @@ function suppressFollowUpErrors(
   gaps: readonly SourceRange[],
   report: Report,
 ): Report {
-  const isNearGap = touching(gaps);
+  const isNearGap = createOverlapTest(gaps);
   return (diagnostic) => {
     const { range } = diagnostic;
     if (range !== undefined && !unclear.has(range.file) && !isNearGap(range)) report(diagnostic);

@@ -1,8 +1,8 @@
 /** @module Defines the state that all calls to one provider share, and the errors that those calls throw. */
-import { defect } from "../diagnostics/defect.ts";
+import { internalErrorDiagnostic } from "../diagnostics/defect.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import type { NoLogin } from "../host/login/index.ts";
+import type { LoginProblem } from "../host/login/index.ts";
 import { HostError, type Session, type SessionPool } from "../host/ssh/index.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import { at } from "../values/path.ts";
@@ -90,7 +90,7 @@ function sessionAt({ configured, sessions }: Context, block: Value | undefined):
 /** The failure that is thrown if login settings are known only after apply. It does not cause a plan to fail. */
 export class NotKnownYet extends Failure {}
 
-function noSession({ problem, unknown }: NoLogin): Failure {
+function noSession({ problem, unknown }: LoginProblem): Failure {
   const diagnostic = errorDiagnostic("login-unavailable", "Missing connection settings", problem, {
     attribute: at("ssh", "address"),
   });
@@ -103,5 +103,5 @@ function noSession({ problem, unknown }: NoLogin): Failure {
 export function diagnosticOf(error: unknown): Diagnostic {
   if (error instanceof Failure) return error.diagnostic;
   if (error instanceof HostError) return hostError(error);
-  return defect(error);
+  return internalErrorDiagnostic(error);
 }

@@ -33,7 +33,7 @@ export { createPlannedChanges } from "./plan/planned-changes.ts";
 export { hostChanged } from "./apply/as-planned.ts";
 export { failureReason } from "./hosts/host-diagnostics.ts";
 export { hostError, isAboutWholeHost } from "./hosts/host-diagnostics.ts";
-export type { NoLogin } from "../host/login/index.ts";
+export type { LoginProblem } from "../host/login/index.ts";
 export { configuredLogin, type ProviderLogins } from "./hosts/configured-login.ts";
 export { settingsPutBack } from "./plan/put-back.ts";
 export { isUnreachable } from "./hosts/ask-host.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { measureCpuSeconds } from "../../test/support/timing.ts";
-import { charactersOf, countCharacters } from "./characters.ts";
+import { countCharacters, iterateCharacters } from "./characters.ts";
 
 // The expected values are the characters that `strrev` and `substr` of a real engine use. `split("", x)` does not
 // reveal them.
@@ -21,7 +21,7 @@ describe("iterateCharacters", () => {
     // Hangul jamo
     ["\u1112\u1161\u11ab", ["\u1112\u1161\u11ab"]],
   ])("splits %j into grapheme clusters", (text, expected) => {
-    expect([...charactersOf(text)]).toEqual(expected);
+    expect([...iterateCharacters(text)]).toEqual(expected);
     expect(countCharacters(text)).toBe(expected.length);
   });
 });
@@ -34,9 +34,11 @@ describe("long runs of joined characters", () => {
     ["emoji with skin tones", "\u{1f44d}\u{1f3fd}"],
     ["accented letters", "e\u0301"],
     ["letters with thousands of combining marks", `x${"\u0301".repeat(3000)}`],
-  ])("counts %s within the time limit", (_, one) => {
+  ])("counts %s within the time limit", (_, cluster) => {
     const seconds = measureCpuSeconds(() => {
-      expect(countCharacters(one.repeat(one.length > 100 ? 30 : 3000))).toBe(one.length > 100 ? 30 : 3000);
+      expect(countCharacters(cluster.repeat(cluster.length > 100 ? 30 : 3000))).toBe(
+        cluster.length > 100 ? 30 : 3000,
+      );
     });
     // An implementation that segmented the whole string again for each character took 25 s for the family emoji.
     expect(seconds).toBeLessThan(5);

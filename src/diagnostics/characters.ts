@@ -14,27 +14,27 @@ let segmenter: Intl.Segmenter | undefined;
  * Matches the position between a combining mark and a letter, which only rule GB9c joins. The two excluded letters are
  * spacing marks themselves.
  */
-const conjunct = /(?<=[\p{M}\u200d])(?![\u0e33\u0eb3])(?=\p{Lo})/u;
+const conjunctBoundary = /(?<=[\p{M}\u200d])(?![\u0e33\u0eb3])(?=\p{Lo})/u;
 
 /** Matches the scripts that have viramas. Strings in other scripts do not need to be checked for conjuncts. */
 const mayBeConjunct = /[\u0900-\u0dff\u1000-\u1aff\u1b00-\u1cff\ua800-\uabff\u{11000}-\u{11fff}]/u;
 
 /** Yields the characters (grapheme clusters) of a string in order. */
-export function* charactersOf(text: string): Generator<string> {
+export function* iterateCharacters(text: string): Generator<string> {
   const isPlain = !mayBeConjunct.test(text);
-  for (const segment of clustersOf(text)) {
+  for (const segment of segmentInWindows(text)) {
     if (isPlain || segment.length < 3) yield segment;
-    else yield* segment.split(conjunct);
+    else yield* segment.split(conjunctBoundary);
   }
 }
 
-function* segments(text: string): Generator<string> {
+function* segmentGraphemes(text: string): Generator<string> {
   segmenter ??= new Intl.Segmenter("en", { granularity: "grapheme" });
   for (const { segment } of segmenter.segment(text)) yield segment;
 }
 
 /** The number of UTF-16 code units that are passed to the segmenter at a time. */
-const window = 512;
+const windowSize = 512;
 
 /**
  * Yields the grapheme clusters of a string by segmenting one window at a time.
@@ -42,9 +42,9 @@ const window = 512;
  * `Intl.Segmenter` takes quadratic time on long runs of joined emoji and flags. The last cluster of a window may be
  * incomplete, so the next window starts at that cluster.
  */
-function* clustersOf(text: string): Generator<string> {
+function* segmentInWindows(text: string): Generator<string> {
   let start = 0;
-  let size = window;
+  let size = windowSize;
   while (start < text.length) {
     let end = Math.min(start + size, text.length);
     // A split surrogate pair would be counted as a separate character.
@@ -53,7 +53,7 @@ function* clustersOf(text: string): Generator<string> {
     const last = end === text.length;
     let pending = "";
     const before = start;
-    for (const segment of /^[ -~]*$/.test(part) ? part : segments(part)) {
+    for (const segment of /^[ -~]*$/.test(part) ? part : segmentGraphemes(part)) {
       if (pending !== "") yield pending;
       start += pending.length;
       pending = segment;
@@ -62,13 +62,13 @@ function* clustersOf(text: string): Generator<string> {
       if (pending !== "") yield pending;
       return;
     }
-    size = start === before ? size * 2 : window;
+    size = start === before ? size * 2 : windowSize;
   }
 }
 
 /** Returns the number of characters (grapheme clusters) in a string. */
 export function countCharacters(text: string): number {
   let count = 0;
-  for (const _ of charactersOf(text)) count++;
+  for (const _ of iterateCharacters(text)) count++;
   return count;
 }

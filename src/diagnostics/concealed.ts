@@ -6,9 +6,9 @@
  */
 import { isIdentifier } from "../values/strings.ts";
 import { type Diagnostic, maskShortReason } from "./diagnostic.ts";
-import { createHiddenTexts } from "./hidden-texts.ts";
+import { createStringMasker } from "./hidden-texts.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
-import { type Token, tokensOf } from "./tokens.ts";
+import { scanTokens, type Token } from "./tokens.ts";
 
 /** A range of offsets in a file. `end` is exclusive. */
 interface Span {
@@ -31,34 +31,34 @@ export const isSecretName = (name: string): boolean => secretName.test(name) || 
 /**
  * The masked spans of each scanned file. The number of secret names at the time of the scan detects outdated entries.
  */
-const known = new WeakMap<SourceFile, { readonly names: number; readonly spans: readonly Span[] }>();
+const spanCache = new WeakMap<SourceFile, { readonly names: number; readonly spans: readonly Span[] }>();
 
-function spansOf(file: SourceFile): readonly Span[] {
+function findMaskedSpans(file: SourceFile): readonly Span[] {
   const names = file.secretNames.size;
-  const found = known.get(file);
+  const found = spanCache.get(file);
   if (found?.names === names) return found.spans;
-  const tokens = [...tokensOf(file.text, file.isJson)];
-  const spans = file.holdsValues ? outsideOfNames(file, tokens) : secretParts(file, tokens);
-  known.set(file, { names, spans });
+  const tokens = [...scanTokens(file.text, file.isJson)];
+  const spans = file.holdsValues ? findValueSpans(file, tokens) : findSecretSpans(file, tokens);
+  spanCache.set(file, { names, spans });
   return spans;
 }
 
 /** The text that replaces a masked span in an excerpt. */
-const inPlaceOf = "…";
+const placeholder = "…";
 
 /**
  * Returns the source text between the offsets `from` and `to`, with secret values masked.
  *
  * @param revealed a span that is known not to be secret and is left unmasked
  */
-export function shownText(file: SourceFile, from: number, to: number, revealed?: Span): string {
+export function maskExcerpt(file: SourceFile, from: number, to: number, revealed?: Span): string {
   let text = "";
   let at = from;
-  for (const { start, end } of spansOf(file)) {
+  for (const { start, end } of findMaskedSpans(file)) {
     if (end <= at || start >= to) continue;
     if (revealed !== undefined && revealed.start <= start && end <= revealed.end) continue;
-    for (const part of without({ start: Math.max(at, start), end: Math.min(to, end) }, revealed)) {
-      text += file.text.slice(at, part.start) + inPlaceOf;
+    for (const part of subtractSpan({ start: Math.max(at, start), end: Math.min(to, end) }, revealed)) {
+      text += file.text.slice(at, part.start) + placeholder;
       at = part.end;
     }
   }
@@ -66,7 +66,7 @@ export function shownText(file: SourceFile, from: number, to: number, revealed?:
 }
 
 /** Returns the parts of a span that lie before and after `other`. */
-function without({ start, end }: Span, other: Span | undefined): readonly Span[] {
+function subtractSpan({ start, end }: Span, other: Span | undefined): readonly Span[] {
   if (other === undefined || other.end <= start || end <= other.start) return [{ start, end }];
   return [
     { start, end: other.start },
@@ -75,7 +75,7 @@ function without({ start, end }: Span, other: Span | undefined): readonly Span[]
 }
 
 /** The minimum length of a string that is masked in messages. Shorter strings occur in too many ordinary words. */
-const shortest = 4;
+const minMaskedLength = 4;
 
 /**
  * Returns the masked literals on the lines of a range, longest first, so that they can also be masked in messages.
@@ -83,24 +83,24 @@ const shortest = 4;
  * Short strings are omitted, except for an unquoted word at the start of the range, which is probably a secret with
  * missing quotes.
  */
-function concealedTexts({ file, start, end, shown }: SourceRange): readonly string[] {
+function collectMaskedStrings({ file, start, end, shown }: SourceRange): readonly string[] {
   if (shown === true) return [];
   const from = file.text.lastIndexOf("\n", start - 1) + 1;
   const lineEnd = file.text.indexOf("\n", Math.max(start, end - 1));
   const to = lineEnd === -1 ? file.text.length : lineEnd;
-  const texts = spansOf(file)
+  const texts = findMaskedSpans(file)
     .filter((span) => span.start < to && from < span.end)
     .flatMap((span) => {
       const text = file.text.slice(span.start, span.end);
-      const isForgotten = span.start === start && isIdentifier(text);
+      const isUnquotedWord = span.start === start && isIdentifier(text);
       const parts = file.holdsValues ? text.match(/[^\s"'{}[\](),:=#]+/gu) : text.split(/\r?\n/);
-      return [text, ...(parts ?? [])].filter(({ length }) => isForgotten || length >= shortest);
+      return [text, ...(parts ?? [])].filter(({ length }) => isUnquotedWord || length >= minMaskedLength);
     });
   return [...new Set(texts)].sort((a, b) => b.length - a.length);
 }
 
 /** Returns the spans to mask in a variable file, which cover everything except variable names and their separators. */
-function outsideOfNames({ text, isJson }: SourceFile, all: readonly Token[]): readonly Span[] {
+function findValueSpans({ text, isJson }: SourceFile, all: readonly Token[]): readonly Span[] {
   const tokens = all.filter(({ kind }) => kind !== "comment");
   const shown = new Set<Token>();
   let depth = 0;
@@ -109,7 +109,11 @@ function outsideOfNames({ text, isJson }: SourceFile, all: readonly Token[]): re
     else if (/^[}\])]$/.test(token.text)) depth--;
     const [before, next] = [tokens[i - 1], tokens[i + 1]];
     const isName = isJson
-      ? depth === 1 && token.kind === "string" && !token.broken && next?.text === ":" && isFirst(tokens, i)
+      ? depth === 1 &&
+        token.kind === "string" &&
+        !token.broken &&
+        next?.text === ":" &&
+        isKeyPosition(tokens, i)
       : depth === 0 &&
         token.kind === "word" &&
         next?.text === "=" &&
@@ -122,21 +126,21 @@ function outsideOfNames({ text, isJson }: SourceFile, all: readonly Token[]): re
   const spans: Span[] = [];
   let at = 0;
   for (const { start, end } of [...shown].sort((a, b) => a.start - b.start)) {
-    spans.push(...hiddenBetween(text, at, start));
+    spans.push(...trimSpan(text, at, start));
     at = end;
   }
-  return [...spans, ...hiddenBetween(text, at, text.length)];
+  return [...spans, ...trimSpan(text, at, text.length)];
 }
 
 /** Checks whether a JSON token follows `{` or `,`, so that it can be an object key. */
-function isFirst(tokens: readonly Token[], index: number): boolean {
+function isKeyPosition(tokens: readonly Token[], index: number): boolean {
   let i = index - 1;
   while (tokens[i]?.kind === "newline") i--;
   return /^[{,]$/.test(tokens[i]?.text ?? "");
 }
 
 /** Returns the span between two offsets without its surrounding whitespace, or no span if it is blank. */
-function hiddenBetween(text: string, from: number, to: number): readonly Span[] {
+function trimSpan(text: string, from: number, to: number): readonly Span[] {
   const part = text.slice(from, to);
   const start = from + (part.length - part.trimStart().length);
   const end = to - (part.length - part.trimEnd().length);
@@ -144,14 +148,14 @@ function hiddenBetween(text: string, from: number, to: number): readonly Span[] 
 }
 
 /** A block or object that is being scanned. Its `candidates` are masked if it is declared sensitive or ephemeral. */
-interface Open {
+interface OpenScope {
   readonly candidates: Span[];
   sensitive: boolean;
 }
 
-function secretParts(file: SourceFile, all: readonly Token[]): readonly Span[] {
+function findSecretSpans(file: SourceFile, all: readonly Token[]): readonly Span[] {
   const spans: Span[] = [];
-  const open: Open[] = [{ candidates: [], sensitive: false }];
+  const open: OpenScope[] = [{ candidates: [], sensitive: false }];
   const close = (): void => {
     const { candidates = [], sensitive = false } = open.pop() ?? {};
     if (sensitive) spans.push(...candidates);
@@ -159,10 +163,10 @@ function secretParts(file: SourceFile, all: readonly Token[]): readonly Span[] {
   all.forEach((token, i) => {
     if (token.text === "{") open.push({ candidates: [], sensitive: false });
     else if (token.text === "}") close();
-    const from = valueStart(all, i);
+    const from = findValueStart(all, i);
     if (from === undefined) return;
     const name = token.kind === "string" ? token.text.slice(1, -1) : token.text;
-    const values = (): readonly Span[] => literalsIn(all, from, valueEnd(all, from));
+    const values = (): readonly Span[] => findLiteralSpans(all, from, findValueEnd(all, from));
     if (isSecretName(name) || file.secretNames.has(name) || all[from - 1]?.text === "(")
       spans.push(...values());
     else if (name === "sensitive" || name === "ephemeral") {
@@ -170,14 +174,14 @@ function secretParts(file: SourceFile, all: readonly Token[]): readonly Span[] {
     } else if (name === "default" || name === "value") open.at(-1)?.candidates.push(...values());
   });
   while (open.length > 0) close();
-  return merged(spans);
+  return removeOverlaps(spans);
 }
 
 /**
  * Returns the token index of a setting's value or of the argument of `sensitive()`, or undefined if token `i` starts
  * neither.
  */
-function valueStart(tokens: readonly Token[], i: number): number | undefined {
+function findValueStart(tokens: readonly Token[], i: number): number | undefined {
   const [before, { kind, text }, next] = [tokens[i - 1], tokens[i]!, tokens[i + 1]];
   if (kind !== "word" && kind !== "string") return undefined;
   if (next?.text === "=" || next?.text === ":") return before?.text === "." ? undefined : i + 2;
@@ -193,7 +197,7 @@ function valueStart(tokens: readonly Token[], i: number): number | undefined {
 }
 
 /** Returns the token index after a value, which ends at a newline, a comma or the enclosing closing bracket. */
-function valueEnd(tokens: readonly Token[], from: number): number {
+function findValueEnd(tokens: readonly Token[], from: number): number {
   let depth = 0;
   for (let i = from; i < tokens.length; i++) {
     const { kind, text } = tokens[i]!;
@@ -207,24 +211,24 @@ function valueEnd(tokens: readonly Token[], from: number): number {
 const keywords = new Set(["true", "false", "null", "for", "in", "if"]);
 
 /** Returns the spans of the literals in an expression. References, function calls and operators are safe to show. */
-function literalsIn(tokens: readonly Token[], from: number, to: number): readonly Span[] {
+function findLiteralSpans(tokens: readonly Token[], from: number, to: number): readonly Span[] {
   const spans: Span[] = [];
   for (let i = from; i < to; i++) {
     const { kind, start, end, text, broken } = tokens[i]!;
     if (kind === "string") {
       if (end - start > 2) spans.push({ start: start + 1, end: broken ? end : end - 1 });
     } else if (kind === "number" || kind === "heredoc" || kind === "comment") spans.push({ start, end });
-    else if (kind === "word" && !keywords.has(text) && isAlone(tokens, i)) spans.push({ start, end });
+    else if (kind === "word" && !keywords.has(text) && isBareWord(tokens, i)) spans.push({ start, end });
   }
   return spans;
 }
 
 /** Checks whether a word stands alone, rather than being part of a reference, a function name or an object key. */
-const isAlone = (tokens: readonly Token[], i: number): boolean =>
+const isBareWord = (tokens: readonly Token[], i: number): boolean =>
   tokens[i - 1]?.text !== "." && !/^(?:[.([=:]|::)$/.test(tokens[i + 1]?.text ?? "");
 
 /** Sorts spans by their start and drops each span that overlaps an earlier one. */
-function merged(spans: readonly Span[]): readonly Span[] {
+function removeOverlaps(spans: readonly Span[]): readonly Span[] {
   const found: Span[] = [];
   for (const span of [...spans].sort((a, b) => a.start - b.start)) {
     if (span.start >= (found.at(-1)?.end ?? 0)) found.push(span);
@@ -236,11 +240,11 @@ function merged(spans: readonly Span[]): readonly Span[] {
  * Masks the same values in a diagnostic's message as in its source excerpt. Otherwise, `password = hunter2` would
  * reveal the password in an error about an unknown reference.
  */
-export function withoutConcealed(diagnostic: Diagnostic): Diagnostic {
+export function maskSourceSecrets(diagnostic: Diagnostic): Diagnostic {
   const { range, summary, detail } = diagnostic;
-  const texts = range === undefined ? [] : concealedTexts(range);
+  const texts = range === undefined ? [] : collectMaskedStrings(range);
   if (texts.length === 0) return diagnostic;
-  const hidden = createHiddenTexts("(sensitive value)", 1);
+  const hidden = createStringMasker("(sensitive value)", 1);
   for (const text of texts) {
     hidden.add(text);
     hidden.add(`"${text}"`);

@@ -1,19 +1,19 @@
 import { expect, test } from "vitest";
-import { defect, traceOf } from "./defect.ts";
+import { getStackTrace, internalErrorDiagnostic } from "./defect.ts";
 import { errorDiagnostic } from "./diagnostic.ts";
 
 test("reports an internal error with its location and stack trace, but without its message", () => {
   const error = new TypeError("x is undefined");
-  const diagnostic = defect(error, "handling PlanResourceChange");
+  const diagnostic = internalErrorDiagnostic(error, "handling PlanResourceChange");
   expect(diagnostic).toMatchObject({ severity: "error", summary: "Internal error in Conn3x" });
   expect(diagnostic.detail).toMatch(
     /^An unexpected error stopped the operation while handling PlanResourceChange: TypeError at .*defect\.test\.ts:\d+:\d+\)?\. /,
   );
   expect(diagnostic.detail).not.toContain("x is undefined");
-  expect(traceOf(diagnostic)).toMatch(/^TypeError\n +at .*defect\.test\.ts/);
+  expect(getStackTrace(diagnostic)).toMatch(/^TypeError\n +at .*defect\.test\.ts/);
 });
 
 test("reports only the type of a thrown non-error value, and returns no trace for ordinary diagnostics", () => {
-  expect(traceOf(defect("odd"))).toBe("string");
-  expect(traceOf(errorDiagnostic("host-unreachable", "Host cannot be reached", ""))).toBeUndefined();
+  expect(getStackTrace(internalErrorDiagnostic("odd"))).toBe("string");
+  expect(getStackTrace(errorDiagnostic("host-unreachable", "Host cannot be reached", ""))).toBeUndefined();
 });

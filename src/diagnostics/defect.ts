@@ -10,7 +10,7 @@ import { type Diagnostic, errorDiagnostic } from "./diagnostic.ts";
  * An error in third-party code, such as a plug-in. It is reported with its own diagnostic instead of as a bug in
  * Conn3x.
  */
-export class ForeignFault extends Error {
+export class ExternalCodeError extends Error {
   constructor(readonly diagnostic: Diagnostic) {
     super(`${diagnostic.summary}: ${diagnostic.detail}`);
   }
@@ -22,16 +22,16 @@ export class ForeignFault extends Error {
  * @param error the thrown value, which is stored as `cause` for printing the stack trace
  * @param during the activity that failed, such as `handling PlanResourceChange`
  */
-export function defect(error: unknown, during?: string): Diagnostic {
-  if (error instanceof ForeignFault) return error.diagnostic;
+export function internalErrorDiagnostic(error: unknown, during?: string): Diagnostic {
+  if (error instanceof ExternalCodeError) return error.diagnostic;
   const where = during === undefined ? "" : ` while ${during}`;
-  const detail = `An unexpected error stopped the operation${where}: ${unexpectedLocation(error)}. This is a bug in Conn3x. Please report it with the stack trace. To print the trace, set CONN3X_TRACE=1 for conn3x, or TF_LOG_PROVIDER=error for OpenTofu and Terraform.`;
+  const detail = `An unexpected error stopped the operation${where}: ${describeErrorLocation(error)}. This is a bug in Conn3x. Please report it with the stack trace. To print the trace, set CONN3X_TRACE=1 for conn3x, or TF_LOG_PROVIDER=error for OpenTofu and Terraform.`;
   return { ...errorDiagnostic("internal-error", "Internal error in Conn3x", detail), cause: error };
 }
 
 /** Returns the stack trace of an internal error, or undefined for any other diagnostic. */
-export const traceOf = ({ cause }: Diagnostic): string | undefined =>
-  cause === undefined ? undefined : unexpectedTrace(cause);
+export const getStackTrace = ({ cause }: Diagnostic): string | undefined =>
+  cause === undefined ? undefined : formatStackTrace(cause);
 
 /** An error whose message contains no configuration values and is therefore safe to show. */
 export class PlainError extends Error {}
@@ -40,26 +40,27 @@ export class PlainError extends Error {}
  * Describes an error by its name and top stack frame, such as `TypeError at run (file.ts:1:2)`. A {@link PlainError} is
  * described by its message.
  */
-export function unexpectedLocation(error: unknown): string {
+export function describeErrorLocation(error: unknown): string {
   if (error instanceof PlainError) return error.message;
-  const [first] = framesOf(error);
-  return first === undefined ? nameOf(error) : `${nameOf(error)} ${first.trim()}`;
+  const [first] = getStackFrames(error);
+  return first === undefined ? getErrorName(error) : `${getErrorName(error)} ${first.trim()}`;
 }
 
 /** Formats the name and full stack of an error, without its message. */
-export const unexpectedTrace = (error: unknown): string => [nameOf(error), ...framesOf(error)].join("\n");
+export const formatStackTrace = (error: unknown): string =>
+  [getErrorName(error), ...getStackFrames(error)].join("\n");
 
 /**
  * Returns the name of an error. A name can be any string, so one that is not a short identifier is replaced with
  * `Error`.
  */
-const nameOf = (error: unknown): string => {
+const getErrorName = (error: unknown): string => {
   if (!(error instanceof Error)) return typeof error;
   return /^\w{1,60}$/.test(error.name) ? error.name : "Error";
 };
 
 /** Returns the frames of an error's stack, skipping the message, which may span several lines. */
-function framesOf(error: unknown): readonly string[] {
+function getStackFrames(error: unknown): readonly string[] {
   if (!(error instanceof Error)) return [];
   const { message, stack = "" } = error;
   return (stack.includes(message) ? stack.slice(stack.indexOf(message) + message.length) : stack)

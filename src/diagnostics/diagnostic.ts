@@ -117,20 +117,20 @@ export type Report = (diagnostic: Diagnostic) => void;
  * Sorts diagnostics stably by file and offset. Diagnostics without a location come first, and those outside `files`
  * come last.
  */
-export function inFileOrder(
+export function sortByLocation(
   diagnostics: readonly Diagnostic[],
   files: readonly SourceFile[],
 ): readonly Diagnostic[] {
   const order = new Map(files.map((file, index) => [file, index]));
-  const fileOf = ({ range }: Diagnostic) =>
+  const fileIndex = ({ range }: Diagnostic) =>
     range === undefined ? -1 : (order.get(range.file) ?? files.length);
   return [...diagnostics].sort(
-    (a, b) => fileOf(a) - fileOf(b) || (a.range?.start ?? 0) - (b.range?.start ?? 0),
+    (a, b) => fileIndex(a) - fileIndex(b) || (a.range?.start ?? 0) - (b.range?.start ?? 0),
   );
 }
 
 /** The maximum number of hosts that a diagnostic lists by name. Any further hosts are only counted. */
-const mostHosts = 20;
+const maxListedHosts = 20;
 
 /**
  * Appends a list of the other hosts that have the same problem to a diagnostic's detail.
@@ -138,9 +138,9 @@ const mostHosts = 20;
  * @param detail the detail for the first host
  * @param others the names of the other hosts in the order in which they were reported. It must not be empty.
  */
-export function sameOn(detail: string, others: readonly string[]): string {
-  const named = others.slice(0, mostHosts).join(", ");
-  const more = others.length > mostHosts ? ` and ${others.length - mostHosts} more` : "";
+export function appendAffectedHosts(detail: string, others: readonly string[]): string {
+  const named = others.slice(0, maxListedHosts).join(", ");
+  const more = others.length > maxListedHosts ? ` and ${others.length - maxListedHosts} more` : "";
   const count = others.length === 1 ? "1 more host" : `${others.length} more hosts`;
   return `${detail}\n\nThis also affects ${count}: ${named}${more}.`.trimStart();
 }
@@ -150,7 +150,7 @@ export function sameOn(detail: string, others: readonly string[]): string {
  *
  * @param where the enclosing block, such as `a circuit`
  */
-export const notYet = (name: string, where: string, range: SourceRange): Diagnostic =>
+export const unsupportedFeatureError = (name: string, where: string, range: SourceRange): Diagnostic =>
   errorDiagnostic(
     "unsupported-feature",
     `Unsupported feature ${quoted(name)}`,

@@ -37,16 +37,16 @@ const blockHeader = new RegExp(
  * and `file`. A block includes its header and its closing brace.
  */
 export const enclosingBlocks = (file: SourceFile, offset: number): string[] =>
-  blocksOf(file)
+  getBlocks(file)
     .filter(({ start, end }) => start <= offset && offset < end)
     .map(({ header }) => header);
 
 /** The blocks of each scanned file, so that a file with many diagnostics is scanned only once. */
-const known = new WeakMap<SourceFile, readonly FoundBlock[]>();
+const blockCache = new WeakMap<SourceFile, readonly FoundBlock[]>();
 
-function blocksOf(file: SourceFile): readonly FoundBlock[] {
-  const found = known.get(file) ?? findBlocks(file.text);
-  known.set(file, found);
+function getBlocks(file: SourceFile): readonly FoundBlock[] {
+  const found = blockCache.get(file) ?? findBlocks(file.text);
+  blockCache.set(file, found);
   return found;
 }
 
@@ -62,17 +62,20 @@ function findBlocks(text: string): readonly FoundBlock[] {
   let at = 0;
   while (at < text.length) {
     const quoted = open.at(-1) === "quotes";
-    const token = next(quoted ? tokenInQuotes : tokenInCode, text, at);
+    const token = findNextMatch(quoted ? tokenInQuotes : tokenInCode, text, at);
     if (token === undefined) break;
     at = token.index + token[0].length;
-    if (token.groups?.heredoc !== undefined) at = endOfHeredoc(text, at, token.groups.heredoc);
+    if (token.groups?.heredoc !== undefined) at = findHeredocEnd(text, at, token.groups.heredoc);
     else if (token[0] === '"') quoted ? open.pop() : open.push("quotes");
     else if (quoted) {
       // An unterminated string is closed at the end of its line, so that it does not consume the rest of the file.
       if (token[0] === "\n") open.pop();
       else if (token[0] === "${" || token[0] === "%{") open.push({ header: undefined, start: token.index });
     } else if (token[0] === "{") {
-      open.push({ header: headerOf(text.slice(statement, token.index)), start: startOf(text, statement) });
+      open.push({
+        header: parseHeader(text.slice(statement, token.index)),
+        start: skipWhitespace(text, statement),
+      });
     } else if (token[0] === "}") close(open.pop(), at);
     if (!quoted && /^[{}\n]$/.test(token[0])) statement = at;
   }
@@ -80,21 +83,21 @@ function findBlocks(text: string): readonly FoundBlock[] {
   return found.sort((a, b) => a.start - b.start);
 }
 
-function next(pattern: RegExp, text: string, from: number): RegExpExecArray | undefined {
+function findNextMatch(pattern: RegExp, text: string, from: number): RegExpExecArray | undefined {
   pattern.lastIndex = from;
   return pattern.exec(text) ?? undefined;
 }
 
-function endOfHeredoc(text: string, from: number, marker: string): number {
+function findHeredocEnd(text: string, from: number, marker: string): number {
   const end = new RegExp(`^[ \\t]*${marker}[ \\t]*\\r?$`, "gmu");
   end.lastIndex = from;
   return end.exec(text) === null ? text.length : end.lastIndex;
 }
 
-function headerOf(text: string): string | undefined {
+function parseHeader(text: string): string | undefined {
   const header = text.trim();
   return blockHeader.test(header) ? header.replace(/\s+/g, " ") : undefined;
 }
 
-const startOf = (text: string, statement: number): number =>
+const skipWhitespace = (text: string, statement: number): number =>
   statement + (text.slice(statement).length - text.slice(statement).trimStart().length);

@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { measureCpuSeconds } from "../../test/support/timing.ts";
-import { createHiddenTexts } from "./hidden-texts.ts";
+import { createStringMasker } from "./hidden-texts.ts";
 
 const mask = "*";
-const hiding = (...texts: readonly string[]) => {
-  const hidden = createHiddenTexts(mask);
+const createMasker = (...texts: readonly string[]) => {
+  const hidden = createStringMasker(mask);
   for (const text of texts) hidden.add(text);
   return hidden;
 };
@@ -36,7 +36,7 @@ describe("masking", () => {
     ],
     ["masks strings with newlines and surrogate pairs", ["a\nb🔑c"], "x a\nb🔑c y", "x * y"],
   ])("%s", (_, texts, text, expected) => {
-    expect(hiding(...texts).hide(text)).toBe(expected);
+    expect(createMasker(...texts).hide(text)).toBe(expected);
   });
 
   // The expected result comes from a naive search that marks every character of every occurrence.
@@ -51,7 +51,7 @@ describe("masking", () => {
             for (let i = 0; i < one.length; i++) left.add(at + i);
         const shown = [...text].filter((_, i) => !left.has(i)).join("");
         expect(
-          hiding(...texts)
+          createMasker(...texts)
             .hide(text)
             .replaceAll(mask, ""),
         ).toBe(shown);
@@ -62,7 +62,7 @@ describe("masking", () => {
 });
 
 test("masks short strings if the minimum length is lowered", () => {
-  const hidden = createHiddenTexts(mask, 1);
+  const hidden = createStringMasker(mask, 1);
   for (const text of ["a", "ab", "abcd"]) hidden.add(text);
   expect(hidden.hide("a abc abcd b")).toBe("* *c * b");
 });
@@ -72,19 +72,19 @@ describe("truncated text", () => {
   test.each([1, 4, 20, secret.length - 1, secret.length])(
     "masks the first %i characters of a secret at the end",
     (some) => {
-      expect(hiding(secret, "other").hide(`before ${secret.slice(0, some)}`, true)).toBe("before *");
+      expect(createMasker(secret, "other").hide(`before ${secret.slice(0, some)}`, true)).toBe("before *");
     },
   );
 
   test("leaves the end unchanged if it is not the start of a secret", () => {
-    expect(hiding(secret, "other").hide("before it", true)).toBe("before it");
-    expect(hiding("other").hide("xx other", true)).toBe("xx *");
+    expect(createMasker(secret, "other").hide("before it", true)).toBe("before it");
+    expect(createMasker("other").hide("xx other", true)).toBe("xx *");
   });
 
   test("reveals no part of a secret at any truncation point", () => {
     const text = `xx ${secret} yy ${secret}`;
     for (let end = 0; end <= text.length; end++) {
-      const shown = hiding(secret).hide(text.slice(0, end), true);
+      const shown = createMasker(secret).hide(text.slice(0, end), true);
       expect(shown.replaceAll(mask, "")).toMatch(/^(?:x|xx|xx |xx {2}y?y? ?)?$/);
     }
   });
@@ -99,7 +99,7 @@ test.each([
   ["50,000 lines", Array.from({ length: 50_000 }, (_, i) => `${i * 7919}`.padStart(9, "0"))],
 ])("masks %s within the time limit", (_, texts) => {
   const seconds = measureCpuSeconds(() => {
-    const hidden = hiding(...texts);
+    const hidden = createMasker(...texts);
     const wanted = texts.slice(-100);
     const text = `${"nothing secret, the same beginning ".repeat(2000)}${wanted.join(" - ")} end`;
     const shown = hidden.hide(text, true);

@@ -8,7 +8,7 @@
 import { StringIndex } from "../values/secrets/string-index.ts";
 
 /** A growing set of strings that can be masked in any text. */
-export interface HiddenTexts {
+export interface StringMasker {
   /** Registers a string for masking. Strings below the minimum length are ignored. */
   add(text: string): void;
   /**
@@ -16,46 +16,46 @@ export interface HiddenTexts {
    *
    * @param isTruncated whether the text was cut off. If so, a prefix of a registered string at its end is also masked.
    */
-  hide(text: string, isCut?: boolean): string;
+  hide(text: string, isTruncated?: boolean): string;
 }
 
 /**
  * The default minimum length of a masked string. Shorter strings occur in many words, where the mask would reveal them.
  */
-export const shortestHidden = 4;
+export const defaultMinMaskLength = 4;
 
 /**
  * Creates an empty masker that replaces strings with `mask`.
  *
  * @param minLength the length of the shortest string to mask, in characters
  */
-export function createHiddenTexts(mask: string, least = shortestHidden): HiddenTexts {
+export function createStringMasker(mask: string, minLength = defaultMinMaskLength): StringMasker {
   const all = new Set<string>();
-  const index = new StringIndex(least);
+  const index = new StringIndex(minLength);
   /** The registered strings in code unit order. It is reset to undefined when a string is added. */
   let sorted: readonly string[] | undefined;
   let longest = 0;
 
-  const partlyAtEnd = (text: string): number => {
-    sorted ??= [...all].sort(byCharacters);
+  const findPartialMatchAtEnd = (text: string): number => {
+    sorted ??= [...all].sort(compareCodeUnits);
     for (let at = Math.max(0, text.length - longest + 1); at < text.length; at++) {
       const rest = text.slice(at);
-      if (sorted[firstFrom(sorted, rest)]?.startsWith(rest)) return at;
+      if (sorted[lowerBound(sorted, rest)]?.startsWith(rest)) return at;
     }
     return text.length;
   };
 
   return {
     add(text) {
-      if (text.length < least || all.has(text)) return;
+      if (text.length < minLength || all.has(text)) return;
       all.add(text);
       sorted = undefined;
       longest = Math.max(longest, text.length);
       index.add(text);
     },
-    hide(text, isCut = false) {
+    hide(text, isTruncated = false) {
       if (all.size === 0) return text;
-      const end = isCut ? partlyAtEnd(text) : text.length;
+      const end = isTruncated ? findPartialMatchAtEnd(text) : text.length;
       let shown = "";
       /** The offset up to which the text has been copied or masked. */
       let done = 0;
@@ -71,10 +71,10 @@ export function createHiddenTexts(mask: string, least = shortestHidden): HiddenT
   };
 }
 
-const byCharacters = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+const compareCodeUnits = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Returns the index of the first string in `sorted` that is greater than or equal to `text`. */
-function firstFrom(sorted: readonly string[], text: string): number {
+function lowerBound(sorted: readonly string[], text: string): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >>> 1;

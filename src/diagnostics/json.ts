@@ -3,10 +3,10 @@
  * Source: https://opentofu.org/docs/cli/commands/validate/#json-output-format
  */
 
-import { withoutConcealed } from "./concealed.ts";
+import { maskSourceSecrets } from "./concealed.ts";
 import type { Diagnostic, Severity } from "./diagnostic.ts";
-import { contextOf } from "./render.ts";
-import { showing, startOfLine } from "./snippet.ts";
+import { describeBlockContext } from "./render.ts";
+import { createExcerptReader, startOfLine } from "./snippet.ts";
 import type { Position, SourceRange } from "./source.ts";
 
 export interface ValidateJson {
@@ -55,7 +55,7 @@ export function validateJson(diagnostics: readonly Diagnostic[]): ValidateJson {
 
 /** Converts a diagnostic to its JSON representation, with the secrets in its source lines masked. */
 export function diagnosticJson(diagnostic: Diagnostic): DiagnosticJson {
-  const { severity, code, summary, detail, address, host, range } = withoutConcealed(diagnostic);
+  const { severity, code, summary, detail, address, host, range } = maskSourceSecrets(diagnostic);
   return {
     severity,
     code,
@@ -76,7 +76,7 @@ export const rangeJson = ({ file, start, end }: SourceRange): NonNullable<Diagno
 function snippetJson(range: SourceRange): SnippetJson {
   const { file, start, end } = range;
   const { text } = file;
-  const show = showing(range);
+  const show = createExcerptReader(range);
   const from = startOfLine(text, start);
   const lineEnd = text.indexOf("\n", Math.max(start, end - 1));
   const to = lineEnd === -1 ? text.length : lineEnd;
@@ -85,7 +85,7 @@ function snippetJson(range: SourceRange): SnippetJson {
   const startOffset = Buffer.byteLength(before);
   const length = Buffer.byteLength(marked.slice(0, Math.max(0, code.length - before.length)));
   return {
-    context: contextOf(file, start) ?? null,
+    context: describeBlockContext(file, start) ?? null,
     code,
     start_line: file.lineOf(start),
     highlight_start_offset: startOffset,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { didYouMean, nearest } from "./nearest.ts";
+import { didYouMean, findClosestName } from "./nearest.ts";
 
 describe("findClosestName", () => {
   it.each([
@@ -15,7 +15,7 @@ describe("findClosestName", () => {
     ["b", ["a"], undefined],
     ["A", ["a"], "a"],
   ])("given %s and the candidates %j, returns %s", (name, candidates, found) => {
-    expect(nearest(name, candidates)).toBe(found);
+    expect(findClosestName(name, candidates)).toBe(found);
   });
 
   it("formats a suggestion only if a candidate is similar", () => {

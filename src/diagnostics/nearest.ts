@@ -6,7 +6,7 @@
  * An edit adds, removes or changes a character, or swaps two adjacent ones. At most two edits are allowed, or one for
  * names of up to four characters, or none for a single character.
  */
-export function nearest(name: string, candidates: Iterable<string>): string | undefined {
+export function findClosestName(name: string, candidates: Iterable<string>): string | undefined {
   const limit = name.length < 2 ? 0 : name.length <= 4 ? 1 : 2;
   let best: string | undefined;
   let bestDistance = limit + 1;
@@ -22,17 +22,17 @@ export function nearest(name: string, candidates: Iterable<string>): string | un
 }
 
 /** The start of every suggestion, which {@link removeSuggestions} searches for. */
-const opening = "Did you mean";
+const suggestionPrefix = "Did you mean";
 
 /** Formats a "Did you mean …?" suggestion. The correction `text` is inserted verbatim. */
-export const suggestText = (text: string): string => `${opening} ${text}?`;
+export const suggestText = (text: string): string => `${suggestionPrefix} ${text}?`;
 
 /** Formats a "Did you mean …?" suggestion with the name in quotes. */
 export const suggestName = (name: string): string => suggestText(JSON.stringify(name));
 
 /** Returns ` Did you mean "x"?` for appending to a diagnostic's detail, or an empty string if no candidate is close. */
 export function didYouMean(name: string, candidates: Iterable<string>): string {
-  const near = nearest(name, candidates);
+  const near = findClosestName(name, candidates);
   return near === undefined ? "" : ` ${suggestName(near)}`;
 }
 
@@ -40,12 +40,12 @@ export function didYouMean(name: string, candidates: Iterable<string>): string {
  * Removes {@link didYouMean} suggestions from a message, because a name that resembles a secret would reveal the
  * secret.
  */
-export const withoutNearest = (text: string): string =>
-  text.replace(new RegExp(String.raw` ?${opening} "(?:[^"\\]|\\.)*"\?`, "g"), "");
+export const removeSuggestions = (text: string): string =>
+  text.replace(new RegExp(String.raw` ?${suggestionPrefix} "(?:[^"\\]|\\.)*"\?`, "g"), "");
 
 /** Returns a sentence that suggests the closest allowed name, or lists all allowed names if none is close. */
-export function suggestion(name: string, allowed: readonly string[]): string {
-  const near = nearest(name, allowed);
+export function suggestOrListChoices(name: string, allowed: readonly string[]): string {
+  const near = findClosestName(name, allowed);
   if (near !== undefined) return suggestName(near);
   if (allowed.length === 0) return "None are available.";
   return `Valid choices are: ${allowed.join(", ")}.`;

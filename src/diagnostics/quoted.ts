@@ -1,9 +1,10 @@
 /** @module Quotes names for use in messages, so that they always fit on one line. */
 
 /** Matches the characters to escape: quotes, backslashes, line breaks, lone surrogates and control characters. */
-const awkward = /["\\\p{Cc}\p{Cs}\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff\ufff9-\ufffb]/gu;
+const needsEscape =
+  /["\\\p{Cc}\p{Cs}\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff\ufff9-\ufffb]/gu;
 
-const short: Readonly<Record<string, string>> = {
+const shortEscapes: Readonly<Record<string, string>> = {
   '"': '\\"',
   "\\": "\\\\",
   "\n": "\\n",
@@ -13,4 +14,4 @@ const short: Readonly<Record<string, string>> = {
 
 /** Returns a string in double quotes, with special characters escaped as in HCL. */
 export const quoted = (text: string): string =>
-  `"${text.replace(awkward, (one) => short[one] ?? `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`)}"`;
+  `"${text.replace(needsEscape, (character) => shortEscapes[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)}"`;

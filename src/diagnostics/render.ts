@@ -1,12 +1,12 @@
 /** @module Renders diagnostics for the terminal in OpenTofu's style, with the affected source range underlined. */
 import type { Colors } from "picocolors/types";
 import { formatPath } from "../values/path.ts";
-import { withoutConcealed } from "./concealed.ts";
+import { maskSourceSecrets } from "./concealed.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 import { enclosingBlocks } from "./enclosing-blocks.ts";
 import { snippetLines } from "./snippet.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
-import { shortWords, visible, visibleLine, wrap } from "./visible.ts";
+import { sanitizeLine, sanitizeText, shortenLongWords, wrap } from "./visible.ts";
 
 export interface RenderOptions {
   readonly colors: Colors;
@@ -20,16 +20,18 @@ export interface RenderOptions {
  * @param hint a final paragraph that follows the detail
  * @returns complete lines, ending with a newline. Without colours, the first line is blank.
  */
-export function renderDiagnostic(whole: Diagnostic, options: RenderOptions, hint = ""): string {
-  const diagnostic = withoutConcealed(whole);
+export function renderDiagnostic(unmasked: Diagnostic, options: RenderOptions, hint = ""): string {
+  const diagnostic = maskSourceSecrets(unmasked);
   const { colors } = options;
   const boxed = colors.isColorSupported;
   const tint = diagnostic.severity === "error" ? colors.red : colors.yellow;
   const word = diagnostic.severity === "error" ? "Error" : "Warning";
   const lines = [
-    `${colors.bold(tint(`${word}: `))}${colors.bold(nameLine(diagnostic.summary))}`,
+    `${colors.bold(tint(`${word}: `))}${colors.bold(formatNameLine(diagnostic.summary))}`,
     ...section(locationLines(diagnostic, { colors, width: options.width - (boxed ? 2 : 0) })),
-    ...section(wrap(shortWords(visible(diagnostic.detail), longestValue), options.width - (boxed ? 2 : 0))),
+    ...section(
+      wrap(shortenLongWords(sanitizeText(diagnostic.detail), maxWordLength), options.width - (boxed ? 2 : 0)),
+    ),
     ...section(wrap(hint, options.width - (boxed ? 2 : 0))),
   ];
   if (!boxed) return `\n${lines.join("\n")}\n`;
@@ -38,47 +40,48 @@ export function renderDiagnostic(whole: Diagnostic, options: RenderOptions, hint
 }
 
 /** The maximum length of a name or address before its middle is elided. JSON output is never shortened. */
-const longestName = 200;
+const maxNameLength = 200;
 
 /**
  * The maximum length of a word in a detail before its middle is elided. Public keys have up to 1,500 characters or so.
  */
-const longestValue = 2000;
+const maxWordLength = 2000;
 
-const nameLine = (text: string): string => shortWords(visibleLine(text), longestName);
+const formatNameLine = (text: string): string => shortenLongWords(sanitizeLine(text), maxNameLength);
 
 /** Prepends a blank line to a section, or returns no lines if the section is empty. */
 const section = (lines: readonly string[]): string[] => (lines.join("") === "" ? [] : ["", ...lines]);
 
 function locationLines(diagnostic: Diagnostic, options: RenderOptions): string[] {
-  const instance = instanceText(diagnostic);
+  const instance = formatInstance(diagnostic);
   if (diagnostic.range === undefined) return instance === undefined ? [] : [`  ${instance}`];
-  const source = `  ${rangeText(diagnostic.range)}:`;
+  const source = `  ${formatRange(diagnostic.range)}:`;
   const snippet = snippetLines(diagnostic.range, options.colors, options.width - 1).map((line) => ` ${line}`);
   return [...(instance === undefined ? [] : [`  ${instance},`]), source, ...snippet];
 }
 
 /** Returns `with web / config on web1, setting mode` for a step, and `with conn3x_file.motd.mode` for a plain resource. */
-function instanceText({ address, stepName, attribute = [], host }: Diagnostic): string | undefined {
+function formatInstance({ address, stepName, attribute = [], host }: Diagnostic): string | undefined {
   const path = formatPath(attribute);
-  if (stepName !== undefined) return nameLine(`with ${stepName}${path === "" ? "" : `, setting ${path}`}`);
+  if (stepName !== undefined)
+    return formatNameLine(`with ${stepName}${path === "" ? "" : `, setting ${path}`}`);
   const parts: string[] = [];
   if (address !== undefined) parts.push(`with ${address}${path === "" ? "" : `.${path}`}`);
   else if (path !== "") parts.push(`in setting ${path}`);
   if (host !== undefined) parts.push(`on host ${host}`);
-  return parts.length === 0 ? undefined : nameLine(parts.join(", "));
+  return parts.length === 0 ? undefined : formatNameLine(parts.join(", "));
 }
 
 /** Formats a source location, such as `on main.circuit.hcl line 3, in circuit "web", step "config"`. */
-function rangeText({ file, start }: SourceRange): string {
-  const context = contextOf(file, start);
-  return `${formatLocation(visibleLine(file.name), file.lineOf(start))}${context === undefined ? "" : `, in ${nameLine(context)}`}`;
+function formatRange({ file, start }: SourceRange): string {
+  const context = describeBlockContext(file, start);
+  return `${formatLocation(sanitizeLine(file.name), file.lineOf(start))}${context === undefined ? "" : `, in ${formatNameLine(context)}`}`;
 }
 
 /**
  * Lists the outermost block and the labelled inner blocks that enclose an offset. Returns undefined outside any block.
  */
-export function contextOf(file: SourceFile, offset: number): string | undefined {
+export function describeBlockContext(file: SourceFile, offset: number): string | undefined {
   // A variable file has no blocks. Text that resembles a block header may be a secret value with a missing equals sign.
   if (file.holdsValues) return undefined;
   const blocks = enclosingBlocks(file, offset).filter((header, i) => i === 0 || header.includes(" "));

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { measureCpuSeconds } from "../../test/support/timing.ts";
-import { createHiddenTexts } from "./hidden-texts.ts";
-import { secretForms } from "./secret-forms.ts";
+import { createStringMasker } from "./hidden-texts.ts";
+import { listSecretEncodings } from "./secret-forms.ts";
 
 const shell = (program: string, script: string, secret: string): string =>
   execFileSync(program, ["-c", `{ ${script}; } 2>&1`, program, secret], { encoding: "utf8" });
@@ -10,7 +10,7 @@ const shell = (program: string, script: string, secret: string): string =>
 /**
  * Functions that print a secret as various programs would. The shells receive it as an argument or as the variable `S`.
  */
-const printed: Readonly<Record<string, (secret: string) => string>> = {
+const printers: Readonly<Record<string, (secret: string) => string>> = {
   "verbatim text": (secret) => `x ${secret} y`,
   "a URL component": (secret) => `?q=${encodeURIComponent(secret)}`,
   "form data": (secret) => new URLSearchParams({ q: secret }).toString(),
@@ -52,27 +52,29 @@ const secrets = {
 };
 
 /** The longest fragment that may stay unmasked. The ends of an encoded secret can depend on the adjacent bytes. */
-const longestLeft = 5;
+const maxVisibleLength = 5;
 
-test.each(Object.entries(printed))("masks a secret in %s", (_, print) => {
+test.each(Object.entries(printers))("masks a secret in %s", (_, print) => {
   for (const secret of Object.values(secrets)) {
-    const { add, hide } = createHiddenTexts("\0");
-    for (const form of secretForms(secret)) add(form);
+    const { add, hide } = createStringMasker("\0");
+    for (const form of listSecretEncodings(secret)) add(form);
     const text = print(secret);
     const shown = hide(text);
     expect(shown).toContain("\0");
     const empty = print("");
     // Each unmasked fragment must either be too short to matter or also appear in the output for an empty secret.
-    const left = shown.split(/[\0\s]+/).filter((part) => part.length > longestLeft && !empty.includes(part));
+    const left = shown
+      .split(/[\0\s]+/)
+      .filter((part) => part.length > maxVisibleLength && !empty.includes(part));
     expect(left).toEqual([]);
   }
 });
 
 test("masks a secret with 40,000 lines within the time limit", () => {
   const seconds = measureCpuSeconds(() => {
-    const { add, hide } = createHiddenTexts("(secret)");
+    const { add, hide } = createStringMasker("(secret)");
     const large = Array.from({ length: 40_000 }, (_, i) => `line ${i} of "it"`).join("\n");
-    for (const form of secretForms(large)) add(form);
+    for (const form of listSecretEncodings(large)) add(form);
     expect(hide(`a ${large} b`)).toBe("a (secret) b");
   });
   expect(seconds).toBeLessThan(10);

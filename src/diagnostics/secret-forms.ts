@@ -4,11 +4,11 @@
  * Returns a secret and each of its lines, both verbatim and escaped for shells, JSON and URLs, as well as the secret's
  * base64 and hexadecimal encodings. The result has no duplicates, but some entries may be too short to mask.
  */
-export function secretForms(secret: string): readonly string[] {
+export function listSecretEncodings(secret: string): readonly string[] {
   const bytes = Buffer.from(secret, "utf8");
-  const formsOf = secret.length > mostForAll ? commonForms : allForms;
+  const encode = secret.length > maxLengthForAllForms ? commonForms : allForms;
   const written = [secret, ...secret.split(/\r?\n/)].flatMap((text) =>
-    plain.test(text) ? [text] : formsOf(text),
+    needsNoEscaping.test(text) ? [text] : encode(text),
   );
   const encoded = [...base64Forms(bytes), bytes.toString("hex"), bytes.toString("hex").toUpperCase()];
   return [...new Set([...written, ...encoded])];
@@ -18,36 +18,36 @@ export function secretForms(secret: string): readonly string[] {
  * The maximum length, in characters, of a secret that is expanded to all encodings. Longer secrets are files, which do
  * not appear in URLs.
  */
-const mostForAll = 32 * 1024;
+const maxLengthForAllForms = 32 * 1024;
 
 const allForms = (text: string): readonly string[] => [
   text,
-  ...inShells(text),
-  ...inJson(text),
-  ...inUrls(text),
+  ...shellForms(text),
+  ...jsonForms(text),
+  ...urlForms(text),
 ];
 
 const commonForms = (text: string): readonly string[] => [
   text,
-  inQuotes(text),
-  inQuotes(inQuotes(text)),
+  escapeSingleQuotes(text),
+  escapeSingleQuotes(escapeSingleQuotes(text)),
   JSON.stringify(text).slice(1, -1),
 ];
 
 /** Matches strings that shells, JSON and URLs all leave unescaped. */
-const plain = /^[\w.-]*$/;
+const needsNoEscaping = /^[\w.-]*$/;
 
 /**
  * Returns the shell-escaped forms of a string: in single quotes (nested twice for `become`), and as printed by `set -x`
  * in dash and bash and by `printf %q`.
  */
-function inShells(text: string): readonly string[] {
-  const quoted = inQuotes(text);
+function shellForms(text: string): readonly string[] {
+  const quoted = escapeSingleQuotes(text);
   const ansi = text.replace(/[\\'\n\r\t]/g, (one) => ansiEscapes[one]!);
-  const octal = ansi.replace(/[^ -~]+/gu, octals);
+  const octal = ansi.replace(/[^ -~]+/gu, toOctalEscapes);
   return [
     quoted,
-    inQuotes(quoted),
+    escapeSingleQuotes(quoted),
     text.replaceAll("'", `'"'"'`),
     text.replace(/["\\$`]/g, "\\$&"),
     text.replace(/[\s"'`\\$|&;()<>!{}*[\]?^,]/g, "\\$&"),
@@ -56,10 +56,10 @@ function inShells(text: string): readonly string[] {
   ];
 }
 
-const inQuotes = (text: string): string => text.replaceAll("'", "'\\''");
+const escapeSingleQuotes = (text: string): string => text.replaceAll("'", "'\\''");
 
 /** Encodes a string as octal byte escapes, which is how a shell prints non-ASCII characters in the C locale. */
-const octals = (text: string): string =>
+const toOctalEscapes = (text: string): string =>
   [...Buffer.from(text, "utf8")].map((byte) => `\\${byte.toString(8).padStart(3, "0")}`).join("");
 
 const ansiEscapes: Readonly<Record<string, string>> = {
@@ -74,31 +74,35 @@ const ansiEscapes: Readonly<Record<string, string>> = {
  * Returns the JSON-escaped forms of a string: JavaScript's, Go's HTML-safe one and the ASCII-only one, each also nested
  * in JSON.
  */
-function inJson(text: string): readonly string[] {
+function jsonForms(text: string): readonly string[] {
   const json = JSON.stringify(text).slice(1, -1);
-  const forms = [json, json.replace(/[<>&\u2028\u2029]/g, unicode), json.replace(/[^ -~]/g, unicode)];
+  const forms = [
+    json,
+    json.replace(/[<>&\u2028\u2029]/g, toUnicodeEscape),
+    json.replace(/[^ -~]/g, toUnicodeEscape),
+  ];
   return [...forms, ...forms.map((form) => JSON.stringify(form).slice(1, -1)), json.replaceAll("/", "\\/")];
 }
 
-const unicode = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+const toUnicodeEscape = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
 /**
  * Returns the percent-encoded forms of a string for URL components and form data, with upper-case and lower-case
  * digits.
  */
-function inUrls(text: string): readonly string[] {
+function urlForms(text: string): readonly string[] {
   // The round trip through UTF-8 replaces lone surrogates, for which encodeURIComponent would throw.
   const part = encodeURIComponent(Buffer.from(text, "utf8").toString("utf8"));
-  const strict = part.replace(/[!'()*]/g, percents);
-  const form = part.replace(/[!'()~]/g, percents).replaceAll("%20", "+");
+  const strict = part.replace(/[!'()*]/g, percentEncode);
+  const form = part.replace(/[!'()~]/g, percentEncode).replaceAll("%20", "+");
   const forms = [part, strict, strict.replaceAll("%20", "+"), form];
   return [...forms, ...forms.map((one) => one.replace(/%../g, (digits) => digits.toLowerCase()))];
 }
 
-const percents = (one: string): string => `%${one.charCodeAt(0).toString(16).toUpperCase()}`;
+const percentEncode = (one: string): string => `%${one.charCodeAt(0).toString(16).toUpperCase()}`;
 
 /** The line widths of the `base64` command and of PEM files. */
-const widths = [76, 64];
+const base64LineWidths = [76, 64];
 
 /**
  * Returns the base64 forms of a byte string in the standard and URL-safe alphabets, and wrapped into lines.
@@ -115,10 +119,10 @@ function base64Forms(bytes: Buffer): readonly string[] {
     return text.slice(Math.ceil((before * 8) / 6), Math.floor(((before + bytes.length) * 8) / 6));
   });
   const forms = [whole, ...within];
-  const lines = widths.flatMap((width) =>
+  const lines = base64LineWidths.flatMap((width) =>
     whole.length > width ? (whole.match(new RegExp(`.{1,${width}}`, "g")) ?? []) : [],
   );
-  return [...forms, ...forms.map(urlAlphabet), ...lines];
+  return [...forms, ...forms.map(toUrlAlphabet), ...lines];
 }
 
-const urlAlphabet = (text: string): string => text.replaceAll("+", "-").replaceAll("/", "_");
+const toUrlAlphabet = (text: string): string => text.replaceAll("+", "-").replaceAll("/", "_");

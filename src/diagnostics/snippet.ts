@@ -1,11 +1,11 @@
 /** @module Renders the source lines of a diagnostic with the affected range highlighted. */
 import type { Colors } from "picocolors/types";
-import { shownText } from "./concealed.ts";
+import { maskExcerpt } from "./concealed.ts";
 import type { SourceRange } from "./source.ts";
-import { displayWidth, graphemes, visible } from "./visible.ts";
+import { displayWidth, graphemes, sanitizeText } from "./visible.ts";
 
 /** The maximum number of source lines that are shown for one range. */
-const mostLines = 4;
+const maxLines = 4;
 const ellipsis = "…";
 
 /** A source line, split into the parts before, inside and after the highlighted range. */
@@ -24,15 +24,15 @@ interface MarkedLine {
  */
 export function snippetLines(range: SourceRange, colors: Colors, width: number): string[] {
   const lines = markedLines(range);
-  const shown = lines.slice(0, mostLines).flatMap((line) => {
+  const shown = lines.slice(0, maxLines).flatMap((line) => {
     const number = `${String(line.number).padStart(4)}: `;
-    const { before, marked, after } = cut(line, width - number.length);
+    const { before, marked, after } = truncateLine(line, width - number.length);
     if (colors.isColorSupported) return [`${number}${before}${colors.underline(marked)}${after}`.trimEnd()];
     const pointer = "^".repeat(Math.max(1, displayWidth(marked)));
     const indent = " ".repeat(number.length + displayWidth(before));
     return [`${number}${before}${marked}${after}`.trimEnd(), indent + pointer];
   });
-  return lines.length > mostLines ? [...shown, `      ${ellipsis}`] : shown;
+  return lines.length > maxLines ? [...shown, `      ${ellipsis}`] : shown;
 }
 
 function markedLines(range: SourceRange): MarkedLine[] {
@@ -48,7 +48,7 @@ function markedLines(range: SourceRange): MarkedLine[] {
     const to = clamp(end - lineStart, from, text.length);
     const line = { start: lineStart, end: lineStart + text.length };
     const indented = number === first ? from : text.search(/\S|$/);
-    lines.push(marked(number, line, indented, to, showing(range)));
+    lines.push(splitLine(number, line, indented, to, createExcerptReader(range)));
     lineStart = file.text.indexOf("\n", lineStart) + 1;
   }
   return lines;
@@ -59,42 +59,42 @@ export const startOfLine = (text: string, offset: number): number =>
   offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
 
 /** The maximum number of characters that are read for each part of a line. No terminal is wider than this. */
-const mostShown = 4000;
+const maxContextLength = 4000;
 
 /** A function that returns the source text between two offsets, with secrets masked. */
-type Show = (from: number, to: number) => string;
+type ExcerptReader = (from: number, to: number) => string;
 
 /**
  * Creates a function that reads masked excerpts from the file of a range. The range is left unmasked if `shown` is set.
  */
-export const showing =
-  ({ file, start, end, shown }: SourceRange): Show =>
+export const createExcerptReader =
+  ({ file, start, end, shown }: SourceRange): ExcerptReader =>
   (from, to) =>
-    shownText(file, from, to, shown === true ? { start, end } : undefined);
+    maskExcerpt(file, from, to, shown === true ? { start, end } : undefined);
 
 /** Splits a line around the highlighted part. `from` and `to` are offsets from the start of the line. */
-function marked(
+function splitLine(
   number: number,
   line: Pick<SourceRange, "start" | "end">,
   from: number,
   to: number,
-  show: Show,
+  show: ExcerptReader,
 ): MarkedLine {
   const [start, end] = [line.start + from, line.start + Math.max(from, to)];
   return {
     number,
-    before: oneLine(show(Math.max(line.start, start - mostShown), start)),
-    marked: oneLine(show(start, Math.min(end, start + mostShown))),
-    after: oneLine(show(end, Math.min(line.end, end + mostShown))),
+    before: sanitizeExcerpt(show(Math.max(line.start, start - maxContextLength), start)),
+    marked: sanitizeExcerpt(show(start, Math.min(end, start + maxContextLength))),
+    after: sanitizeExcerpt(show(end, Math.min(line.end, end + maxContextLength))),
   };
 }
 
-const oneLine = (text: string): string => visible(text).replaceAll("\t", "  ");
+const sanitizeExcerpt = (text: string): string => sanitizeText(text).replaceAll("\t", "  ");
 
 const clamp = (value: number, low: number, high: number): number => Math.min(Math.max(value, low), high);
 
 /** Truncates a line to `width` columns, keeping the text that is closest to the highlighted part. */
-function cut(line: MarkedLine, width: number): MarkedLine {
+function truncateLine(line: MarkedLine, width: number): MarkedLine {
   const room = Math.max(width, 20);
   if (displayWidth(line.before + line.marked + line.after) <= room) return line;
   const before = keepEnd(line.before, Math.floor(room / 3));
@@ -105,21 +105,21 @@ function cut(line: MarkedLine, width: number): MarkedLine {
 
 function keepStart(text: string, width: number): string {
   if (displayWidth(text) <= width) return text;
-  return fitting(graphemes(text), width - 1).join("") + ellipsis;
+  return takeFitting(graphemes(text), width - 1).join("") + ellipsis;
 }
 
 function keepEnd(text: string, width: number): string {
   if (displayWidth(text) <= width) return text;
   return (
     ellipsis +
-    fitting(graphemes(text).reverse(), width - 1)
+    takeFitting(graphemes(text).reverse(), width - 1)
       .reverse()
       .join("")
   );
 }
 
 /** Returns as many leading characters as fit into `width` columns. */
-function fitting(characters: readonly string[], width: number): string[] {
+function takeFitting(characters: readonly string[], width: number): string[] {
   let columns = 0;
   const end = characters.findIndex((character) => {
     columns += displayWidth(character);

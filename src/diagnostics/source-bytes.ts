@@ -10,7 +10,7 @@ import { systemErrorText } from "./system-error.ts";
  * @param holds `"values"` for a variable file whose name does not identify it as one
  * @throws TypeError if the bytes are not valid UTF-8
  */
-export function sourceFrom(name: string, bytes: Uint8Array, holds?: "values"): SourceFile {
+export function decodeSourceFile(name: string, bytes: Uint8Array, holds?: "values"): SourceFile {
   const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: false }).decode(bytes);
   return new SourceFile(name, text, byteOrderMark.every((byte, i) => bytes[i] === byte) ? 3 : 0, holds);
 }
@@ -22,7 +22,7 @@ const byteOrderMark = [0xef, 0xbb, 0xbf];
  *
  * @param error the exception from reading the file or from {@link decodeSourceFile}
  */
-export const unreadable = (name: string, error: unknown): Diagnostic =>
+export const unreadableFileError = (name: string, error: unknown): Diagnostic =>
   errorDiagnostic(
     "file-read-failed",
     `Failed to read ${name}`,

@@ -1,5 +1,5 @@
 /** @module Represents source files, and positions and ranges within them. */
-import { charactersOf } from "./characters.ts";
+import { iterateCharacters } from "./characters.ts";
 
 /** A position in a source file, as it is reported to users and tools. */
 export interface Position {
@@ -71,7 +71,7 @@ export class SourceFile {
   #columns(line: number, offset: number): number {
     let positions = this.#characters.get(line);
     if (positions === undefined) {
-      positions = joinedIn(this.line(line));
+      positions = findContinuationOffsets(this.line(line));
       this.#characters.set(line, positions);
     }
     return offset - countBelow(positions, offset);
@@ -121,17 +121,17 @@ export class SourceFile {
 /**
  * Matches non-ASCII text together with the adjacent ASCII characters, which may belong to the same grapheme cluster.
  */
-const mixed = /[ -~]?[^ -~]+(?:[ -~][^ -~]+)*[ -~]?/gu;
+const nonAsciiRun = /[ -~]?[^ -~]+(?:[ -~][^ -~]+)*[ -~]?/gu;
 
 /**
  * Returns the offsets of the code units that do not start a character, in ascending order. Only non-ASCII parts are
  * segmented, because segmenting a line of several megabytes would take seconds.
  */
-function joinedIn(text: string): readonly number[] {
+function findContinuationOffsets(text: string): readonly number[] {
   const found: number[] = [];
-  for (const { 0: part, index } of text.matchAll(mixed)) {
+  for (const { 0: part, index } of text.matchAll(nonAsciiRun)) {
     let at = index;
-    for (const { length } of charactersOf(part)) {
+    for (const { length } of iterateCharacters(part)) {
       for (let i = 1; i < length; i++) found.push(at + i);
       at += length;
     }

@@ -4,9 +4,9 @@
  * Source: errno(3).
  */
 import { getSystemErrorMap } from "node:util";
-import { unexpectedLocation } from "./defect.ts";
+import { describeErrorLocation } from "./defect.ts";
 
-const words: Readonly<Record<string, string>> = {
+const descriptions: Readonly<Record<string, string>> = {
   E2BIG: "the argument list is too long",
   EACCES: "permission denied",
   EAGAIN: "too many processes are running",
@@ -50,11 +50,11 @@ const advice: Readonly<Record<string, string>> = {
 /** Describes a system error as a lower-case phrase, such as `no such file or directory`. */
 export function systemErrorText(error: unknown): string {
   const { code, errno, syscall, message, path } = error as Partial<NodeJS.ErrnoException>;
-  const known = code === undefined ? undefined : words[code];
+  const known = code === undefined ? undefined : descriptions[code];
   // Network errors keep Node's message, because it includes the address.
-  const isOfFile = path !== undefined || syscall === "write" || syscall?.startsWith("f") === true;
-  const named = errno === undefined || !isOfFile ? undefined : getSystemErrorMap().get(errno)?.[1];
-  return known ?? named ?? (syscall !== undefined ? message : undefined) ?? unexpectedLocation(error);
+  const isFileError = path !== undefined || syscall === "write" || syscall?.startsWith("f") === true;
+  const named = errno === undefined || !isFileError ? undefined : getSystemErrorMap().get(errno)?.[1];
+  return known ?? named ?? (syscall !== undefined ? message : undefined) ?? describeErrorLocation(error);
 }
 
 /** Returns the suggested next step for a system error as a sentence, or an empty string if there is no advice. */
@@ -77,11 +77,11 @@ export function systemReason(error: unknown): string {
   const { errno, syscall, message } = error as Partial<NodeJS.ErrnoException>;
   const known = errno === undefined ? undefined : getSystemErrorMap().get(errno);
   if (known !== undefined) return known[1];
-  return syscall !== undefined && message !== undefined ? message : unexpectedLocation(error);
+  return syscall !== undefined && message !== undefined ? message : describeErrorLocation(error);
 }
 
 /** Checks whether an error means that the system has temporarily run out of file descriptors, processes or memory. */
-export function isShortage(error: unknown): boolean {
+export function isResourceExhaustion(error: unknown): boolean {
   const { code, info } = error as { readonly code?: unknown; readonly info?: { readonly code?: unknown } };
   return [code, info?.code].some((name) => ["EMFILE", "ENFILE", "EAGAIN", "ENOMEM"].includes(String(name)));
 }

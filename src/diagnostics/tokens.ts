@@ -14,7 +14,7 @@ export interface Token {
   readonly broken?: true;
 }
 
-const pieces = new RegExp(
+const tokenPattern = new RegExp(
   String.raw`(?<space>[ \t\r\f\v]+)|(?<newline>\n)|(?<comment>#[^\n]*|//[^\n]*|/\*[\s\S]*?(?:\*/|$))|<<-?(?<heredoc>${identifierPattern})[^\n]*(?:\n|$)|(?<quote>")|(?<word>${identifierPattern})|(?<number>[0-9][0-9.eE+-]*)|(?<sign>==|=>|!=|<=|>=|::|[\s\S])`,
   "uy",
 );
@@ -24,44 +24,44 @@ const pieces = new RegExp(
  *
  * @param isJson whether the file is JSON, in which case `${` in a string does not start a nested expression
  */
-export function* tokensOf(text: string, isJson: boolean): Generator<Token> {
+export function* scanTokens(text: string, isJson: boolean): Generator<Token> {
   let at = 0;
   while (at < text.length) {
-    pieces.lastIndex = at;
-    const found = pieces.exec(text);
+    tokenPattern.lastIndex = at;
+    const found = tokenPattern.exec(text);
     if (found === null) return;
     const start = at;
     const { space, heredoc, quote } = found.groups!;
-    at = pieces.lastIndex;
+    at = tokenPattern.lastIndex;
     if (space !== undefined) continue;
     if (heredoc !== undefined) {
-      at = heredocEnd(text, at, heredoc);
+      at = findHeredocEnd(text, at, heredoc);
       yield { kind: "heredoc", start, end: at, text: "" };
     } else if (quote !== undefined) {
       const { end, broken } = findStringEnd(text, at, isJson);
       at = end;
       yield { kind: "string", start, end, text: text.slice(start, end), ...(broken ? { broken } : {}) };
-    } else yield { kind: kindOf(found.groups!), start, end: at, text: found[0] };
+    } else yield { kind: getTokenKind(found.groups!), start, end: at, text: found[0] };
   }
 }
 
-const kindOf = (groups: Readonly<Record<string, string | undefined>>): Token["kind"] =>
+const getTokenKind = (groups: Readonly<Record<string, string | undefined>>): Token["kind"] =>
   (["newline", "comment", "word", "number"] as const).find((kind) => groups[kind] !== undefined) ?? "sign";
 
-function heredocEnd(text: string, from: number, marker: string): number {
+function findHeredocEnd(text: string, from: number, marker: string): number {
   const end = new RegExp(`^[ \\t]*${marker}[ \\t]*\\r?$`, "gmu");
   end.lastIndex = from;
   return end.exec(text) === null ? text.length : end.lastIndex;
 }
 
-const inString = /\\[^\n]|\$\$\{|%%\{|[$%]\{|["\n{}]/gu;
+const tokenInString = /\\[^\n]|\$\$\{|%%\{|[$%]\{|["\n{}]/gu;
 
 /** Finds the end of a quoted string. `from` is the offset after the opening quote. */
 function findStringEnd(text: string, from: number, isJson: boolean): { end: number; broken: boolean } {
   // This stack tracks nested interpolations, and the braces and strings inside them.
   const open: ("code" | "quotes")[] = ["quotes"];
-  inString.lastIndex = from;
-  for (let found = inString.exec(text); found !== null; found = inString.exec(text)) {
+  tokenInString.lastIndex = from;
+  for (let found = tokenInString.exec(text); found !== null; found = tokenInString.exec(text)) {
     const [sign] = found;
     const isText = open.at(-1) === "quotes";
     if (sign === "\n" && isText) return { end: found.index, broken: true };

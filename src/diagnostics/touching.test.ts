@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { SourceFile, type SourceRange } from "./source.ts";
-import { touching } from "./touching.ts";
+import { createOverlapTest } from "./touching.ts";
 
 const [one, other] = [new SourceFile("one", "x".repeat(100)), new SourceFile("other", "")];
 const at = (start: number, end: number, file = one): SourceRange => ({ file, start, end });
 
 describe("createOverlapTest", () => {
   // The ranges are unsorted, and include nested and overlapping ones.
-  const touches = touching([at(50, 60), at(10, 40), at(20, 30), at(38, 45), at(80, 80)]);
+  const touches = createOverlapTest([at(50, 60), at(10, 40), at(20, 30), at(38, 45), at(80, 80)]);
 
   it.each([
     [0, 9, false],
@@ -27,6 +27,6 @@ describe("createOverlapTest", () => {
 
   it("returns false for a range in another file and for an empty list of ranges", () => {
     expect(touches(at(20, 30, other))).toBe(false);
-    expect(touching([])(at(0, 1))).toBe(false);
+    expect(createOverlapTest([])(at(0, 1))).toBe(false);
   });
 });

@@ -3,23 +3,23 @@ import { groupBy } from "../values/group-by.ts";
 import type { SourceRange } from "./source.ts";
 
 /** Creates a function that checks whether a range overlaps or is adjacent to any of `ranges`. */
-export function touching(ranges: readonly SourceRange[]): (range: SourceRange) => boolean {
+export function createOverlapTest(ranges: readonly SourceRange[]): (range: SourceRange) => boolean {
   const byFile = groupBy(ranges, ({ file }) => file);
-  const merged = new Map([...byFile].map(([file, own]) => [file, withoutOverlaps(own)]));
+  const merged = new Map([...byFile].map(([file, fileRanges]) => [file, mergeRanges(fileRanges)]));
   return ({ file, start, end }) => {
-    const own = merged.get(file) ?? [];
-    let [low, high] = [0, own.length];
+    const fileRanges = merged.get(file) ?? [];
+    let [low, high] = [0, fileRanges.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (own[middle]!.end < start) low = middle + 1;
+      if (fileRanges[middle]!.end < start) low = middle + 1;
       else high = middle;
     }
-    return low < own.length && own[low]!.start <= end;
+    return low < fileRanges.length && fileRanges[low]!.start <= end;
   };
 }
 
 /** Sorts ranges and merges those that overlap. */
-function withoutOverlaps(ranges: readonly SourceRange[]): readonly SourceRange[] {
+function mergeRanges(ranges: readonly SourceRange[]): readonly SourceRange[] {
   const found: SourceRange[] = [];
   for (const range of [...ranges].sort((a, b) => a.start - b.start)) {
     const last = found.at(-1);

@@ -2,32 +2,32 @@
  * @module Sanitizes, measures and wraps text for display. Output from hosts and file contents must not be able to
  * control the terminal.
  */
-import { charactersOf } from "./characters.ts";
+import { iterateCharacters } from "./characters.ts";
 
 /**
  * Matches control characters (except tab and line feed), and characters that reorder text, break lines or are
  * invisible.
  */
-const steering =
+const unsafeCharacters =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern is meant to match control characters
   /[\0-\x08\x0b-\x1f\x7f-\x9f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff\ufff9-\ufffb]/gu;
 
 /**
  * Matches more than 30 consecutive combining marks, the limit of the stream-safe format in Unicode Standard Annex 15.
  */
-const manyMarks = /(\p{M}{30})\p{M}+/gu;
+const excessMarks = /(\p{M}{30})\p{M}+/gu;
 
 /**
  * Makes text safe to print on a terminal. Control characters are replaced with their symbols (`␛` for ESC), and other
  * unsafe characters with `�`. CRLF becomes LF, and excess combining marks, which would cover other lines, are removed.
  */
-export function visible(text: string): string {
-  const shown = text.replaceAll("\r\n", "\n").replace(steering, (character) => {
+export function sanitizeText(text: string): string {
+  const shown = text.replaceAll("\r\n", "\n").replace(unsafeCharacters, (character) => {
     const code = character.charCodeAt(0);
     if (code < 0x20) return String.fromCharCode(0x2400 + code);
     return code === 0x7f ? "␡" : "�";
   });
-  return shown.replace(manyMarks, "$1�");
+  return shown.replace(excessMarks, "$1�");
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern is meant to match control characters
@@ -44,14 +44,14 @@ const lookalike =
   /[\u00a0\u00ad\u115f\u1160\u1680\u180e\u2000-\u200a\u202f\u205f\u2800\u3000\u3164\uffa0\u{e0001}-\u{e007f}]|(?<!\P{ASCII})(?:\u034f|\u200c|\u200d)/gu;
 
 /** Replaces invisible characters with labels such as `‹U+00A0›`, for diffs in which they may be the only difference. */
-export const withBlanksNamed = (text: string): string =>
+export const labelInvisibleCharacters = (text: string): string =>
   text.replace(
     lookalike,
     (character) => `‹U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0")}›`,
   );
 
 /** Elides the middle of each word that has more than `longest` characters. */
-export const shortWords = (text: string, longest: number): string =>
+export const shortenLongWords = (text: string, longest: number): string =>
   text.length <= longest
     ? text
     : text.replace(/\S+/gu, (word) => {
@@ -62,15 +62,15 @@ export const shortWords = (text: string, longest: number): string =>
       });
 
 /** Sanitizes text like {@link sanitizeText}, and also replaces line feeds and tabs so that it stays on one line. */
-export const visibleLine = (text: string): string =>
-  visible(text).replace(/[\t\n]/g, (character) => String.fromCharCode(0x2400 + character.charCodeAt(0)));
+export const sanitizeLine = (text: string): string =>
+  sanitizeText(text).replace(/[\t\n]/g, (character) => String.fromCharCode(0x2400 + character.charCodeAt(0)));
 
 /** Matches characters that occupy two columns: emoji and Unicode's East Asian wide and fullwidth blocks. */
 const wide =
   /^(?:\p{Emoji_Presentation}|[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\ua960-\ua97f\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6]|[\u{20000}-\u{3fffd}])/u;
 
 /** Splits text into grapheme clusters. */
-export const graphemes = (text: string): string[] => [...charactersOf(text)];
+export const graphemes = (text: string): string[] => [...iterateCharacters(text)];
 
 /**
  * Returns the number of terminal columns that a line occupies. The line must not contain tabs or control characters.
@@ -103,7 +103,7 @@ function wrapLine(line: string, width: number): string[] {
 }
 
 /** Wraps text like {@link wrap} and joins the lines into one string. */
-export const wrapped = (text: string, width: number): string => wrap(text, width).join("\n");
+export const wrapToString = (text: string, width: number): string => wrap(text, width).join("\n");
 
 /** Matches the start of a line that contains a CI logging command. GitHub's runner ignores leading whitespace. */
 const commandLine = /^(?=[^\S\n]*(?:::[^\n]*::|##(?:vso|teamcity)?\[))/gim;

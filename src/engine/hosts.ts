@@ -7,7 +7,7 @@ import type { Configuration } from "../compiler/index.ts";
 import {
   configuredLogin,
   isUnreachable,
-  type NoLogin,
+  type LoginProblem,
   type Provider,
   type ProviderLogins,
 } from "../core/index.ts";
@@ -37,7 +37,7 @@ import { createSelection } from "./select/selection.ts";
 import { checkLimitPatterns } from "./select/unknown-names.ts";
 
 /** A login in the form that the session pool accepts. */
-type Login = Exclude<ReturnType<typeof configuredLogin>, NoLogin>;
+type Login = Exclude<ReturnType<typeof configuredLogin>, LoginProblem>;
 
 interface HostName {
   readonly circuit: string;

@@ -4,7 +4,7 @@ import type { Configuration } from "../compiler/index.ts";
 import { contradictions, type Holder, identified, type Provider } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
-import { touching } from "../diagnostics/touching.ts";
+import { createOverlapTest } from "../diagnostics/touching.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
 import type { InstanceKey } from "../values/address.ts";
 import { isUnknown } from "../values/value.ts";
@@ -74,7 +74,7 @@ export function validateConfiguration(
   evaluateNamedValues(world, loaded);
   evaluateOutputs(world, loaded, problems);
   const isReported = createDuplicateFilter(configuration.diagnostics);
-  const isNearGap = touching(configuration.gaps ?? []);
+  const isNearGap = createOverlapTest(configuration.gaps ?? []);
   return problems.all.filter(
     (problem) =>
       !configuration.diagnostics.includes(problem) &&

@@ -1,14 +1,14 @@
 /**
  * @module Reports an exception from a plug-in's hook as an error of that plug-in, instead of a defect in Conn3x.
  */
-import { ForeignFault, unexpectedLocation } from "../diagnostics/defect.ts";
+import { describeErrorLocation, ExternalCodeError } from "../diagnostics/defect.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
 import { isResponseError } from "../resources/framework/fact-query.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 
 /**
- * Returns a copy of the kind whose hooks throw a `ForeignFault` that names the plug-in. The error gives the location of the
+ * Returns a copy of the kind whose hooks throw a `ExternalCodeError` that names the plug-in. The error gives the location of the
  * exception but not its message, which may contain a secret. Functions that a hook returns, such as the parts of a split query, are
  * not covered.
  *
@@ -16,8 +16,11 @@ import type { Kind } from "../resources/framework/kind.ts";
  */
 export function attributeHookErrors(plugin: string, kind: Kind): Kind {
   const fault = (error: unknown) => {
-    const detail = `The kind ${quoted(kind.name)} of the plug-in ${quoted(plugin)} threw an exception: ${unexpectedLocation(error)}. The exception message is hidden because it may contain a secret. Set CONN3X_TRACE=1 to show the stack trace. Fix the plug-in, or report this to its author.`;
-    return new ForeignFault({ ...errorDiagnostic("plugin-failed", "Plug-in failed", detail), cause: error });
+    const detail = `The kind ${quoted(kind.name)} of the plug-in ${quoted(plugin)} threw an exception: ${describeErrorLocation(error)}. The exception message is hidden because it may contain a secret. Set CONN3X_TRACE=1 to show the stack trace. Fix the plug-in, or report this to its author.`;
+    return new ExternalCodeError({
+      ...errorDiagnostic("plugin-failed", "Plug-in failed", detail),
+      cause: error,
+    });
   };
 
   function guard(member: unknown): unknown {

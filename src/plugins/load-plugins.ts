@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
-import { visibleLine } from "../diagnostics/visible.ts";
+import { sanitizeLine } from "../diagnostics/visible.ts";
 import { kinds } from "../resources/index.ts";
 import { attributeHookErrors } from "./hook-errors.ts";
 import { type Environment, type PluginContext, refusalOf } from "./permission.ts";
@@ -94,7 +94,7 @@ function describeLoadFailure(name: string, error: unknown): string {
   if (code === "MODULE_NOT_FOUND" || code === "ERR_MODULE_NOT_FOUND")
     return "The module or one of its imports was not found. Paths must start with ./ and are relative to conn3x.json. Packages must be installed in the same directory.";
   // The plug-in has its own copy of the class.
-  if (error instanceof Error && error.name === "KindDefinitionError") return visibleLine(error.message);
+  if (error instanceof Error && error.name === "KindDefinitionError") return sanitizeLine(error.message);
   return `The module threw ${error instanceof Error ? `an exception (${error.name})` : "an exception"}. To see the full error, run: node -e 'require(${JSON.stringify(name)})'`;
 }
 

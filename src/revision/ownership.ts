@@ -7,7 +7,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { nearest, suggestName } from "../diagnostics/nearest.ts";
+import { findClosestName, suggestName } from "../diagnostics/nearest.ts";
 import { valuesEqual } from "../values/equal.ts";
 import { at } from "../values/path.ts";
 import { isPlainObject, toPlain } from "../values/plain.ts";
@@ -186,7 +186,7 @@ function notOwnable(schema: BlockSchema, name: string): string | undefined {
   const reason = whyNotOwnable(schema, name);
   if (reason === undefined) return undefined;
   const able = ownableSettings(schema);
-  const near = Object.hasOwn(schema.attributes, name) ? undefined : nearest(name, able);
+  const near = Object.hasOwn(schema.attributes, name) ? undefined : findClosestName(name, able);
   const choice =
     able.length === 0
       ? "This kind has no settings that can be ignored."

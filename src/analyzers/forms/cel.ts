@@ -5,7 +5,7 @@
  */
 
 import { providerSchema } from "../../core/index.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { kinds } from "../../resources/index.ts";
 import { asArray, asObject } from "../../values/json/json-tree.ts";
 import type { RuleDescription, Violation } from "../analyzer.ts";
@@ -84,7 +84,7 @@ function checkPresenceTests({ id, types, match = "", expression }: Policy): void
   for (const [, name = ""] of `${match}\n${expression}`.matchAll(/\bhas\(\s*(?:after|before)\.(\w+)/g))
     if (!known.includes(name))
       throw new AnalyzerError(
-        `Rule "${id}" tests for the attribute "${name}", which does not exist in any of its resource types. ${suggestion(name, known)}`,
+        `Rule "${id}" tests for the attribute "${name}", which does not exist in any of its resource types. ${suggestOrListChoices(name, known)}`,
       );
 }
 

@@ -1,7 +1,7 @@
 /**
  * @module The analyzers that come with Conn3x.
  */
-import { unexpectedLocation } from "../../diagnostics/defect.ts";
+import { describeErrorLocation } from "../../diagnostics/defect.ts";
 import { type OpenAnalyzer, runRules } from "../open-analyzer.ts";
 import { cronWithoutMailto } from "../rules/cron-without-mailto.ts";
 import { databaseRestart } from "../rules/database-restart.ts";
@@ -37,6 +37,6 @@ export const openShipped = (rules: readonly ShippedRule[]): OpenAnalyzer => ({
       request.settings,
       Object.assign({}, ...rules.map(({ settings }) => settings)),
     );
-    return runRules(rules, request, unexpectedLocation);
+    return runRules(rules, request, describeErrorLocation);
   },
 });

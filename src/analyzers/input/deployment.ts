@@ -5,9 +5,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
-import { shownText } from "../../diagnostics/concealed.ts";
-import { createHiddenTexts, type HiddenTexts } from "../../diagnostics/hidden-texts.ts";
-import { secretForms } from "../../diagnostics/secret-forms.ts";
+import { maskExcerpt } from "../../diagnostics/concealed.ts";
+import { createStringMasker, type StringMasker } from "../../diagnostics/hidden-texts.ts";
+import { listSecretEncodings } from "../../diagnostics/secret-forms.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import {
   createRootEvaluator,
@@ -108,7 +108,7 @@ export class AnalyzerInput {
       conn3x: { ...runData(plan, this.#configuration), mode: this.mode, left_out: leftOut },
     };
     let document: Snapshot | undefined;
-    let hidden: HiddenTexts | undefined;
+    let hidden: StringMasker | undefined;
     return {
       snapshot,
       instances: new Map(all.map((one) => [one.address, one])),
@@ -146,18 +146,18 @@ const isSameChange = (a: PlannedChange, b: PlannedChange): boolean =>
 /** Whether the lines of a range hold nothing that is, or looks like, a secret. */
 export function isQuotable({ file, start, end }: SourceRange, { hide }: Deployment): boolean {
   const to = file.text.indexOf("\n", end);
-  const lines = shownText(file, file.text.lastIndexOf("\n", start) + 1, to === -1 ? file.text.length : to);
+  const lines = maskExcerpt(file, file.text.lastIndexOf("\n", start) + 1, to === -1 ? file.text.length : to);
   return hide(lines) === lines && secretsIn(lines).length === 0;
 }
 
-function hiddenTexts(sensitive: ReadonlySet<string>, instances: readonly ResourceChange[]): HiddenTexts {
+function hiddenTexts(sensitive: ReadonlySet<string>, instances: readonly ResourceChange[]): StringMasker {
   const plain = instances.flatMap(({ change, conn3x }) =>
     [change.before, change.after, conn3x.existing].flatMap((object) =>
       secretsIn(object).map(({ text }) => text),
     ),
   );
-  const hidden = createHiddenTexts(sensitiveValue);
+  const hidden = createStringMasker(sensitiveValue);
   for (const secret of new Set([...sensitive, ...plain]))
-    for (const form of secretForms(secret)) hidden.add(form);
+    for (const form of listSecretEncodings(secret)) hidden.add(form);
   return hidden;
 }

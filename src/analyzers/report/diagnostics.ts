@@ -3,7 +3,7 @@
  */
 import { formatFileAndLine } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { sameOn } from "../../diagnostics/diagnostic.ts";
+import { appendAffectedHosts } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { subjectFromAddress } from "../../engine/index.ts";
 import { stepName } from "../../values/step-name.ts";
@@ -30,7 +30,7 @@ function diagnosticOf({
     severity,
     code: "analyzer-finding",
     summary: `${undecided ? "Rule could not be evaluated" : rule.description} [${rule.id}]`,
-    detail: others.length === 0 ? text : sameOn(text, others),
+    detail: others.length === 0 ? text : appendAffectedHosts(text, others),
     ...(instances[0] !== undefined && { address: instances[0].address }),
     ...(name !== undefined && { stepName: name }),
     ...(host !== undefined && { host }),

@@ -5,7 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import { relative, sep } from "node:path";
-import { withoutConcealed } from "../../diagnostics/concealed.ts";
+import { maskSourceSecrets } from "../../diagnostics/concealed.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { formatAddress, parseAddress } from "../../values/address.ts";
@@ -38,7 +38,7 @@ export function sarifLog(analysis: Analysis, { version, root, fallback }: SarifC
     partialFingerprints: { "conn3x/v1": fingerprint(finding) },
   }));
   const toolExecutionNotifications = problems
-    .map(withoutConcealed)
+    .map(maskSourceSecrets)
     .map(({ severity, summary, detail, range }) => ({
       level: severity,
       message: { text: `${summary}. ${detail}` },

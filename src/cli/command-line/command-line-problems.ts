@@ -3,7 +3,7 @@
  */
 import type { CommanderError } from "commander";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { nearest, suggestName } from "../../diagnostics/nearest.ts";
+import { findClosestName, suggestName } from "../../diagnostics/nearest.ts";
 import { type Command, type CommandSet, usageOf } from "../command.ts";
 
 /** @param argv as typed; `normal` the same in the parser's spelling */
@@ -135,7 +135,7 @@ function commandIn(normal: readonly string[], { commands }: CommandSet): Command
 }
 
 function guess(name: string, known: readonly { readonly name: string }[], dash = ""): string {
-  const near = nearest(
+  const near = findClosestName(
     name,
     known.map((each) => each.name),
   );

@@ -4,7 +4,7 @@
 import { shippedAnalyzers } from "../../analyzers/forms/shipped.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
-import { wrapped } from "../../diagnostics/visible.ts";
+import { wrapToString } from "../../diagnostics/visible.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { diagnosticCodes } from "../explain/diagnostic-codes.generated.ts";
 import { explanationList, explanationText, ruleText } from "../explain/explanation-text.ts";
@@ -36,7 +36,7 @@ function explain(code: string, width: number): string | undefined {
     .find(({ codes }) => codes.some((candidate) => candidate === code));
   if (explanation !== undefined) return explanationText(code, explanation, width);
   if (diagnosticCodes.includes(code))
-    return `${wrapped(`${code} is a valid diagnostic code, but it has no explanation beyond its message.`, width)}\n`;
+    return `${wrapToString(`${code} is a valid diagnostic code, but it has no explanation beyond its message.`, width)}\n`;
   const found = rules.find(({ id, rule }) => id === code || rule.id === code);
   return found && ruleText(found.id, found.rule, width);
 }

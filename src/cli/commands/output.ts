@@ -4,7 +4,7 @@
 
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/nearest.ts";
-import { visible } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/visible.ts";
 import { outputValue, outputValues, type StateOutput } from "../../engine/index.ts";
 import { compactJson, outputsJson } from "../../engine/json/index.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
@@ -75,7 +75,7 @@ function showOne({ terminal, options }: Context<OutputOption>, name: string, out
   }
   const { value } = unmarkDeep(stored);
   if (!options.flag("raw")) {
-    terminal.out(`${visible(showValue(value))}\n`);
+    terminal.out(`${sanitizeText(showValue(value))}\n`);
     return 0;
   }
   const text = convert(value, stringType);

@@ -3,7 +3,7 @@
  */
 
 import { collectConfigurations, loadConfiguration } from "../../compiler/index.ts";
-import { hasErrors, inFileOrder } from "../../diagnostics/diagnostic.ts";
+import { hasErrors, sortByLocation } from "../../diagnostics/diagnostic.ts";
 import { validateJson } from "../../diagnostics/json.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Context, ExitCode } from "../command.ts";
@@ -23,7 +23,10 @@ export async function runValidate({ terminal, options, engine }: Context<Validat
   const connect = connector(terminal, () => undefined);
   const found = await engine.validate({ configuration, variables, connect });
   const files = collectConfigurations(configuration).flatMap((one) => one.files);
-  const diagnostics = inFileOrder([...configuration.diagnostics, ...variables.diagnostics, ...found], files);
+  const diagnostics = sortByLocation(
+    [...configuration.diagnostics, ...variables.diagnostics, ...found],
+    files,
+  );
   const valid = !hasErrors(diagnostics);
   if (options.flag("json")) {
     terminal.json(`${JSON.stringify(validateJson(diagnostics), undefined, 2)}\n`);

@@ -5,7 +5,7 @@
 import { duplicateAttributeError, parseJson, toNativeSyntax } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
-import { sourceFrom, unreadable } from "../../diagnostics/source-bytes.ts";
+import { decodeSourceFile, unreadableFileError } from "../../diagnostics/source-bytes.ts";
 import type { VariableInput } from "../../engine/index.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
@@ -26,9 +26,9 @@ export interface ReadVariables {
 export function readVariablesFile(path: string, named = false): ReadVariables {
   let file: SourceFile;
   try {
-    file = sourceFrom(path, readRegularSync(path, { pipes: named }), "values");
+    file = decodeSourceFile(path, readRegularSync(path, { pipes: named }), "values");
   } catch (error) {
-    return nothingRead(unreadable(path, error));
+    return nothingRead(unreadableFileError(path, error));
   }
   return path.endsWith(".json") ? fromJson(file) : fromNative(file);
 }

@@ -2,7 +2,7 @@
  * @module Formats explanations for a terminal.
  */
 import type { ShippedRule } from "../../analyzers/rules/rule.ts";
-import { wrap, wrapped } from "../../diagnostics/visible.ts";
+import { wrap, wrapToString } from "../../diagnostics/visible.ts";
 import type { Explanation, Topic } from "./explanation.ts";
 
 /** Formats the explanation of `code`. Examples are not wrapped, so that they can be copied. */
@@ -53,7 +53,7 @@ export function explanationList(topics: readonly Topic[], width: number): string
 
 function layOut(paragraphs: readonly string[], width: number): string {
   const format = (text: string) =>
-    text.startsWith("- ") ? hangingIndent("- ", text.slice(2), width) : wrapped(text, width);
+    text.startsWith("- ") ? hangingIndent("- ", text.slice(2), width) : wrapToString(text, width);
   return `${paragraphs.map(format).join("\n\n")}\n`;
 }
 

@@ -3,7 +3,7 @@
  */
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
-import { visible } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/visible.ts";
 import type * as Suite from "../../sdk/conformance/conformance.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { parseDuration, type ValueSpec } from "../command-line/option.ts";
@@ -23,7 +23,7 @@ export async function runPluginTest({
   for await (const { name, outcome, why } of testPlugin({ program, cases, silence })) {
     counts[outcome]++;
     terminal.out(`${marks[outcome]} ${name}\n`);
-    if (why !== undefined) terminal.out(`${visible(why).replace(/^/gm, "     ")}\n`);
+    if (why !== undefined) terminal.out(`${sanitizeText(why).replace(/^/gm, "     ")}\n`);
   }
   terminal.out(`\n${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`);
   return counts.failed === 0 ? 0 : 1;

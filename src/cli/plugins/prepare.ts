@@ -1,7 +1,7 @@
 /**
  * @module The plug-ins of the current directory, made ready before a command reads the configuration.
  */
-import { defect } from "../../diagnostics/defect.ts";
+import { internalErrorDiagnostic } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { loadPlugins } from "../../plugins/load-plugins.ts";
 import { lockFile } from "../../plugins/program/lock-file.ts";
@@ -17,7 +17,8 @@ export async function preparePlugins({ terminal, options }: Context): Promise<re
   const flag = noExecFlag(options);
   const refused = flag && `${flag} is set`;
   const upgrade = options.declaring<FlagSpec<"upgrade">>("upgrade")?.flag("upgrade");
-  const problem = upgrade === undefined ? undefined : await pin(terminal, upgrade, refused).catch(defect);
+  const problem =
+    upgrade === undefined ? undefined : await pin(terminal, upgrade, refused).catch(internalErrorDiagnostic);
   if (problem !== undefined) return [problem];
   return (await loadPlugins(".", process.env, refused)).problems;
 }

@@ -3,7 +3,7 @@
  */
 
 import type { Colors } from "picocolors/types";
-import { wrapped } from "../../diagnostics/visible.ts";
+import { wrapToString } from "../../diagnostics/visible.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
 import { type DriftMode, ownershipOf } from "../../revision/ownership.ts";
@@ -46,7 +46,7 @@ function modeOf({ before }: PlannedChange): DriftMode {
 /** What drifted, and the summary. @param plan of mode `refresh-only` */
 export function renderDrift(plan: Plan, options: SectionOptions): string {
   const summary = driftSummary(plan, driftedOf(plan.changes), options.colors);
-  return `${renderSections(driftListing(plan.changes), options)}\n${wrapped(summary, options.width)}\n`;
+  return `${renderSections(driftListing(plan.changes), options)}\n${wrapToString(summary, options.width)}\n`;
 }
 
 export const driftListing = (changes: readonly PlannedChange[]): Listing => ({

@@ -1,7 +1,7 @@
 /**
  * @module Events of a connection as text: in full for `-log`, as one line for `-v`.
  */
-import { visible, visibleLine } from "../../diagnostics/visible.ts";
+import { sanitizeLine, sanitizeText } from "../../diagnostics/visible.ts";
 import type { HostEvent, RequestEvent, ResponseEvent } from "../../host/ssh/index.ts";
 
 /** Characters that a line of `-v` has of a text. */
@@ -25,7 +25,7 @@ function fullLines(event: HostEvent): readonly string[] {
         ...(event.error === undefined ? [] : block(event.error)),
       ];
     default: {
-      const [first = "", ...more] = visible(sentence(event)).split("\n");
+      const [first = "", ...more] = sanitizeText(sentence(event)).split("\n");
       return [first, ...more.map(indented)];
     }
   }
@@ -35,7 +35,7 @@ const stream = (name: string, text: string | undefined): readonly string[] =>
   text === undefined ? [] : [`  ${name}:`, ...block(text)];
 
 const block = (text: string): readonly string[] =>
-  visible(text)
+  sanitizeText(text)
     .replace(/^\n+|\n+$/g, "")
     .split("\n")
     .map(indented);
@@ -45,7 +45,7 @@ const indented = (line: string): string => `    ${line}`;
 /** `web1: #3 facts finished after 0.021 s, status 0`, with a line feed; of a failure, all lines of its output. */
 export function hostEventLine(event: HostEvent): string {
   const lines = isLongFailure(event) ? fullLines(event) : [shortText(event)];
-  return lines.map((line) => `${visibleLine(`${event.host}: `)}${line}\n`).join("");
+  return lines.map((line) => `${sanitizeLine(`${event.host}: `)}${line}\n`).join("");
 }
 
 /** Its error message has only the last lines, and refers here for the rest. */
@@ -59,8 +59,8 @@ function shortText(event: HostEvent): string {
     case "asked":
       // What it is for says more than the first line of a script of ours.
       return event.purpose !== undefined && event.request !== "command"
-        ? visibleLine(askedTitle(event))
-        : `${visibleLine(askedTitle(event))}: ${part(event.text)}`;
+        ? sanitizeLine(askedTitle(event))
+        : `${sanitizeLine(askedTitle(event))}: ${part(event.text)}`;
     case "answered": {
       const messages = event.error ?? event.stderr ?? event.stdout;
       return `${answeredTitle(event)}${messages === undefined ? "" : `: ${part(messages)}`}`;
@@ -72,12 +72,12 @@ function shortText(event: HostEvent): string {
 
 /** As much as a line holds. */
 function part(text: string): string {
-  const line = visibleLine(text.trim());
+  const line = sanitizeLine(text.trim());
   return line.length > longestPart ? `${line.slice(0, longestPart - 1)}…` : line;
 }
 
 const askedTitle = ({ id, request, purpose }: RequestEvent): string =>
-  `#${id} ${request}${purpose === undefined ? "" : ` to ${visibleLine(purpose)}`}`;
+  `#${id} ${request}${purpose === undefined ? "" : ` to ${sanitizeLine(purpose)}`}`;
 
 function answeredTitle({ id, request, milliseconds, status, error }: ResponseEvent): string {
   const outcome = error === undefined ? "finished" : "failed";

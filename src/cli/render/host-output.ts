@@ -4,7 +4,7 @@
 import type { Colors } from "picocolors/types";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson } from "../../diagnostics/json.ts";
-import { visible } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/visible.ts";
 
 /** How a command ended on a host. */
 export interface HostOutput {
@@ -24,15 +24,15 @@ export interface HostOutput {
 export function hostOutputText(output: HostOutput, colors: Colors): string {
   const { host, status, stdout, stderr } = output;
   const { bold, green, red } = colors;
-  if (output.skipped) return `${bold(`${visible(host)}:`)} unreachable, skipped\n`;
+  if (output.skipped) return `${bold(`${sanitizeText(host)}:`)} unreachable, skipped\n`;
   const without = output.mayHaveBegun ? "may have started, exit status unknown" : "not run";
   const outcome =
     status === undefined ? red(without) : status === 0 ? green("done") : red(`exit status ${status}`);
-  return `${bold(`${visible(host)}:`)} ${outcome}\n${indented(stdout)}${indented(stderr)}`;
+  return `${bold(`${sanitizeText(host)}:`)} ${outcome}\n${indented(stdout)}${indented(stderr)}`;
 }
 
 function indented(output: Buffer): string {
-  const text = visible(output.toString("utf8"));
+  const text = sanitizeText(output.toString("utf8"));
   return text === "" ? "" : `${text.replace(/\n$/, "").replace(/^/gm, "  ")}\n`;
 }
 

@@ -2,7 +2,7 @@
  * @module Lines of a plan: a mark in a column of its own, then text, nested four columns a level as OpenTofu does.
  */
 import type { Colors } from "picocolors/types";
-import { visible, withBlanksNamed } from "../../diagnostics/visible.ts";
+import { labelInvisibleCharacters, sanitizeText } from "../../diagnostics/visible.ts";
 
 /** What happens to what a line shows: nothing (or it is context), or the action. */
 export type LineMark = " " | "+" | "-" | "~" | "-/+" | "+/-";
@@ -23,7 +23,7 @@ export interface Note {
 
 /** In what changes, characters that cannot be seen are named. */
 export function line(depth: number, mark: LineMark, written: string, note?: Note): Line {
-  const text = mark === " " ? written : withBlanksNamed(written);
+  const text = mark === " " ? written : labelInvisibleCharacters(written);
   return note === undefined ? { depth, mark, text } : { depth, mark, text, note };
 }
 
@@ -38,10 +38,12 @@ export const isHiddenLine = ({ note }: Line): boolean => note?.topic === "unchan
 
 export function formatLine({ mark, depth, text, note }: Line, colors: Colors): string {
   const padded = `${" ".repeat(depth * 4)}${mark.padStart(3)}`;
-  const shown = visible(text);
+  const shown = sanitizeText(text);
   if (shown === "" && note === undefined) return mark === " " ? "" : markColor(mark, colors)(padded);
   const noted =
-    note === undefined ? "" : `${shown === "" ? "" : "  "}${noteColor(note, colors)(visible(note.text))}`;
+    note === undefined
+      ? ""
+      : `${shown === "" ? "" : "  "}${noteColor(note, colors)(sanitizeText(note.text))}`;
   return `${markColor(mark, colors)(padded)} ${shown}${noted}`;
 }
 

@@ -2,7 +2,7 @@
  * @module The status lines at the bottom of a terminal during a run: overall progress, and the current step of each host.
  */
 import type { Colors } from "picocolors/types";
-import { displayWidth, graphemes, visible } from "../../diagnostics/visible.ts";
+import { displayWidth, graphemes, sanitizeText } from "../../diagnostics/visible.ts";
 import type { Event, EventSubject, Plan } from "../../engine/index.ts";
 import { displayName } from "../../values/step-name.ts";
 import { seconds } from "./progress.ts";
@@ -118,7 +118,7 @@ export class LiveModel {
   /** Which hosts keep everybody waiting. */
   #waitedFor(elapsed: number): string {
     if (this.#unread.size === 0 || elapsed < settled) return "";
-    return visible(`; waiting for ${listed([...this.#unread.keys()])}`);
+    return sanitizeText(`; waiting for ${listed([...this.#unread.keys()])}`);
   }
 
   #rest(elapsed: number): string {
@@ -128,7 +128,7 @@ export class LiveModel {
 }
 
 const runningText = (subject: EventSubject, elapsed: number): string =>
-  visible(`  ${displayName(subject)} (${seconds(elapsed)})`);
+  sanitizeText(`  ${displayName(subject)} (${seconds(elapsed)})`);
 
 function fitting(text: string, width: number): string {
   if (displayWidth(text) <= width) return text;

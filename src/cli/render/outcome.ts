@@ -4,7 +4,7 @@
 
 import type { Colors } from "picocolors/types";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { displayWidth, visible, wrap, wrapped } from "../../diagnostics/visible.ts";
+import { displayWidth, sanitizeText, wrap, wrapToString } from "../../diagnostics/visible.ts";
 import {
   type ApplyOutcome,
   type FailedInstance,
@@ -46,13 +46,14 @@ export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: Outcom
   const { colors, width } = options;
   const { verdict, isSuccess, counts } = outcomeSummary(plan, outcome, options);
   const text = `${verdict} ${counts}`;
-  const summary = (options.results === undefined ? text : wrapped(text, width)).replace(verdict, () =>
+  const summary = (options.results === undefined ? text : wrapToString(text, width)).replace(verdict, () =>
     colors.bold((isSuccess ? colors.green : colors.red)(verdict)),
   );
   const hosts = hostResults(plan, options.results ?? [], width);
   const table = failureTable(plan, outcome, hosts.notStarted, width);
   const pending =
-    dueHandlersText(plan, outcome, width) + wrapped(pendingHandlers(plan, outcome, hosts.notStarted), width);
+    dueHandlersText(plan, outcome, width) +
+    wrapToString(pendingHandlers(plan, outcome, hosts.notStarted), width);
   return `${hosts.table}${table === "" ? "" : `\n${table}`}${pending}\n${summary}\n`;
 }
 
@@ -108,7 +109,7 @@ function ignoredText(results: readonly Result[]): string {
   const steps = [...groupBy(ignored, (change) => membersOf([change]))].map(
     ([step, changes]) => `${step} on ${listed([...hostsOf(changes)])}`,
   );
-  return ` ${ignored.length} ${ignored.length === 1 ? "failure was" : "failures were"} ignored: ${visible(steps.join("; "))}.`;
+  return ` ${ignored.length} ${ignored.length === 1 ? "failure was" : "failures were"} ignored: ${sanitizeText(steps.join("; "))}.`;
 }
 
 /** Advice for steps that may have failed for want of a handler: once for all hosts. */
@@ -182,7 +183,7 @@ function failureTable(
   const elsewhere = alsoNotDone(missed.filter(({ host }) => !reported.has(host) && !notStarted.has(host)));
   return (
     layOut([heading, ...rows], width) +
-    (elsewhere.length === 0 ? "" : `\n${wrapped(elsewhere.join(""), width)}`)
+    (elsewhere.length === 0 ? "" : `\n${wrapToString(elsewhere.join(""), width)}`)
   );
 }
 
@@ -197,9 +198,9 @@ function ordersOf(changes: readonly PlannedChange[]): ReadonlyMap<string | undef
 function alsoNotDone(missed: readonly PlannedChange[]): readonly string[] {
   const ofHosts = groupBy(missed, ({ host }) => host);
   const lacking = [...ofHosts].flatMap(([host, changes]) =>
-    host === undefined ? [] : [{ host: visible(host), members: membersOf(changes) }],
+    host === undefined ? [] : [{ host: sanitizeText(host), members: membersOf(changes) }],
   );
-  const hostless = (ofHosts.get(undefined) ?? []).map(({ address }) => visible(address));
+  const hostless = (ofHosts.get(undefined) ?? []).map(({ address }) => sanitizeText(address));
   return [
     ...[...groupBy(lacking, ({ members }) => members)].map(
       ([members, hosts]) => `Also not applied on ${listed(hosts.map(({ host }) => host))}: ${members}.\n`,
@@ -222,11 +223,11 @@ const rowOf = (
   change: PlannedChange | undefined,
   missed: readonly PlannedChange[],
 ): Row => ({
-  host: visible(host ?? "-"),
-  step: visible(
+  host: sanitizeText(host ?? "-"),
+  step: sanitizeText(
     member === undefined ? address : withModule(withKey(member, change?.ownKey), change?.circuit),
   ),
-  reason: visible(reason).replaceAll("\n", " "),
+  reason: sanitizeText(reason).replaceAll("\n", " "),
   notDone: missed.length === 0 ? "-" : membersOf(missed),
 });
 

@@ -3,7 +3,7 @@
  */
 
 import type { Colors } from "picocolors/types";
-import { visible, wrapped } from "../../diagnostics/visible.ts";
+import { sanitizeText, wrapToString } from "../../diagnostics/visible.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
 import { changesHost } from "../../engine/json/index.ts";
 import type { Action } from "../../revision/decision.ts";
@@ -46,7 +46,10 @@ export function renderPlan(plan: Plan, options: PlanOptions): string {
   if (plan.mode === "refresh-only") return renderRefreshOnly(plan, options);
   const outputs = renderOutputChanges(plan.outputs, options.colors);
   if (isEmpty(plan))
-    return wrapped(noChanges(plan, options.colors), options.format === "circuits" ? options.width : Infinity);
+    return wrapToString(
+      noChanges(plan, options.colors),
+      options.format === "circuits" ? options.width : Infinity,
+    );
   const ofCircuits = options.format === "circuits" ? plan.changes.filter(isOfCircuit) : [];
   const others = ofCircuits.length === 0 ? plan.changes : plan.changes.filter((each) => !isOfCircuit(each));
   const resources = renderResources(others, options);
@@ -62,7 +65,7 @@ export function renderReads({ deferredReads = [] }: Plan, { colors, expand }: Pl
   );
   const rows = [...sources].map(([source, [first, ...more]]) => {
     const name = more.length === 0 ? first! : `${source} (${instanceCount(more.length + 1)})`;
-    return ` ${colors.cyan("<=")} ${colors.bold(visible(name))}  will be read during apply\n`;
+    return ` ${colors.cyan("<=")} ${colors.bold(sanitizeText(name))}  will be read during apply\n`;
   });
   return rows.length === 0 ? "" : `${rows.join("")}\n`;
 }
@@ -88,7 +91,7 @@ const isQuiet = ({ decision, movedFrom, importing }: PlannedChange): boolean =>
 
 function renderRefreshOnly(plan: Plan, options: PlanOptions): string {
   const drift = renderDrift(plan, options);
-  const note = (text: string): string => `${wrapped(text, options.width)}\n`;
+  const note = (text: string): string => `${wrapToString(text, options.width)}\n`;
   if (driftedOf(plan.changes).length > 0)
     return drift + note("A refresh records these changes in the state and does not modify any host.");
   // Else -detailed-exitcode would exit with 2 for no reason that is shown.
@@ -149,10 +152,10 @@ function renderEntry(entry: Entry, { colors, width }: PlanOptions): string {
   const { changes, reason, notes, steps, block } = entry;
   const [first] = changes;
   const subject = changes.length === 1 ? first!.address : groupName(changes);
-  const comment = `  ${colors.bold(`# ${visible(subject)}${whichObject(changes)}`)} ${visible(reason)}`;
-  const origins = notes.map((note) => `  # ${visible(note)}`);
+  const comment = `  ${colors.bold(`# ${sanitizeText(subject)}${whichObject(changes)}`)} ${sanitizeText(reason)}`;
+  const origins = notes.map((note) => `  # ${sanitizeText(note)}`);
   const hosts = changes.length === 1 ? [] : hostLines(changes, width);
-  const more = [...hosts, ...steps.map((step, i) => `#   ${i + 1}. ${visible(step)}`)];
+  const more = [...hosts, ...steps.map((step, i) => `#   ${i + 1}. ${sanitizeText(step)}`)];
   const dimmed = more.map((text) => `  ${colors.dim(text)}`);
   return [comment, ...origins, ...dimmed, ...block.map((each) => formatLine(each, colors))].join("\n");
 }

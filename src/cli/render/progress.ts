@@ -3,7 +3,7 @@
  */
 
 import type { Colors } from "picocolors/types";
-import { visible } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/visible.ts";
 import type { Event, EventSubject } from "../../engine/index.ts";
 import type { Effect } from "../../engine/json/index.ts";
 import { parseAddress } from "../../values/address.ts";
@@ -61,7 +61,7 @@ export function progressLine(event: Event, options: ProgressOptions): string | u
     case "apply_errored":
       return `${subjectText(event, options)} ${colors.red("Failed")} after ${seconds(event.elapsed)}\n`;
     case "apply_skipped":
-      return `${subjectText(event, options)} ${colors.yellow("Not applied:")} ${visible(skipReason(event.because, options))}\n`;
+      return `${subjectText(event, options)} ${colors.yellow("Not applied:")} ${sanitizeText(skipReason(event.because, options))}\n`;
   }
 }
 
@@ -73,7 +73,7 @@ function subjectText(
   options: ProgressOptions,
 ): string {
   const suffix = deposed === undefined ? "" : " (old object)";
-  return options.colors.bold(`${visible(nameInPlan(subject, options))}${suffix}:`);
+  return options.colors.bold(`${sanitizeText(nameInPlan(subject, options))}${suffix}:`);
 }
 
 /** A reason that blames another instance starts with its address, which JSON output keeps. This replaces it with the name. */

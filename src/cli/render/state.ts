@@ -2,7 +2,7 @@
  * @module A state in readable form: every instance as a resource block.
  */
 import type { Colors } from "picocolors/types";
-import { visible } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/visible.ts";
 import { compareText } from "../../values/set-order.ts";
 import { showValue } from "../../values/show.ts";
 import type { Value } from "../../values/value.ts";
@@ -41,8 +41,8 @@ export function renderState(
     // A state has no column for marks, as a plan has.
     const text = lines.map((each) => formatLine(each, colors).slice(4)).join("\n");
     const status = `${tainted ? " (tainted)" : ""}${deposed === undefined ? "" : ` (deposed object ${deposed})`}`;
-    const heading = title === undefined ? "" : `${colors.bold(`# ${visible(title)}`)}\n`;
-    return `${heading}${colors.bold(`# ${visible(address)}:`)}${status}\n${text}\n`;
+    const heading = title === undefined ? "" : `${colors.bold(`# ${sanitizeText(title)}`)}\n`;
+    return `${heading}${colors.bold(`# ${sanitizeText(address)}:`)}${status}\n${text}\n`;
   });
   return [...blocks, ...(outputs.size === 0 ? [] : [`Outputs:\n\n${outputText(outputs)}`])].join("\n");
 }
@@ -51,5 +51,5 @@ export function renderState(
 export const outputText = (outputs: ReadonlyMap<string, Value>): string =>
   [...outputs]
     .sort(([a], [b]) => compareText(a, b))
-    .map(([name, value]) => `${name} = ${isHidden(value) ? "<sensitive>" : visible(showValue(value))}\n`)
+    .map(([name, value]) => `${name} = ${isHidden(value) ? "<sensitive>" : sanitizeText(showValue(value))}\n`)
     .join("");

@@ -1,7 +1,7 @@
 /**
  * @module ^C: the first one ends a run in order, the second at once. Nobody reading the output any more is like the first.
  */
-import { wrapped } from "../../diagnostics/visible.ts";
+import { wrapToString } from "../../diagnostics/visible.ts";
 import type { Terminal } from "./terminal.ts";
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
@@ -44,7 +44,7 @@ export function listenForInterrupts(terminal: Terminal, abandon: () => Promise<v
   const controller = new AbortController();
   let phase: Phase = "reading";
   let count = 0;
-  const print = (text: string): void => terminal.err(wrapped(text, terminal.width));
+  const print = (text: string): void => terminal.err(wrapToString(text, terminal.width));
   const onSignal = (): void => {
     count++;
     if (count === 1) {

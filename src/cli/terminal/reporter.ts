@@ -4,7 +4,7 @@
  */
 import { isAboutWholeHost } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { sameOn } from "../../diagnostics/diagnostic.ts";
+import { appendAffectedHosts } from "../../diagnostics/diagnostic.ts";
 import { formatPath } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Terminal } from "./terminal.ts";
@@ -88,7 +88,7 @@ function folded(group: readonly Diagnostic[]): Diagnostic {
   const isSame = (one: Diagnostic): boolean =>
     firstLine(one.detail) === firstLine(first.detail) || gist(one) === gist(first);
   const same = others.filter(isSame).map(({ host }) => String(host));
-  const detail = same.length === 0 ? first.detail : sameOn(first.detail, same);
+  const detail = same.length === 0 ? first.detail : appendAffectedHosts(first.detail, same);
   const lines = others.filter((one) => !isSame(one)).map(inOneLine);
   if (lines.length === 0) return same.length === 0 ? first : { ...first, detail };
   return { ...first, detail: `${detail}\n\nOn other hosts:\n${lines.join("\n")}` };

@@ -6,10 +6,10 @@ import { createInterface } from "node:readline/promises";
 import { WriteStream } from "node:tty";
 import pico from "picocolors";
 import type { Colors } from "picocolors/types";
-import { traceOf } from "../../diagnostics/defect.ts";
+import { getStackTrace } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
-import { escapeCiCommands, escapeCiCommandsInJson, visible } from "../../diagnostics/visible.ts";
+import { escapeCiCommands, escapeCiCommandsInJson, sanitizeText } from "../../diagnostics/visible.ts";
 import { createHints } from "../explain/hints.ts";
 import { type Output, processOutput } from "./output.ts";
 
@@ -76,8 +76,8 @@ export function processTerminal(color: boolean): Terminal {
         const width = stdout.columns || plainWidth;
         if (diagnostic.severity === "warning") out(renderDiagnostic(diagnostic, { colors, width }));
         else err(renderDiagnostic(diagnostic, { colors: errorColors, width }, nextHint(diagnostic)));
-        const trace = env.CONN3X_TRACE === "1" ? traceOf(diagnostic) : undefined;
-        if (trace !== undefined) err(`${visible(trace)}\n`);
+        const trace = env.CONN3X_TRACE === "1" ? getStackTrace(diagnostic) : undefined;
+        if (trace !== undefined) err(`${sanitizeText(trace)}\n`);
       }
     },
     ask,
@@ -102,10 +102,10 @@ const unicodeEscape = (character: string): string =>
 const ourColors = /(\x1b\[(?:0|1|2|4|22|24|3[1-6]|38;5;136|39|90)m)/;
 
 function withoutSteering(text: string, colored: boolean): string {
-  if (!colored) return visible(text);
+  if (!colored) return sanitizeText(text);
   return text
     .split(ourColors)
-    .map((part, i) => (i % 2 === 0 ? visible(part) : part))
+    .map((part, i) => (i % 2 === 0 ? sanitizeText(part) : part))
     .join("");
 }
 

@@ -3,7 +3,7 @@
  */
 
 import { version } from "../../core/index.ts";
-import { wrapped } from "../../diagnostics/visible.ts";
+import { wrapToString } from "../../diagnostics/visible.ts";
 import {
   type ApplyOutcome,
   type EventSink,
@@ -63,7 +63,7 @@ function textView({ terminal: plain, options }: ViewContext, publish: Publish): 
   const print = (line: string | undefined): void => {
     if (line === undefined) return;
     // What was reported in between stands apart from the lines around it.
-    const shown = plain.live ? wrapped(line, plain.width) : line;
+    const shown = plain.live ? wrapToString(line, plain.width) : line;
     terminal.out(spoke ? `\n${shown}` : shown);
     spoke = false;
   };

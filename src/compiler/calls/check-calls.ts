@@ -5,7 +5,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute } from "../../lang/hcl/tree.ts";
@@ -111,7 +111,7 @@ export function selectCalledCircuit(
       : errorDiagnostic(
           "unknown-module-circuit",
           `Module "${name}" has no circuit ${quoted(chosen)}`,
-          `The module does not declare a circuit with this name. ${suggestion(chosen, names)}`,
+          `The module does not declare a circuit with this name. ${suggestOrListChoices(chosen, names)}`,
           { range: choice!.expression },
         ),
   );

@@ -6,7 +6,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { parseTypeConstraint } from "../../lang/eval/type-constraint.ts";
 import type { Expression, ObjectItem } from "../../lang/hcl/tree.ts";
@@ -34,7 +34,7 @@ export function checkInputAttributes(input: Expression, variable: Variable, repo
         errorDiagnostic(
           "unsupported-attribute",
           `Unknown attribute ${quoted(name)} in "${variable.name}"`,
-          `The type of the variable does not include this attribute, so the module would ignore it. ${suggestion(name, Object.keys(attributes))}`,
+          `The type of the variable does not include this attribute, so the module would ignore it. ${suggestOrListChoices(name, Object.keys(attributes))}`,
           { range: key },
         ),
       );

@@ -4,7 +4,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import type { AttributeAccess, Expression, IndexAccess } from "../../lang/hcl/tree.ts";
 import type { KindDeclaration, KindRegistry } from "../declare/declaration.ts";
 import { visitExpression } from "../lower/rewrite.ts";
@@ -82,7 +82,7 @@ function checkAttributeExists(
   return errorDiagnostic(
     "unsupported-attribute",
     `Unknown attribute "${node.name}" of ${facts ? "host.facts" : resource.address}`,
-    `${facts ? "host.facts" : `"${resource.origin?.kind ?? resource.type}"`} has no attribute with this name. ${suggestion(node.name, offered)}`,
+    `${facts ? "host.facts" : `"${resource.origin?.kind ?? resource.type}"`} has no attribute with this name. ${suggestOrListChoices(node.name, offered)}`,
     { range: node.nameRange },
   );
 }

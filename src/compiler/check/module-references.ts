@@ -1,7 +1,7 @@
 /** @module Checks that references to local modules use existing outputs and have an instance key if one is needed. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import type { AttributeAccess, Expression } from "../../lang/hcl/tree.ts";
 import { isGeneratedName } from "../calls/interface.ts";
 import { visitExpression } from "../lower/rewrite.ts";
@@ -44,7 +44,7 @@ function checkOutputReference(
   return errorDiagnostic(
     "unknown-output",
     `Module "${getDeclaredName(call)}" has no output "${node.name}"`,
-    `The module does not declare an output with this name. ${suggestion(node.name, [...outputs.keys()].filter((name) => !isGeneratedName(name)).sort())}`,
+    `The module does not declare an output with this name. ${suggestOrListChoices(node.name, [...outputs.keys()].filter((name) => !isGeneratedName(name)).sort())}`,
     { range: node.nameRange },
   );
 }

@@ -3,7 +3,12 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { nearest, suggestion, suggestName, suggestText } from "../../diagnostics/nearest.ts";
+import {
+  findClosestName,
+  suggestName,
+  suggestOrListChoices,
+  suggestText,
+} from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { AttributeAccess, Expression, Variable } from "../../lang/hcl/tree.ts";
@@ -90,7 +95,7 @@ function unknownRootError({ name, ...range }: Variable): Diagnostic {
       range,
     });
   }
-  const near = nearest(name, [...globalRoots, "each", "host", "step"]);
+  const near = findClosestName(name, [...globalRoots, "each", "host", "step"]);
   const advice =
     near === undefined ? `If you meant a string, put it in quotes: "${name}".` : suggestName(near);
   return errorDiagnostic(
@@ -204,7 +209,7 @@ function checkModuleDeclared(
 }
 
 function undeclaredTypeError(node: AttributeAccess, type: string, types: readonly string[]): Diagnostic {
-  const near = nearest(type, types);
+  const near = findClosestName(type, types);
   return errorDiagnostic(
     "undeclared-reference",
     `Undeclared ${type} ${quoted(node.name)}`,
@@ -238,7 +243,7 @@ function checkNameDeclared(
   return errorDiagnostic(
     "undeclared-reference",
     `Undeclared ${category} ${quoted(name)}`,
-    `No ${category} with this name is declared in this directory. ${suggestion(name, written)}`,
+    `No ${category} with this name is declared in this directory. ${suggestOrListChoices(name, written)}`,
     { range },
   );
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
-import { sensitiveHosts } from "../../host/login/index.ts";
+import { sensitiveHostsError } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { memoiseLocalAnalysis } from "../hosts/local-analysis.ts";
 import type { NamedValues } from "../hosts/shapes.ts";
@@ -16,7 +16,7 @@ export function checkNotSensitive(hosts: Expression, values: NamedValues, report
     isSensitiveLocal: memoiseLocalAnalysis(values.locals, (local) => isSensitive(local, names), false),
   };
   if (!isSensitive(hosts, names)) return true;
-  report(sensitiveHosts({ range: hosts }));
+  report(sensitiveHostsError({ range: hosts }));
   return false;
 }
 

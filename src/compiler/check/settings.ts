@@ -5,7 +5,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { nearest, suggestion } from "../../diagnostics/nearest.ts";
+import { findClosestName, suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
 import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
@@ -48,7 +48,7 @@ export function checkSettings(
       items.push(checked);
     }
     // A misspelt name should cause only one error, so the intended setting is not also reported as missing.
-    else intendedNames.add(nearest(name, listConfigurableNames(schema)) ?? name);
+    else intendedNames.add(findClosestName(name, listConfigurableNames(schema)) ?? name);
   }
   const build = buildAt(context.block.header);
   for (const name of intendedNames) {
@@ -101,7 +101,7 @@ function checkAttribute(
       ? fail(
           "unsupported-argument",
           `Unknown setting ${quoted(name)}`,
-          `${ensureQuoted(context.blockName)} has no setting with this name. ${suggestion(name, listAllowedNames(schema, context))}`,
+          `${ensureQuoted(context.blockName)} has no setting with this name. ${suggestOrListChoices(name, listAllowedNames(schema, context))}`,
         )
       : fail(
           "block-written-as-argument",
@@ -150,7 +150,7 @@ function checkBlock(
       ? fail(
           "unsupported-block",
           `Unknown block ${quoted(type)}`,
-          `${ensureQuoted(context.blockName)} does not support blocks of this type. ${suggestion(type, listAllowedNames(schema, context))}`,
+          `${ensureQuoted(context.blockName)} does not support blocks of this type. ${suggestOrListChoices(type, listAllowedNames(schema, context))}`,
         )
       : fail(
           "argument-written-as-block",

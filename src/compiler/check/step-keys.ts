@@ -4,7 +4,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { AttributeAccess, IndexAccess } from "../../lang/hcl/tree.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
@@ -42,7 +42,7 @@ export function checkStepKey(
     `Step "${step.name}" has no key ${quoted(key)}`,
     isName && isAttribute
       ? `The step sets for_each, so the reference must select an instance. Use step.${step.name}[${quoted(keys[0] ?? "KEY")}].${key}.`
-      : `The for_each value of the step does not contain this key. ${suggestion(key, keys)}`,
+      : `The for_each value of the step does not contain this key. ${suggestOrListChoices(key, keys)}`,
     { range },
   );
 }

@@ -2,7 +2,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { providerBlock } from "../../host/login/index.ts";
 import type { Block, Body } from "../../lang/hcl/tree.ts";
@@ -281,7 +281,7 @@ function readTopLevelBlocks(body: Body, report: Report): readonly Block[] {
       errorDiagnostic(
         "unsupported-block",
         `Unknown block ${quoted(item.type)}`,
-        `Blocks of this type are not allowed at the top level of a file. ${suggestion(item.type, topLevelTypes)}`,
+        `Blocks of this type are not allowed at the top level of a file. ${suggestOrListChoices(item.type, topLevelTypes)}`,
         { range: item.typeRange },
       ),
     );

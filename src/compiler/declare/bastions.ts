@@ -5,7 +5,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { jumpHostSecrets, jumpHostSettingNames, jumpHostWithoutAddress } from "../../host/login/index.ts";
+import { jumpHostSecrets, jumpHostSettingNames, missingBastionAddressError } from "../../host/login/index.ts";
 import type { Block, Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
 import { isNullLiteral, literalKey } from "../hosts/literal.ts";
 import { buildAt } from "../lower/build.ts";
@@ -72,7 +72,7 @@ function jumpHostFromBlock({ body, header }: Block, report: Report): ObjectExpre
   const build = buildAt(header);
   const settings = [...attributes].map(([name, { expression }]) => [name, expression] as const);
   if (attributes.has("address")) return build.object(Object.fromEntries(settings));
-  report(jumpHostWithoutAddress(header));
+  report(missingBastionAddressError(header));
   return build.object(Object.fromEntries([["address", build.broken()] as const, ...settings]));
 }
 

@@ -1,8 +1,8 @@
 /** @module Extracts the allowed arguments and nested blocks from a block body, and reports all other items. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
-import { type Diagnostic, errorDiagnostic, notYet } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { type Diagnostic, errorDiagnostic, unsupportedFeatureError } from "../../diagnostics/diagnostic.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
@@ -55,7 +55,7 @@ const isOmittedByNull = ({ name, expression }: Attribute, { nullable }: BodyRule
   nullable?.includes(name) === true && isNullLiteral(expression);
 
 function reportUnsupportedName(name: string, rules: BodyRules, range: SourceRange, report: Report): void {
-  if (rules.later?.includes(name)) report(notYet(name, rules.where, range));
+  if (rules.later?.includes(name)) report(unsupportedFeatureError(name, rules.where, range));
 }
 
 function unexpectedAttributeError(attribute: Attribute, rules: BodyRules): Diagnostic {
@@ -99,7 +99,7 @@ function formatUnknownNameDetail(name: string, rules: BodyRules, problem: string
   if (advice !== undefined) return `${problem} ${advice}`;
   const names = [...rules.attributes, ...rules.blocks].filter((one) => !rules.later?.includes(one));
   const allowed = [...new Set(names)].sort();
-  return `${problem} ${suggestion(name, allowed)}`;
+  return `${problem} ${suggestOrListChoices(name, allowed)}`;
 }
 
 /** Returns the first block of a type that may appear only once. Further blocks and any labels are reported. */

@@ -5,7 +5,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import { mayHaveSkippedMember } from "../source/gaps.ts";
@@ -161,7 +161,7 @@ function checkMemberMove({ from, to }: MemberMove, circuit: CircuitDeclaration, 
       errorDiagnostic(
         "unknown-move-destination",
         `Unknown ${to.role} "${to.name}"`,
-        `Circuit "${circuit.name}" has no ${to.role} with this name. ${suggestion(to.name, known)}`,
+        `Circuit "${circuit.name}" has no ${to.role} with this name. ${suggestOrListChoices(to.name, known)}`,
         { range: to.range },
       ),
     );

@@ -2,7 +2,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
 import { ownableSettings, whyNotOwnable } from "../../values/schema/attribute-flags.ts";
@@ -54,7 +54,7 @@ function explainNotIgnorable(name: string, schema: BlockSchema): string | undefi
   if (reason === undefined) return undefined;
   const ignorable = ownableSettings(schema);
   const choice = Object.hasOwn(schema.attributes, name)
-    ? suggestion("", ignorable)
-    : suggestion(name, ignorable);
+    ? suggestOrListChoices("", ignorable)
+    : suggestOrListChoices(name, ignorable);
   return `${quoted(name)} ${reason} ${choice}`;
 }

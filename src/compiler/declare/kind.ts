@@ -2,7 +2,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
 import { templateStep } from "../../resources/index.ts";
@@ -67,7 +67,7 @@ function reportUnknownKind(block: Block, role: string, known: readonly string[],
     errorDiagnostic(
       "unknown-kind",
       `Unknown ${role} kind ${quoted(block.type)}`,
-      `No ${role} kind with this name exists. ${block.type === "facts" ? "Facts do not need a step: refer to host.facts directly." : suggestion(block.type, known)}`,
+      `No ${role} kind with this name exists. ${block.type === "facts" ? "Facts do not need a step: refer to host.facts directly." : suggestOrListChoices(block.type, known)}`,
       { range: block.typeRange },
     ),
   );

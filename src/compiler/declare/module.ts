@@ -2,7 +2,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { isGeneratedName } from "../calls/interface.ts";
@@ -125,7 +125,7 @@ function checkInputs(
       errorDiagnostic(
         "undeclared-variable",
         `Module "${name}" has no variable ${quoted(input.name)}`,
-        `The module does not declare a variable with this name. ${suggestion(input.name, declared)}`,
+        `The module does not declare a variable with this name. ${suggestOrListChoices(input.name, declared)}`,
         { range: input.nameRange },
       ),
     );

@@ -2,7 +2,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Attribute, Block, Expression, Label } from "../../lang/hcl/tree.ts";
 import { dataSources } from "../../resources/index.ts";
@@ -31,7 +31,7 @@ export function declareResource(block: Block, kinds: KindRegistry, report: Repor
       errorDiagnostic(
         "unknown-resource-type",
         `Unknown ${category} type ${quoted(type.value)}`,
-        `Conn3x has no ${category} of this type. ${suggestion(type.value, [...known.keys()].sort())}`,
+        `Conn3x has no ${category} of this type. ${suggestOrListChoices(type.value, [...known.keys()].sort())}`,
         { range: type },
       ),
     );

@@ -5,7 +5,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { buildAllHosts } from "../calls/interface.ts";
@@ -49,7 +49,7 @@ export function resolveRunOn(
       errorDiagnostic(
         "unknown-host",
         `Unknown host ${quoted(text)}`,
-        `Circuit "${scope.circuit.name}" has no host with this name. ${suggestion(text, hosts.names)} For a host outside the circuit, use an object such as { address = "10.0.1.9" }.`,
+        `Circuit "${scope.circuit.name}" has no host with this name. ${suggestOrListChoices(text, hosts.names)} For a host outside the circuit, use an object such as { address = "10.0.1.9" }.`,
         { range: runOn },
       ),
     );

@@ -5,11 +5,11 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
-  adviceOf,
   checkJumpHosts,
   checkOneJumpPath,
   checkSshSetting,
-  laterSettings,
+  getSettingAdvice,
+  reservedSettings,
   sharedSshSettings,
   warnOfRepeatedJumpHosts,
 } from "../../host/login/index.ts";
@@ -67,16 +67,16 @@ function fromBlock(block: Block, report: Report): SshDeclaration {
     },
     {
       where: "ssh",
-      attributes: [...sharedSshSettings, ...laterSettings],
+      attributes: [...sharedSshSettings, ...reservedSettings],
       blocks: ["bastion"],
-      later: laterSettings,
-      advice: adviceOf,
+      later: reservedSettings,
+      advice: getSettingAdvice,
     },
     report,
   );
   const settings = new Map<string, Expression>();
   for (const [name, { expression }] of attributes)
-    if (!laterSettings.includes(name)) settings.set(name, expression);
+    if (!reservedSettings.includes(name)) settings.set(name, expression);
   const list = settings.get("bastion");
   if (list !== undefined) checkJumpHosts(toValidatorInput(list), report);
   if (list !== undefined && bastions.length > 0) report(duplicateBastionError(list));

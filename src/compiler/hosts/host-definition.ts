@@ -6,10 +6,10 @@ import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import {
-  badHostName,
   checkHost,
+  invalidHostNameError,
   isHostName,
-  namelessHost,
+  missingHostNameError,
   sharedSshSettings,
 } from "../../host/login/index.ts";
 import type { Expression, ObjectExpression } from "../../lang/hcl/tree.ts";
@@ -58,9 +58,10 @@ export function checkHostNames(hosts: ObjectExpression, report: Report): void {
   for (const { key } of hosts.items) {
     const name = literalKey(key);
     // Only `(null)` is a null key. Without parentheses, `null` is an ordinary name.
-    if (key.kind === "parentheses" && isNullLiteral(key.inner)) report(namelessHost({ range: key.inner }));
+    if (key.kind === "parentheses" && isNullLiteral(key.inner))
+      report(missingHostNameError({ range: key.inner }));
     if (name === undefined) continue;
-    if (!isHostName(name)) report(badHostName(name, { range: key }));
+    if (!isHostName(name)) report(invalidHostNameError(name, { range: key }));
     else if (seen.has(name)) {
       report(
         errorDiagnostic(

@@ -11,11 +11,11 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import type { SourceRange } from "../../diagnostics/source.ts";
 import {
   entryMember,
-  entryName,
-  entryNameText,
+  entryNameSegments,
+  formatEntryName,
   jumpHostSecrets,
-  refusedEntry,
-  secretInModule,
+  moduleSecretMarker,
+  secretInModuleError,
   secretSettings,
 } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
@@ -107,7 +107,7 @@ export function planSecrets(context: SecretsContext): CircuitSecrets {
       return inCircuit || inHosts ? buildEntryName(circuit, host, undefined, build) : undefined;
     },
     sharedEntry: (_sources, _scope, build) =>
-      inCircuit ? build.string(entryNameText({ circuit: circuit.name })) : undefined,
+      inCircuit ? build.string(formatEntryName({ circuit: circuit.name })) : undefined,
   };
 }
 
@@ -130,7 +130,7 @@ function buildModuleEntryName(
     "alltrue",
     build.forTuple({ valueName: "secret", collection: secrets, value: isUnset }),
   );
-  return build.conditional(hasNone, inheritedEntry ?? build.nullValue(), build.string(refusedEntry));
+  return build.conditional(hasNone, inheritedEntry ?? build.nullValue(), build.string(moduleSecretMarker));
 }
 
 const buildEntryName = (
@@ -139,7 +139,9 @@ const buildEntryName = (
   member: Member | undefined,
   build: Builder,
 ): Expression =>
-  build.template(...entryName({ circuit: circuit.name, host, member: member && formatMemberKey(member) }));
+  build.template(
+    ...entryNameSegments({ circuit: circuit.name, host, member: member && formatMemberKey(member) }),
+  );
 
 const formatMemberKey = (member: Member): string =>
   entryMember("notify" in member ? "step" : "handler", member.name);
@@ -206,7 +208,7 @@ function buildCircuitEntry({ circuit, report }: SecretsContext): Expression {
   const scope = createSecretScope({ circuit, where: "the circuit" }, false);
   const sources = { member: undefined, host: undefined, circuit: circuit.ssh };
   return build.object({
-    [entryNameText({ circuit: circuit.name })]: buildSecretsObject(sources, scope, build, report),
+    [formatEntryName({ circuit: circuit.name })]: buildSecretsObject(sources, scope, build, report),
   });
 }
 
@@ -220,7 +222,7 @@ function buildMemberEntry({ circuit, report }: SecretsContext, member: Member): 
     host: undefined,
     circuit: hasPerHostSecrets(circuit.ssh) ? undefined : circuit.ssh,
   };
-  const key = entryNameText({ circuit: circuit.name, member: formatMemberKey(member) });
+  const key = formatEntryName({ circuit: circuit.name, member: formatMemberKey(member) });
   return [build.object({ [key]: buildSecretsObject(sources, scope, build, report) })];
 }
 
@@ -282,7 +284,7 @@ function checkSecretExpressions(context: SecretsContext): void {
   ];
   const sharedSecrets = hasPerHostSecrets(circuit.ssh) ? [] : findSecretExpressions(circuit.ssh);
   for (const secret of [...sharedSecrets, ...perHostSecrets]) {
-    if (isModule || circuit.isCalled) report(secretInModule({ range: secret }));
+    if (isModule || circuit.isCalled) report(secretInModuleError({ range: secret }));
     else if (dependsOnProvider(secret, locals)) report(secretFromProviderError(secret));
     else if (perHostSecrets.includes(secret) && hostsDependOnProvider(context))
       report(secretForComputedHostsError(secret));

@@ -3,7 +3,7 @@
  * evaluating it.
  */
 
-import type { Given, GivenEntry } from "../../host/login/index.ts";
+import type { LoginInput, LoginInputEntry } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { describeLiteral } from "../check/literal-values.ts";
 import { isNullLiteral, literalKey, literalString } from "./literal.ts";
@@ -12,7 +12,7 @@ import { isNullLiteral, literalKey, literalString } from "./literal.ts";
  * Converts an expression to a value that the login validators accept. Parts that are not literals are marked as
  * unknown.
  */
-export function toValidatorInput(expression: Expression): Given {
+export function toValidatorInput(expression: Expression): LoginInput {
   if (expression.kind === "parentheses") return toValidatorInput(expression.inner);
   const description = describeLiteral(expression);
   const common = { description: description ?? "not known", isFromSource: true, range: expression };
@@ -40,7 +40,7 @@ const toValidatorEntry = (
   name: string | undefined,
   nameRange: Expression,
   value: Expression,
-): GivenEntry => ({
+): LoginInputEntry => ({
   name,
   nameRange,
   value: toValidatorInput(value),
@@ -50,5 +50,5 @@ const toValidatorEntry = (
  * Converts a map of settings to entries for the login validators. The range of each value also serves as the range of
  * its name.
  */
-export const toValidatorEntries = (settings: ReadonlyMap<string, Expression>): readonly GivenEntry[] =>
+export const toValidatorEntries = (settings: ReadonlyMap<string, Expression>): readonly LoginInputEntry[] =>
   [...settings].map(([name, value]) => toValidatorEntry(name, value, value));

@@ -4,7 +4,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/tree.ts";
@@ -233,7 +233,7 @@ function checkNotifications(circuit: CircuitDeclaration, report: Report): void {
       errorDiagnostic(
         "unknown-handler",
         `Unknown handler ${quoted(handler)}`,
-        `Circuit "${circuit.name}" has no handler with this name. ${suggestion(handler, names)}${circuit.isCalled ? notifyCallerAdvice : ""}`,
+        `Circuit "${circuit.name}" has no handler with this name. ${suggestOrListChoices(handler, names)}${circuit.isCalled ? notifyCallerAdvice : ""}`,
         { range },
       ),
     );

@@ -2,7 +2,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration, HandlerDeclaration, StepOrCall } from "../declare/declaration.ts";
@@ -90,7 +90,7 @@ function resolveDependency(
       ? fail(
           "unknown-circuit",
           `Unknown circuit ${quoted(name)}`,
-          `No circuit with this name is declared in this directory. ${suggestion(name, [...circuits.keys()])}`,
+          `No circuit with this name is declared in this directory. ${suggestOrListChoices(name, [...circuits.keys()])}`,
         )
       : findFinalAddresses(other, circuits);
   }
@@ -108,7 +108,7 @@ function resolveDependency(
       : fail(
           "unknown-step",
           `Unknown step "${name}"`,
-          `Circuit "${circuit.name}" has no step with this name. ${suggestion(name, [...steps.keys()])}`,
+          `Circuit "${circuit.name}" has no step with this name. ${suggestOrListChoices(name, [...steps.keys()])}`,
         );
   }
   const call = findNamedCall(item, circuit.calls);
@@ -146,7 +146,7 @@ function resolveHandlerDependency(
   return fail(
     "unknown-handler",
     `Unknown handler ${quoted(name)}`,
-    `Circuit "${circuit.name}" has no handler with this name. ${suggestion(name, names)}`,
+    `Circuit "${circuit.name}" has no handler with this name. ${suggestOrListChoices(name, names)}`,
   );
 }
 

@@ -5,7 +5,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { AttributeAccess, Body, Expression, IndexAccess } from "../../lang/hcl/tree.ts";
 import { checkStepKey } from "../check/step-keys.ts";
@@ -178,7 +178,7 @@ function resolveHost(node: AttributeAccess, scope: Scope, build: Builder, report
     errorDiagnostic(
       "unsupported-attribute",
       `Unknown attribute "${node.name}" of host`,
-      `The host object has no attribute with this name. ${suggestion(node.name, hostAttributes)} Put custom values in the host's vars.`,
+      `The host object has no attribute with this name. ${suggestOrListChoices(node.name, hostAttributes)} Put custom values in the host's vars.`,
       { range: node.nameRange },
     ),
   );
@@ -243,7 +243,7 @@ function findEarlierStep(node: AttributeAccess, scope: Scope, report: Report): S
       errorDiagnostic(
         "unknown-step",
         `Unknown step "${node.name}"`,
-        `Circuit "${scope.circuit.name}" has no step with this name. ${suggestion(node.name, [...scope.steps.keys()])}`,
+        `Circuit "${scope.circuit.name}" has no step with this name. ${suggestOrListChoices(node.name, [...scope.steps.keys()])}`,
         { range },
       ),
     );

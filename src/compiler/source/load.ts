@@ -5,7 +5,7 @@ import { readdir, realpath, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
-import { sourceFrom, unreadable } from "../../diagnostics/source-bytes.ts";
+import { decodeSourceFile, unreadableFileError } from "../../diagnostics/source-bytes.ts";
 import type { Block, Body } from "../../lang/hcl/tree.ts";
 import { checkConfiguredPath, grantAccess } from "../../platform/files/boundary.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
@@ -113,7 +113,7 @@ async function loadModule(
   try {
     checkConfiguredPath(directory, "read");
   } catch (error) {
-    return { problem: { ...unreadable(directory, error), range } };
+    return { problem: { ...unreadableFileError(directory, error), range } };
   }
   const path = await realpath(directory).catch(() => undefined);
   if (path === undefined || !(await stat(path)).isDirectory()) {
@@ -179,16 +179,16 @@ async function readSourceNames(directory: string, diagnostics: Diagnostic[]): Pr
     const entries = await readdir(directory, { withFileTypes: true });
     return selectSourceNames(entries.filter((entry) => !entry.isDirectory()).map((entry) => entry.name));
   } catch (error) {
-    diagnostics.push(unreadable(directory, error));
+    diagnostics.push(unreadableFileError(directory, error));
     return [];
   }
 }
 
 async function readSource(path: string, diagnostics: Diagnostic[]): Promise<SourceFile | undefined> {
   try {
-    return sourceFrom(path, await readRegular(path));
+    return decodeSourceFile(path, await readRegular(path));
   } catch (error) {
-    diagnostics.push(unreadable(path, error));
+    diagnostics.push(unreadableFileError(path, error));
     return undefined;
   }
 }

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { abortTrial, beginTrial, confirmTrial } from "../../host/shell/trial.ts";
+import { beginUnconfirmedChange, confirmChange, rollBackChange } from "../../host/shell/trial.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { ScriptOperation, UnconfirmedChangeOperation } from "../../resources/framework/operation.ts";
 import { Failure } from "../context.ts";
@@ -28,7 +28,12 @@ export async function runTrial(
   // Each login attempt may use the full connect timeout. The last attempt may need it a second time to start its shell.
   const seconds = Math.ceil(login.connectTimeout * (otherPorts.length + 2));
   // Use the shell that is already open, because the change may prevent new channels from opening.
-  await run({ do: "script", script: beginTrial({ id, change, undo, seconds }), purpose, own: false });
+  await run({
+    do: "script",
+    script: beginUnconfirmedChange({ id, change, undo, seconds }),
+    purpose,
+    own: false,
+  });
   const refusal = await confirm(session, id, otherPorts);
   if (refusal !== undefined) {
     const outcome = await abort(session, id, seconds);
@@ -53,7 +58,7 @@ async function confirm(
   // Try the current port first. With port forwarding, it may differ from the port that sshd listens on.
   for (const port of [undefined, ...otherPorts]) {
     try {
-      const { status } = await access.logInAgain(confirmTrial(id), port);
+      const { status } = await access.logInAgain(confirmChange(id), port);
       return status === 0
         ? undefined
         : "the login succeeded only after the host's rollback timer had expired";
@@ -68,7 +73,7 @@ async function confirm(
 /** Rolls back an unconfirmed change, and returns a sentence that describes the outcome. */
 async function abort(session: Session, id: string, seconds: number): Promise<string> {
   try {
-    const { status, stderr } = await session.act(abortTrial(id), { purpose: "roll back the change" });
+    const { status, stderr } = await session.act(rollBackChange(id), { purpose: "roll back the change" });
     return status === 0
       ? "The change was rolled back."
       : `The rollback failed: ${stderr.toString("utf8").trim()}`;

@@ -2,7 +2,7 @@
  * @module Serialises applies that must not run at the same time on one host.
  */
 
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -31,6 +31,6 @@ export function lockKey(
   const key = kind.exclusive?.(object);
   if (key === undefined) return undefined;
   // Use the canonical path, because symbolic links can give one file several paths.
-  const host = hostOf(session);
+  const host = getHostIdentity(session);
   return `${host} ${plainPath(context.names.real(host, key))}`;
 }

@@ -1,6 +1,6 @@
 /** @module Creates, updates or deletes one instance of any kind. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -73,7 +73,7 @@ async function runAction(
   const { planned, instance, sensitive = false, onWatching } = request;
   const want = plainObject(planned);
   const session = sessionFor(context, sshOf(planned));
-  const host = hostOf(session);
+  const host = getHostIdentity(session);
   expectNoRefusal(context.writes.refusal(host));
   const renewal = kind.renewal?.(want);
   const fresh = renewals.fresh(host, renewal);

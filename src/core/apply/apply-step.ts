@@ -1,6 +1,6 @@
 /** @module Applies a step to its host: reads the object, converges it, verifies it and records the result. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf, isElsewhere } from "../../host/login/index.ts";
+import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { ownershipOf, settingsOfOthers } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -74,7 +74,7 @@ export function workOn(context: Context, kind: AnyStep, request: ApplyRequest): 
 /** Checks whether an existing instance is planned with a different host address. */
 export function hasMoved(kind: AnyStep, request: ApplyRequest): boolean {
   const { readAt } = decodePrivate(kind.schema, request.plannedPrivate);
-  return !isMaking(request) && isElsewhere(sshOf(request.prior), sshOf(request.planned), readAt);
+  return !isMaking(request) && hasEndpointChanged(sshOf(request.prior), sshOf(request.planned), readAt);
 }
 
 /** The facts that were read from the host before a step's operations run. */
@@ -87,7 +87,7 @@ interface Before {
 
 async function applyLocked(work: Work): Promise<ApplyResponse> {
   const { context, session, kind, want, request } = work;
-  const changes = context.renewals.changes(hostOf(session));
+  const changes = context.renewals.changes(getHostIdentity(session));
   const moved = hasMoved(kind, request);
   const [found, machine] = await Promise.all([
     readFirst(work),
@@ -103,7 +103,7 @@ async function applyLocked(work: Work): Promise<ApplyResponse> {
     outcome.status === "fulfilled"
       ? kind.starts?.(want, found, outcome.value.facts, storedOf(kind, here))
       : undefined;
-  if (started !== undefined) context.renewals.started(hostOf(session), started, changes);
+  if (started !== undefined) context.renewals.started(getHostIdentity(session), started, changes);
   return respond(work, { found, machine, anew }, outcome);
 }
 
@@ -123,7 +123,7 @@ export async function respond(
     const [here, data] = [onThisMachine(request, before.anew), privateOf(work, before)];
     const state = complete(result(kind, request.planned, after), () => revision(context, here, after));
     const made = plainObject(state);
-    context.objects.wrote(hostOf(session), kind, made);
+    context.objects.wrote(getHostIdentity(session), kind, made);
     if (!isMaking(here)) context.changedLocks.add(lockKey(context, session, kind, want));
     const theirs = isMaking(here) ? new Set<string>() : othersIn(kind, here);
     const secrets = await hashesOfApplied(context.hashes, kind, { want, facts: after.facts }, data, theirs);

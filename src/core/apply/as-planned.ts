@@ -7,7 +7,7 @@
  * each instance is checked separately until the first write.
  */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { changedSincePlan } from "../../revision/since-plan.ts";
@@ -30,7 +30,7 @@ export async function expectAsPlanned(
   session: Session,
   request: ApplyRequest,
 ): Promise<void> {
-  const host = hostOf(session);
+  const host = getHostIdentity(session);
   expectNoRefusal(context.writes.refusal(host));
   const { prior, planned, checked = false, plannedPrivate } = request;
   if (checked || isNull(prior) || context.writes.hasBegun(host)) return;
@@ -66,7 +66,7 @@ export async function expectAsPlanned(
  * @throws Failure if the host has changed since the plan
  */
 export function beginWriting(context: Context, session: Session): void {
-  expectNoRefusal(context.writes.begin(hostOf(session)));
+  expectNoRefusal(context.writes.begin(getHostIdentity(session)));
 }
 
 /** Throws a `Failure` with the given diagnostic if writes to a host have been refused. */

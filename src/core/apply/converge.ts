@@ -1,6 +1,6 @@
 /** @module Brings one object from its current state to the desired state, and verifies the result. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { OperationOutcome } from "../../resources/framework/kind.ts";
@@ -94,7 +94,7 @@ export async function decideOperations(work: Work, found: ReadResult<unknown>) {
   const { context, session, kind, request } = work;
   const stored = storedOf(kind, request);
   const prior = stored && withoutSharedMembers(work, stored);
-  const going = goingOf(context, hostOf(session), kind, decodePlanned(request.plannedPrivate));
+  const going = goingOf(context, getHostIdentity(session), kind, decodePlanned(request.plannedPrivate));
   const changing = prior && (await changingOf(context.hashes, kind, request));
   const want = found.state === "present" ? withoutOthers(work, found.facts) : work.want;
   const operations = kind.operate(
@@ -181,7 +181,7 @@ async function carryOut(
     });
   const answers = await (operations.every(onlyLooks)
     ? act()
-    : context.renewals.during(hostOf(session), undefined, act));
+    : context.renewals.during(getHostIdentity(session), undefined, act));
   return { answers, after: await (early ?? read()) };
 }
 

@@ -2,7 +2,7 @@
  * @module Determines whether a failed step may have changed its host, and adds that information to the errors of
  * plug-ins. A plug-in cannot determine this itself, because the core runs its operations.
  */
-import { ForeignFault } from "../../diagnostics/defect.ts";
+import { ExternalCodeError } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { diagnosticOf } from "../context.ts";
@@ -41,7 +41,7 @@ export const mayGoOn = (error: unknown): boolean =>
 export function applyDiagnostic(kind: AnyStep, error: unknown, progress: Done): Diagnostic {
   const diagnostic = diagnosticOf(error);
   const adding = (host: string) => ({ ...diagnostic, detail: `${diagnostic.detail}\n\n${host}` });
-  const isFault = error instanceof ForeignFault;
+  const isFault = error instanceof ExternalCodeError;
   if (!hasTouchedHost(kind, error, progress))
     return isFault ? adding("This step made no changes to the host.") : diagnostic;
   if (isFault)

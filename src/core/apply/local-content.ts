@@ -2,7 +2,7 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { StreamedContent } from "../../host/ssh/index.ts";
-import { readRegular, sizeOfRegular, streamFile } from "../../platform/files/read-regular.ts";
+import { getRegularFileSize, readRegular, streamFile } from "../../platform/files/read-regular.ts";
 import type { LocalContent } from "../../resources/framework/operation.ts";
 import { Failure } from "../context.ts";
 import { hashFile } from "../read/local-files.ts";
@@ -30,7 +30,7 @@ export async function localContent({ localPath, sha256 }: LocalContent): Promise
  * streamed.
  */
 export async function smallLocalContent(local: LocalContent): Promise<Buffer | undefined> {
-  if ((await sizeOfRegular(local.localPath).catch(() => 0)) > largestWhole) return undefined;
+  if ((await getRegularFileSize(local.localPath).catch(() => 0)) > largestWhole) return undefined;
   const content = await localContent(local);
   return Buffer.isBuffer(content) ? content : undefined;
 }
@@ -48,7 +48,7 @@ async function* pieces(path: string): AsyncIterable<Buffer> {
 
 async function look(path: string): Promise<{ readonly size: number; readonly now: string }> {
   try {
-    return { size: await sizeOfRegular(path), now: await hashFile(path) };
+    return { size: await getRegularFileSize(path), now: await hashFile(path) };
   } catch (error) {
     throw unreadable(path, error);
   }

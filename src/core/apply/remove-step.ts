@@ -2,7 +2,7 @@
  * @module Removes the object of an instance from its host.
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { keptResponse } from "../../resources/framework/operation.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -45,7 +45,7 @@ export async function removeStep(
   const progress = { done: 0, stopping: context.stopping, isQuiet: request.sensitive === true, note };
   try {
     const session = sessionFor(context, request.login ?? sshOf(request.prior));
-    if (context.objects.isWrittenByAnother(hostOf(session), kind, prior))
+    if (context.objects.isWrittenByAnother(getHostIdentity(session), kind, prior))
       return { ...gone(request), kept: true, diagnostics: [writtenByAnother(session, kind, prior)] };
     const [machine] = await Promise.all([
       context.machines.idOf(session),
@@ -90,17 +90,17 @@ async function remove(
       withRemovableMembers({ context, session, kind }, withClaims(kind, now, data), data),
       withDeclaredMembers({ context, session, kind }, prior, found),
       data.holderMade,
-      goingOf(context, hostOf(session), kind, decodePlanned(request.plannedPrivate)),
+      goingOf(context, getHostIdentity(session), kind, decodePlanned(request.plannedPrivate)),
     );
   };
   const first = await decide();
   // Check again, because the read may have revealed that another instance wrote the same object under an alias.
-  if (context.objects.isWrittenByAnother(hostOf(session), kind, prior))
+  if (context.objects.isWrittenByAnother(getHostIdentity(session), kind, prior))
     return writtenByAnother(session, kind, prior);
   const isLate = await outwaitLeftRunning(session, first, progress);
   const operations = isLate ? await decide() : first;
   if (operations.length > 0) beginWriting(context, session);
-  const host = hostOf(session);
+  const host = getHostIdentity(session);
   context.objects.left(host, kind, prior);
   if (operations.length > 0) context.changedLocks.add(lockKey(context, session, kind, prior));
   recordRemovedMembers({ context, session, kind }, prior);

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import { visible } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/visible.ts";
 import { type Difference, describeDifferences, displayName } from "../../resources/framework/differences.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
@@ -100,6 +100,6 @@ const listDifferences = (differences: readonly Difference[], show: Show): string
   show(
     differences
       .slice(0, 5)
-      .map(({ text }) => `. ${visible(text).replace(/\.$/, "")}`)
+      .map(({ text }) => `. ${sanitizeText(text).replace(/\.$/, "")}`)
       .join(""),
   );

@@ -3,7 +3,12 @@
  * configuration.
  */
 
-import { circuitLogin, loginSettings, missingEntryAdvice, type NoLogin } from "../../host/login/index.ts";
+import {
+  findCircuitLogin,
+  type LoginProblem,
+  mergeLoginSettings,
+  missingEntryAdvice,
+} from "../../host/login/index.ts";
 import { type Login, resolveLogin } from "../../host/ssh/index.ts";
 import type { Value } from "../../values/value.ts";
 
@@ -25,8 +30,8 @@ export interface ProviderLogins {
 export function configuredLogin(
   { sshDefaults, circuitLogins }: ProviderLogins,
   block: Value | undefined,
-): Login | NoLogin {
-  const secrets = circuitLogin(circuitLogins, block);
+): Login | LoginProblem {
+  const secrets = findCircuitLogin(circuitLogins, block);
   if (secrets !== undefined && "problem" in secrets) return secrets;
   const login = loginOf(sshDefaults, secrets, block);
   if ("problem" in login) return login;
@@ -34,8 +39,8 @@ export function configuredLogin(
   return refusalAdvice === undefined ? login : { ...login, refusalAdvice };
 }
 
-/** Merges `ssh` blocks into a login. Later blocks override earlier ones, as described for {@link loginSettings}. */
-export function loginOf(...blocks: readonly (Value | undefined)[]): Login | NoLogin {
-  const settings = loginSettings(...blocks);
+/** Merges `ssh` blocks into a login. Later blocks override earlier ones, as described for {@link mergeLoginSettings}. */
+export function loginOf(...blocks: readonly (Value | undefined)[]): Login | LoginProblem {
+  const settings = mergeLoginSettings(...blocks);
   return "problem" in settings ? settings : resolveLogin(settings);
 }

@@ -1,7 +1,7 @@
 /** @module Imports an existing object from a host into the state. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { circuitLogin, sshBlock } from "../../host/login/index.ts";
+import { findCircuitLogin, sshBlock } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { at } from "../../values/path.ts";
@@ -139,7 +139,7 @@ function targetOf(
 function loginNamed({ configured }: Context, circuit: string, host: string): Value {
   const login = `${circuit}/${host}`;
   const ssh = fromPlain({ login, bastion: [] }, schemaType(sshBlock));
-  const entry = circuitLogin(configured.now.circuitLogins, ssh);
+  const entry = findCircuitLogin(configured.now.circuitLogins, ssh);
   if (entry === undefined || "problem" in entry || getPath(entry, [{ key: "address" }]) === undefined) {
     throw refusal(
       "invalid-import-id",

@@ -4,7 +4,7 @@
  *
  * Two instances with exactly the same members are one object. The rules for whole objects decide about its adoption and removal.
  */
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
@@ -31,7 +31,7 @@ export interface MemberScope {
 }
 
 const registryFor = ({ context, session, kind }: MemberScope) =>
-  context.plannedChanges.members(hostOf(session), kind.type);
+  context.plannedChanges.members(getHostIdentity(session), kind.type);
 
 /**
  * Returns the list members that an object declares, or an empty list while the settings that identify them are unknown.

@@ -1,6 +1,6 @@
 /** @module Detects instances of different kinds that set different modes or owners for the same path. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { endpointText } from "../../host/login/index.ts";
+import { formatEndpoint } from "../../host/login/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { named, pointing } from "./holder.ts";
@@ -33,7 +33,7 @@ function conflict(maker: Claim, adjuster: Claim, name: string): Diagnostic {
   return errorDiagnostic(
     "conflicting-path-attributes",
     "Conflicting path attributes",
-    `On ${endpointText(adjuster.endpoint)}, ${named(maker.holder)} and ${named(adjuster.holder)} set different values for the ${name} of ${path}, so they would revert each other's change in every run. Set the ${name} in only one of them.`,
+    `On ${formatEndpoint(adjuster.endpoint)}, ${named(maker.holder)} and ${named(adjuster.holder)} set different values for the ${name} of ${path}, so they would revert each other's change in every run. Set the ${name} in only one of them.`,
     { ...pointing(adjuster.holder), attribute: at(name) },
   );
 }

@@ -3,7 +3,7 @@
  * existing one would hide the loss of its data.
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { jumpPathOf } from "../../host/login/index.ts";
+import { getJumpPathKey } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Decision } from "../../revision/decision.ts";
@@ -27,7 +27,9 @@ export function adoptionKeys(type: string, planned: Value): readonly string[] {
   const schema = kinds.get(type)?.schema;
   if (schema === undefined) return [];
   const identities = identitiesOf({ type: { name: type, schema }, planned });
-  return identities.length === 0 ? [] : [`${identities.join()} ${jumpPathOf(getPath(planned, at("ssh")))}`];
+  return identities.length === 0
+    ? []
+    : [`${identities.join()} ${getJumpPathKey(getPath(planned, at("ssh")))}`];
 }
 
 /**

@@ -5,7 +5,7 @@
  * An instance claims keys for the objects that it declares. A removal has keys for the objects that it would delete. The two
  * overlap if they have a key in common.
  */
-import { jumpPathOf } from "../../host/login/index.ts";
+import { getJumpPathKey } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { KeptBecause } from "../../revision/decision.ts";
 import { fieldsOf, sameOnHost } from "../../revision/proposal.ts";
@@ -177,7 +177,7 @@ const objectKeys = (object: ManagedObject): readonly string[] => [
 function identityKeys(object: ManagedObject): readonly string[] {
   const identities = [...possibleIdentities(object), ...equivalentIdentities(object)];
   if (identities.length === 0) return [];
-  const jumpPath = jumpPathOf(getPath(object.planned, at("ssh")));
+  const jumpPath = getJumpPathKey(getPath(object.planned, at("ssh")));
   const routes = object.host === undefined ? [jumpPath] : [jumpPath, `host ${object.host}`];
   return identities.flatMap((identity) => routes.map((route) => `${identity} ${route}`));
 }

@@ -5,7 +5,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { endpointText } from "../../host/login/index.ts";
+import { formatEndpoint } from "../../host/login/index.ts";
 import { compileFnmatch } from "../../lang/regexp/glob.ts";
 import { createExcludeMatcher } from "../../resources/framework/local-tree.ts";
 import { checkGlob } from "../../resources/framework/regexp.ts";
@@ -118,7 +118,7 @@ const wouldEmpty = ({ claim, setting }: Purged, rival: Claim): Diagnostic =>
   errorDiagnostic(
     "purge-removes-managed-path",
     "Purge would delete a managed path",
-    `On ${endpointText(claim.endpoint)}, ${named(claim.holder)} purges the directory that ${named(rival.holder)} writes to, and would delete those files. List them in ${setting}, or use a separate directory for each step.`,
+    `On ${formatEndpoint(claim.endpoint)}, ${named(claim.holder)} purges the directory that ${named(rival.holder)} writes to, and would delete those files. List them in ${setting}, or use a separate directory for each step.`,
     { ...pointing(claim.holder), attribute: at("purge") },
   );
 
@@ -142,7 +142,7 @@ function wouldLose({ claim: directory, by, setting }: Purged, lost: Claim): Diag
   return errorDiagnostic(
     code,
     summary,
-    `On ${endpointText(directory.endpoint)}, ${named(directory.holder)} ${does}, which ${named(lost.holder)} manages. A circuit does not automatically exclude paths that modules and resource blocks manage. Add ${name} to ${setting}.`,
+    `On ${formatEndpoint(directory.endpoint)}, ${named(directory.holder)} ${does}, which ${named(lost.holder)} manages. A circuit does not automatically exclude paths that modules and resource blocks manage. Add ${name} to ${setting}.`,
     { ...pointing(directory.holder), attribute: at(by) },
   );
 }

@@ -3,7 +3,7 @@
  * one.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { endpointOf, endpointText, jumpPathOf } from "../../host/login/index.ts";
+import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { fieldsOf, sameMeaning } from "../../revision/proposal.ts";
 import { valuesEqual } from "../../values/equal.ts";
@@ -36,7 +36,7 @@ interface HeldName {
  */
 function heldNames({ type: { name, schema }, planned, realNames }: HeldObject): readonly HeldName[] {
   const fields = fieldsOf(planned);
-  const endpoint = fields && endpointOf(fields.get("ssh"));
+  const endpoint = fields && getEndpoint(fields.get("ssh"));
   const id = fields?.get("id")?.data;
   const isObject = Object.values(schema.attributes).some(({ identity }) => identity) || isSingle(schema);
   if (!isObject || endpoint === undefined || typeof id !== "string") return [];
@@ -141,7 +141,7 @@ export function conflicts(instances: readonly Holder[]): readonly Diagnostic[] {
   const fights = new Map<string, Fight>();
   for (const holder of instances) {
     if (isSkipped(holder.planned)) continue;
-    const jumpPath = jumpPathOf(getPath(holder.planned, at("ssh")));
+    const jumpPath = getJumpPathKey(getPath(holder.planned, at("ssh")));
     for (const { written, identity } of heldNames(holder)) {
       const object = `${identity} ${jumpPath}`;
       const before = holders.get(object) ?? [];
@@ -231,7 +231,7 @@ function twice({ first, others, name }: Fight): Diagnostic {
     : names.length === 1
       ? names[0]!
       : `${names.slice(0, mostNamed).join(" and ")}, which are the same object,`;
-  const endpoint = endpointText(endpointOf(getPath(first.holder.planned, at("ssh"))) ?? "");
+  const endpoint = formatEndpoint(getEndpoint(getPath(first.holder.planned, at("ssh"))) ?? "");
   const both = all
     .slice(0, mostNamed)
     .map(({ holder }) => named(holder))

@@ -4,7 +4,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { type Endpoint, endpointOf, endpointText, jumpPathOf } from "../../host/login/index.ts";
+import { type Endpoint, formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
@@ -88,7 +88,7 @@ function twoWriters(first: Claim, second: Claim): Diagnostic {
   return errorDiagnostic(
     "conflicting-file-contents",
     "Conflicting file contents",
-    `On ${endpointText(second.endpoint)}, ${named(first.holder)} and ${named(second.holder)} both write the entire content of ${path}, so they would overwrite each other in every run. Remove one of them, or use different paths.`,
+    `On ${formatEndpoint(second.endpoint)}, ${named(first.holder)} and ${named(second.holder)} both write the entire content of ${path}, so they would overwrite each other in every run. Remove one of them, or use different paths.`,
     { ...pointing(second.holder), attribute: at(second.setting) },
   );
 }
@@ -102,7 +102,7 @@ function undone(writer: Claim, editor: Claim): Diagnostic {
   return errorDiagnostic(
     "conflicting-file-contents",
     "Conflicting file contents",
-    `On ${endpointText(editor.endpoint)}, ${named(writer.holder)} writes the entire content of ${path}, and ${named(editor.holder)} edits part of it, so they would revert each other's changes in every run. ${advice}`,
+    `On ${formatEndpoint(editor.endpoint)}, ${named(writer.holder)} writes the entire content of ${path}, and ${named(editor.holder)} edits part of it, so they would revert each other's changes in every run. ${advice}`,
     { ...pointing(editor.holder), attribute: at(editor.setting) },
   );
 }
@@ -156,9 +156,9 @@ export function claimsOf(holder: Holder): readonly Claim[] {
   if (fields === undefined || isSkipped(planned)) return [];
   const known = (name: string) => knownSetting(planned, name);
   const ssh = getPath(planned, at("ssh"));
-  const endpoint = endpointOf(ssh);
+  const endpoint = getEndpoint(ssh);
   if (endpoint === undefined) return [];
-  const host = `${endpoint} ${jumpPathOf(ssh)}`;
+  const host = `${endpoint} ${getJumpPathKey(ssh)}`;
   return occupying.flatMap(({ setting, occupies, pathOf }) => {
     const path = pathOf(known);
     if (typeof path !== "string") return [];
@@ -208,7 +208,7 @@ function twoThings(first: Claim, second: Claim): Diagnostic {
   return errorDiagnostic(
     "conflicting-path-types",
     "Conflicting path types",
-    `On ${endpointText(second.endpoint)}, ${named(first.holder)} requires ${path} to be ${words[first.what]}, but ${named(second.holder)} requires it to be ${words[second.what]}. Change the path of one of them, or remove one of them.`,
+    `On ${formatEndpoint(second.endpoint)}, ${named(first.holder)} requires ${path} to be ${words[first.what]}, but ${named(second.holder)} requires it to be ${words[second.what]}. Change the path of one of them, or remove one of them.`,
     { ...pointing(second.holder), attribute: at(second.setting) },
   );
 }

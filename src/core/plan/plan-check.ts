@@ -8,7 +8,7 @@
 
 import { createHash } from "node:crypto";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import { raw } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
@@ -59,7 +59,7 @@ export async function checkPlan(
   if ("diagnostics" in session) return session;
   const written = withWriteOnly(kind.schema, plainObject(planned), config);
   const object = kind.role === "action" ? written : withAdvice(kind, written, config);
-  const host = hostOf(session);
+  const host = getHostIdentity(session);
   const instance = `${kind.type} ${JSON.stringify(object.id)}`;
   context.plannedChanges.add(host, instance);
   if (wasSkipped(fieldsOf(planned))) return nothingSeen;

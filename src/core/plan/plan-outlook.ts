@@ -1,6 +1,6 @@
 /** @module Defines the result of a plan check, and helpers that the checks for changes and removals share. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
 import type { HostCheck, PlanContext, PlannedRemovals, SideEffects } from "../../resources/framework/kind.ts";
@@ -49,7 +49,7 @@ export function aroundRun(
   { plannedChanges }: Context,
   session: Session,
 ): Pick<PlanContext, "provided" | "login"> {
-  const provided = (type: string) => plannedChanges.provided(hostOf(session), type);
+  const provided = (type: string) => plannedChanges.provided(getHostIdentity(session), type);
   const current = session.access.current();
   if (current === undefined) return { provided };
   const { become, becomeMethod, becomePassword, becomeUser } = session.login;
@@ -76,5 +76,5 @@ export async function lookAt(
   const found = await facts.read(session, kind, object, "plan_check");
   // Instances are planned concurrently, so the other instances have recorded their removals by the time the read
   // returns.
-  return evaluate(found, { named: plannedChanges.takenAway(hostOf(session), about) });
+  return evaluate(found, { named: plannedChanges.takenAway(getHostIdentity(session), about) });
 }

@@ -3,7 +3,7 @@
  * runs the plan checks.
  */
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { isElsewhere } from "../../host/login/index.ts";
+import { hasEndpointChanged } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
@@ -150,7 +150,7 @@ async function decideAbout(
     lastApplied: applied,
     unsettled: unsettled || data.unsettled === true,
     imported: data.imported === true,
-    elsewhere: !isNull(prior) && isElsewhere(sshOf(prior), sshOf(config), data.readAt),
+    elsewhere: !isNull(prior) && hasEndpointChanged(sshOf(prior), sshOf(config), data.readAt),
     ...(data.exact && { exact: data.exact }),
     dependencies,
     sensitive: sensitivePaths,

@@ -2,7 +2,7 @@
  * @module Runs the plan checks for a removal, so that the plan can show which other objects would be removed with it.
  */
 
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
@@ -74,7 +74,7 @@ async function checkGone(
 ): Promise<PlanOutlook> {
   if (kind.removalSettings === undefined) return nothingSeen;
   const gone = kind.removalSettings(stored);
-  const host = hostOf(session);
+  const host = getHostIdentity(session);
   context.plannedChanges.takeAway(host, kind.type, kind.removedNames?.(gone) ?? []);
   if (kind.planCheck === undefined) return nothingSeen;
   const found = await context.facts.read(session, kind, gone, "plan_check");

@@ -6,7 +6,7 @@
  */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import {
   isResponseError,
@@ -83,7 +83,7 @@ export function createFactReader(names: KnownNames = createKnownNames()): FactRe
         acts || facts.split === undefined
           ? await ask(session, type, lookup(facts, subject), acts ? `${type} acts` : type, acts)
           : await joined(facts.split(subject), (part) => ask(session, type, part, part.query, false));
-      names.learn(hostOf(session), found.realNames);
+      names.learn(getHostIdentity(session), found.realNames);
       // Canonical IDs are not recorded for the whole host, because a database and a user may have the same ID.
       return lookCloser(session, kind, object, withHostIds(kind.id, object, found), look);
     },

@@ -6,7 +6,7 @@ import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/boundary.ts";
-import { readRegular, sizeOfRegular, streamFile } from "../../platform/files/read-regular.ts";
+import { getRegularFileSize, readRegular, streamFile } from "../../platform/files/read-regular.ts";
 import type { Kind, LocalFile, LocalFiles } from "../../resources/framework/kind.ts";
 import { maxDiffBytes } from "../../resources/framework/plan-display.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -24,7 +24,7 @@ export async function localFilesOf(kind: Kind, object: Value): Promise<LocalFile
 async function lookAt(path: string): Promise<LocalFile> {
   try {
     checkConfiguredPath(path, "read");
-    const size = await sizeOfRegular(path);
+    const size = await getRegularFileSize(path);
     if (size > maxDiffBytes) return { state: "file", size, sha256: await hashFile(path) };
     const bytes = await readRegular(path);
     const sha256 = createHash("sha256").update(bytes).digest("hex");

@@ -5,7 +5,7 @@
  */
 import { createHmac } from "node:crypto";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import { script, tidy } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 
@@ -107,7 +107,7 @@ const hashOf = (machine: string): string =>
  * because their ports are forwarded deliberately.
  */
 const isOneAddress = (a: Session, b: Session): boolean =>
-  hostOf(a) === hostOf(b) || (isLoopback(a.login.address) && isLoopback(b.login.address));
+  getHostIdentity(a) === getHostIdentity(b) || (isLoopback(a.login.address) && isLoopback(b.login.address));
 
 const isLoopback = (address: string): boolean =>
   address === "localhost" || address === "::1" || /^127\.\d+\.\d+\.\d+$/.test(address);
@@ -116,5 +116,5 @@ const sameMachine = (a: Session, b: Session): Diagnostic =>
   warningDiagnostic(
     "duplicate-machine",
     "Two hosts are the same machine",
-    `${hostOf(a)} and ${hostOf(b)} connect to the same machine. Changes that are planned for both hosts are applied twice, so steps may revert each other's changes and handlers run twice. Use a single host name and address for this machine.`,
+    `${getHostIdentity(a)} and ${getHostIdentity(b)} connect to the same machine. Changes that are planned for both hosts are applied twice, so steps may revert each other's changes and handlers run twice. Use a single host name and address for this machine.`,
   );

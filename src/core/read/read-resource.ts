@@ -4,7 +4,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { endpointOf, hostOf } from "../../host/login/index.ts";
+import { getEndpoint, getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import { describeDifferences } from "../../resources/framework/differences.ts";
@@ -48,7 +48,7 @@ export async function readResource(
     // Search for the object that was last applied, not for the drifted version that an earlier refresh found.
     const applied = lastApplied(request.current, data);
     const session = sessionFor(context, request.login ?? sshOf(request.current));
-    if (why === "refresh") context.writes.startOver(hostOf(session));
+    if (why === "refresh") context.writes.startOver(getHostIdentity(session));
     if (why === "refresh") recordRefresh({ context, session, kind });
     const [found, warning, machine] = await Promise.all([
       context.facts.read(session, kind, plainObject(applied), "refresh"),
@@ -69,8 +69,8 @@ export async function readResource(
 
 /** Returns the endpoint that a refresh connects to, if it differs from the stored endpoint. */
 function readAt({ login, current }: ReadRequest): Pick<PrivateData, "readAt"> {
-  const endpoint = login && endpointOf(login);
-  return endpoint === undefined || endpoint === endpointOf(sshOf(current)) ? {} : { readAt: endpoint };
+  const endpoint = login && getEndpoint(login);
+  return endpoint === undefined || endpoint === getEndpoint(sshOf(current)) ? {} : { readAt: endpoint };
 }
 
 /**

@@ -3,7 +3,7 @@
  * changes and verifies them. Each step gets the same response as if it were applied alone.
  */
 
-import { hostOf } from "../../host/login/index.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
 import { lockKey } from "../apply/apply-lock.ts";
 import { failedStep, reportBegin, respond } from "../apply/apply-step.ts";
 import { beginWriting } from "../apply/as-planned.ts";
@@ -48,7 +48,7 @@ async function applyLocked(works: readonly Work[], listener: SeriesListener): Pr
   const carryOut = () => report(members, (merges ? transaction : pipeline)(members), machine, listener);
   if (changing === 0) return carryOut();
   beginWriting(context, session);
-  await context.renewals.during(hostOf(session), undefined, carryOut);
+  await context.renewals.during(getHostIdentity(session), undefined, carryOut);
 }
 
 async function report(

@@ -1,8 +1,8 @@
 /** @module Validates a configured object without contacting a host. Unknown values are accepted. */
 
-import { defect } from "../../diagnostics/defect.ts";
+import { internalErrorDiagnostic } from "../../diagnostics/defect.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { refusedEntry, secretInModule } from "../../host/login/index.ts";
+import { moduleSecretMarker, secretInModuleError } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { checkIgnored } from "../../revision/ownership.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
@@ -28,12 +28,13 @@ const loginEntry = at("ssh", "login");
 export function validateResource(kind: Pick<Kind, "schema" | "check">, config: Value): readonly Diagnostic[] {
   const diagnostics = validateBlock(kind.schema, config, []);
   if (diagnostics.length > 0) return diagnostics;
-  if (getPath(config, loginEntry)?.data === refusedEntry) return [secretInModule({ attribute: at("ssh") })];
+  if (getPath(config, loginEntry)?.data === moduleSecretMarker)
+    return [secretInModuleError({ attribute: at("ssh") })];
   const ignored = checkIgnored(kind.schema, fieldsOf(config)?.get("drift"));
   try {
     return [...ignored, ...(kind.check?.(plainObject(config)) ?? [])];
   } catch (error) {
-    return [...ignored, defect(error)];
+    return [...ignored, internalErrorDiagnostic(error)];
   }
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as delay } from "node:timers/promises";
-import { defect } from "../../diagnostics/defect.ts";
+import { internalErrorDiagnostic } from "../../diagnostics/defect.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { resourceAddress, resourceNameOf } from "../../values/address.ts";
 import { valuesEqual } from "../../values/equal.ts";
@@ -156,7 +156,7 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
   try {
     await instanceTaskRunners[does](context, instance, onWatching);
   } catch (error) {
-    failInstance(context, instance, [defect(error)]);
+    failInstance(context, instance, [internalErrorDiagnostic(error)]);
   }
 }
 

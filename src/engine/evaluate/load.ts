@@ -6,7 +6,7 @@
 import type { Circuit, Configuration, Resource } from "../../compiler/index.ts";
 import type { ProviderSchema } from "../../core/index.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { nearest, suggestName } from "../../diagnostics/nearest.ts";
+import { findClosestName, suggestName } from "../../diagnostics/nearest.ts";
 import type { FunctionDefinition } from "../../lang/eval/function-definition.ts";
 import { inModule, withoutModuleKeys } from "../../values/address.ts";
 import type { MarkedPath } from "../../values/marks.ts";
@@ -286,7 +286,7 @@ const asStored = (addresses: readonly string[]): readonly string[] =>
     : addresses;
 
 function unknownType({ type, range }: Resource, types: Iterable<string>) {
-  const near = nearest(type, types);
+  const near = findClosestName(type, types);
   const hint =
     near === undefined
       ? "Conn3x does not provide this resource type. To use resources of other providers, run with -engine=tofu."

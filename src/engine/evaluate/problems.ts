@@ -4,7 +4,7 @@
  */
 
 import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
-import { sameOn } from "../../diagnostics/diagnostic.ts";
+import { appendAffectedHosts } from "../../diagnostics/diagnostic.ts";
 import { formatPath } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import { failingOn, mistakeKey } from "./failing-hosts.ts";
@@ -49,7 +49,7 @@ export class Problems {
         ? this.#namingHosts(diagnostic)
         : {
             ...diagnostic,
-            detail: sameOn(diagnostic.detail, [...otherHosts].sort(compareText)),
+            detail: appendAffectedHosts(diagnostic.detail, [...otherHosts].sort(compareText)),
           },
     );
   }

@@ -4,9 +4,9 @@
  */
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
-import { createHiddenTexts, shortestHidden } from "../../diagnostics/hidden-texts.ts";
-import { withoutNearest } from "../../diagnostics/nearest.ts";
-import { secretForms } from "../../diagnostics/secret-forms.ts";
+import { createStringMasker, defaultMinMaskLength } from "../../diagnostics/hidden-texts.ts";
+import { removeSuggestions } from "../../diagnostics/nearest.ts";
+import { listSecretEncodings } from "../../diagnostics/secret-forms.ts";
 import { secretVariants } from "../../diagnostics/secret-variants.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { formatPath, type Path, within } from "../../values/path.ts";
@@ -26,10 +26,10 @@ export function withoutSecrets(
   marks: readonly MarkedPath[],
 ): readonly Diagnostic[] {
   if (marks.length === 0 || diagnostics.length === 0) return diagnostics;
-  const hidden = createHiddenTexts("(sensitive value)");
+  const hidden = createStringMasker("(sensitive value)");
   const secrets = marks.flatMap(({ path }) => textsAt(object, path));
   for (const text of [...secrets, ...secretParts(secrets)].flatMap(secretVariants))
-    secretForms(text).forEach(hidden.add);
+    listSecretEncodings(text).forEach(hidden.add);
   const { hide } = hidden;
   // A very short secret also occurs inside ordinary words and cannot be masked, so the entire detail is replaced.
   const hidesSetting = ({ attribute = [] }: Diagnostic): boolean =>
@@ -37,7 +37,7 @@ export function withoutSecrets(
       ({ path }) =>
         attribute.length > 0 &&
         (within(attribute, path) || within(path, attribute)) &&
-        textsAt(object, path).some(({ length }) => length < shortestHidden),
+        textsAt(object, path).some(({ length }) => length < defaultMinMaskLength),
     );
   return diagnostics.map((diagnostic) => {
     const { summary, detail, withoutValues, attribute = [] } = diagnostic;
@@ -52,7 +52,7 @@ export function withoutSecrets(
     return {
       ...maskShortReason(diagnostic, hide),
       summary: hide(summary),
-      detail: reported === text ? text : withoutNearest(reported),
+      detail: reported === text ? text : removeSuggestions(reported),
     };
   });
 }

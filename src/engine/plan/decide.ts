@@ -5,7 +5,7 @@
 
 import { contradictions } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { nearest, suggestText } from "../../diagnostics/nearest.ts";
+import { findClosestName, suggestText } from "../../diagnostics/nearest.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { isNull } from "../../values/value.ts";
 import { PhaseValues } from "../evaluate/names/phase-values.ts";
@@ -210,7 +210,7 @@ export function unknownReplacements(
   return [...replace]
     .filter((address) => !all.has(address))
     .map((address) => {
-      const near = nearest(address, known);
+      const near = findClosestName(address, known);
       const hint =
         near === undefined ? "Run conn3x state list to see the available addresses." : suggestText(near);
       return errorDiagnostic(

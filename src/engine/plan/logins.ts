@@ -3,7 +3,7 @@
  * it can be evaluated before planning.
  */
 
-import { type Endpoint, endpointOf } from "../../host/login/index.ts";
+import { type Endpoint, getEndpoint } from "../../host/login/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { containsHidden, unmarkDeep } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
@@ -100,7 +100,7 @@ export function configuredLogins(loaded: Loaded): Logins {
     const found = new Map<Endpoint, Value>();
     for (const instances of instancesOf(circuit).values()) {
       const [login] = loginsOf(instances);
-      const endpoint = endpointOf(login);
+      const endpoint = getEndpoint(login);
       if (login !== undefined && endpoint !== undefined && !found.has(endpoint)) found.set(endpoint, login);
     }
     endpoints.set(circuit, found);
@@ -114,11 +114,11 @@ export function configuredLogins(loaded: Loaded): Logins {
     },
     besides({ circuit, host }, stored) {
       const old = getPath(stored, at("ssh"));
-      const endpoint = endpointOf(old);
+      const endpoint = getEndpoint(old);
       if (circuit === undefined || host === undefined || old === undefined || endpoint === undefined)
         return undefined;
       for (const login of loginsOf(instancesOf(circuit).get(host)))
-        if (endpointOf(login) === endpoint) return actingAs(old, login);
+        if (getEndpoint(login) === endpoint) return actingAs(old, login);
       const renamed = byEndpoint(circuit).get(endpoint);
       return renamed && actingAs(old, renamed);
     },

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { createProvider } from "../../core/create-provider.ts";
 import { scriptedSession } from "../../core/testing/session.ts";
-import { traceOf } from "../../diagnostics/defect.ts";
+import { getStackTrace } from "../../diagnostics/defect.ts";
 import { emptyQuery } from "../../resources/framework/fact-query.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { buildHostResourceSchema, onRemove } from "../../resources/framework/settings.ts";
@@ -102,7 +102,7 @@ test.each(phases)("X11: in %s", async (phase) => {
     const outcome = made.plan && (await made.apply());
     await made.close();
     const said = [...made.diagnostics, ...(outcome?.diagnostics ?? [])];
-    return JSON.stringify([events, said, said.map(traceOf)]);
+    return JSON.stringify([events, said, said.map(getStackTrace)]);
   };
   try {
     await run(configured, `${secret}-old`);

@@ -30,7 +30,7 @@ export const fileBackend = (path: string): StateBackend => ({
     const old = await textIfThere(path);
     if (old !== undefined && old !== "") await backUp(path, old);
   },
-  write: ({ bytes }) => replaceFile(path, bytes, { fresh: 0o600 }),
+  write: ({ bytes }) => replaceFile(path, bytes, { newFileMode: 0o600 }),
   close: async () => undefined,
 });
 
@@ -39,7 +39,7 @@ export const backendAt = (location: StateLocation): StateBackend =>
 
 /** Keeps what was in a state file beside it, as readable for others as the file and no more. */
 const backUp = (path: string, content: string | Uint8Array): Promise<void> =>
-  replaceFile(`${path}.backup`, content, { like: path, fresh: 0o600 });
+  replaceFile(`${path}.backup`, content, { like: path, newFileMode: 0o600 });
 
 /** The default path of a state, as in OpenTofu's local backend. */
 export const defaultStatePath = "terraform.tfstate";

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { processIdentity } from "../../platform/files/process-identity.ts";
+import { readProcessIdentity } from "../../platform/files/process-identity.ts";
 import { removeLeftBehind } from "./left-behind.ts";
 import { lockState } from "./lock.ts";
 
@@ -24,7 +24,7 @@ const make = (name: string, text = "", secondsAgo = 0) => {
 };
 const goneProcess = async () => {
   const { pid } = spawnSync(process.execPath, ["-e", ""]);
-  return JSON.stringify({ Process: { ...(await processIdentity(process.pid)), pid, started: "1" } });
+  return JSON.stringify({ Process: { ...(await readProcessIdentity(process.pid)), pid, started: "1" } });
 };
 
 test("what killed processes were writing goes when the lock is taken", async () => {
@@ -43,7 +43,7 @@ test("what killed processes were writing goes when the lock is taken", async () 
 });
 
 test("what may still be written stays, and so does everything that is not ours", async () => {
-  make(lockFile, JSON.stringify({ Process: await processIdentity(process.pid) }));
+  make(lockFile, JSON.stringify({ Process: await readProcessIdentity(process.pid) }));
   make(lockFile.replace("7d", "8d"), "{");
   make(".terraform.tfstate.swp", "", 999);
   make(".terraform.tfstate.0b0ee9ea-12f6-4ac9-9f4b-0f1a6a0f2c11.tmp.notes", "", 999);

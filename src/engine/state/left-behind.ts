@@ -3,9 +3,9 @@
  */
 import { readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { type ProcessIdentity, processIsGone } from "../../platform/files/process-identity.ts";
+import { hasProcessExited, type ProcessIdentity } from "../../platform/files/process-identity.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
-import { temporaryNamesOf } from "../../platform/files/replace-file.ts";
+import { temporaryNamePattern } from "../../platform/files/replace-file.ts";
 import { rm } from "../../platform/files/write.ts";
 
 /** Milliseconds after which half a lock file is certainly not being written any more. */
@@ -16,7 +16,7 @@ export async function removeLeftBehind(statePath: string): Promise<void> {
   const directory = dirname(statePath);
   const name = basename(statePath).replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
   // Of `replaceFile`, for the state, its backup and its journal: only who holds the lock writes these.
-  const replacing = temporaryNamesOf(`(?:${name}|${name}\\.backup|\\.${name}\\.journal)`);
+  const replacing = temporaryNamePattern(`(?:${name}|${name}\\.backup|\\.${name}\\.journal)`);
   // Of `lockState`: others may be taking their turn.
   const locking = new RegExp(`^\\.${name}\\.lock\\.info(\\.takeover)?\\.[0-9a-f-]{36}$`);
   const entries = await readdir(directory).catch(() => []);
@@ -31,7 +31,7 @@ export async function removeLeftBehind(statePath: string): Promise<void> {
 async function isAbandoned(path: string): Promise<boolean> {
   try {
     const owner = ownerOf(String(await readRegular(path)));
-    if (owner !== undefined) return await processIsGone(owner);
+    if (owner !== undefined) return await hasProcessExited(owner);
     return Date.now() - (await stat(path)).mtimeMs > longEnough;
   } catch {
     return false;

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { type ProcessIdentity, processIdentity } from "../../platform/files/process-identity.ts";
+import { type ProcessIdentity, readProcessIdentity } from "../../platform/files/process-identity.ts";
 import { lockPath, lockState } from "./lock.ts";
 import type { LockInfo } from "./lock-info.ts";
 
@@ -87,21 +87,21 @@ async function takenOver(identity: ProcessIdentity): Promise<boolean> {
 
 test("the lock of a process that is gone is taken over", async () => {
   const { pid } = spawnSync("true");
-  expect(await takenOver({ ...(await processIdentity(process.pid)), pid })).toBe(true);
+  expect(await takenOver({ ...(await readProcessIdentity(process.pid)), pid })).toBe(true);
 });
 
 test("so is that of an earlier process with the number of a running one", async () => {
-  expect(await takenOver({ ...(await processIdentity(process.pid)), started: "1" })).toBe(true);
+  expect(await takenOver({ ...(await readProcessIdentity(process.pid)), started: "1" })).toBe(true);
 });
 
 test("so is that of a process before the machine was started again", async () => {
-  const machineId = (await processIdentity(process.pid)).machineId;
-  const before = { ...(await processIdentity(process.pid)), boot: "another" };
+  const machineId = (await readProcessIdentity(process.pid)).machineId;
+  const before = { ...(await readProcessIdentity(process.pid)), boot: "another" };
   expect(await takenOver(before)).toBe(machineId !== "");
 });
 
 test("that of a running process is not, nor one of which nothing is known here", async () => {
-  const running = await processIdentity(process.pid);
+  const running = await readProcessIdentity(process.pid);
   const { pid } = spawnSync("true");
   const gone = { ...running, pid };
   for (const identity of [

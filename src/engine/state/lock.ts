@@ -17,7 +17,7 @@ import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { processIdentity, processIsGone } from "../../platform/files/process-identity.ts";
+import { hasProcessExited, readProcessIdentity } from "../../platform/files/process-identity.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { link, open, rename, rm } from "../../platform/files/write.ts";
 import { removeLeftBehind } from "./left-behind.ts";
@@ -115,7 +115,7 @@ async function takeOver({ path, text: stale }: HeldLock, text: string): Promise<
 }
 
 async function newInfo({ statePath, operation }: LockRequest): Promise<LockInfo> {
-  return { ...lockInfo(operation, statePath), Process: await processIdentity(process.pid) };
+  return { ...lockInfo(operation, statePath), Process: await readProcessIdentity(process.pid) };
 }
 
 /** Creates the file together with its content. False when it exists. */
@@ -188,7 +188,7 @@ async function readLock(path: string): Promise<HeldLock | undefined> {
 }
 
 async function isStale(info: LockInfo): Promise<boolean> {
-  return info.Process !== undefined && (await processIsGone(info.Process));
+  return info.Process !== undefined && (await hasProcessExited(info.Process));
 }
 
 async function release(path: string, id: string): Promise<readonly Diagnostic[]> {

@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { nearest, suggestText } from "../../diagnostics/nearest.ts";
+import { findClosestName, suggestText } from "../../diagnostics/nearest.ts";
 import { moduleText, parseAddress } from "../../values/address.ts";
 import type { StoredInstance } from "./stored-instances.ts";
 
@@ -41,7 +41,7 @@ function modulesOf(resource: string): readonly string[] {
 }
 
 function noSuchAddress(address: string, known: Iterable<string>): Diagnostic {
-  const near = nearest(address, known);
+  const near = findClosestName(address, known);
   const quotes = /\[[^"\d]/.test(address)
     ? ` Your shell may have removed the quotes around the key. Write the address as '${address.replace(/\[(.*)\]$/, '["$1"]')}'.`
     : "";

@@ -10,7 +10,7 @@ import { fromPlain, isPlainObject, type Plain, type PlainObject, toPlain } from 
 import { dynamicType, stringType, type Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 import { listConfiguredHosts, SshConfigError } from "../ssh/index.ts";
-import { ansibleHosts, type HostOptions } from "./ansible/hosts.ts";
+import { type HostOptions, readAnsibleHosts } from "./ansible/hosts.ts";
 import { InventoryError } from "./inventory-error.ts";
 
 export interface ProviderParameter {
@@ -68,7 +68,7 @@ const ansibleInventory: ProviderFunction = {
       "An object with optional attributes. `ignore` lists the names of variables to skip, and supports the wildcards `*` and `?`. `playbook_dir` is the directory that contains the playbooks, and defaults to the root module's directory. If `skip_vaulted` is true, files and values that are encrypted with Ansible Vault are skipped. `vault_password` decrypts them instead. Pass the password in a sensitive variable, which makes the whole result sensitive. Because a circuit's `hosts` cannot be sensitive, call the function twice: once with `skip_vaulted` for the hosts, and once with the password for the secrets, which you can then reference as `local.vaulted[host.name].vars.NAME`.",
   },
   hosts: ([path, ...options], directory) =>
-    ansibleHosts(expandHome(String(path)), directory, hostOptions(options)),
+    readAnsibleHosts(expandHome(String(path)), directory, parseHostOptions(options)),
 };
 
 const sshConfigHosts: ProviderFunction = {
@@ -111,7 +111,7 @@ export function callProviderFunction(
   }
 }
 
-function hostOptions([options = {}, ...more]: readonly Plain[]): HostOptions {
+function parseHostOptions([options = {}, ...more]: readonly Plain[]): HostOptions {
   if (!isPlainObject(options) || more.length > 0)
     throw new InventoryError('the options must be a single object, such as { ignore = ["name"] }');
   const names = ["ignore", "playbook_dir", "skip_vaulted", "vault_password"];

@@ -11,5 +11,5 @@ export class InventoryError extends Error {
  * @param location `FILE` or `FILE:LINE`
  * @param problem a lower-case description without a final period
  */
-export const errorAt = (location: string, problem: string): InventoryError =>
+export const inventoryErrorAt = (location: string, problem: string): InventoryError =>
   new InventoryError(`${location}: ${problem}`);

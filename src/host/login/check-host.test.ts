@@ -7,20 +7,20 @@ import { withMark } from "../../values/marks.ts";
 import { dynamicType } from "../../values/type.ts";
 import { unknownValue } from "../../values/value.ts";
 import { checkHost } from "./check-host.ts";
-import { type Given, givenValue } from "./given.ts";
+import { type LoginInput, loginInputFromValue } from "./given.ts";
 
 const scope = createScope({ unknown: unknownValue(dynamicType) });
 
-function found(given: Given) {
+function collectProblems(input: LoginInput) {
   const problems: (readonly [string, string | undefined])[] = [];
-  const unusable = checkHost(given, ({ summary }, setting) => problems.push([summary, setting]));
+  const unusable = checkHost(input, ({ summary }, setting) => problems.push([summary, setting]));
   return { problems, unusable: [...unusable] };
 }
 
-const asText = (host: string) => found(toValidatorInput(parseTestExpression(host)));
-const asValue = (host: string) => {
+const checkExpression = (host: string) => collectProblems(toValidatorInput(parseTestExpression(host)));
+const checkValue = (host: string) => {
   const expression = parseTestExpression(host);
-  return found(givenValue(evaluate(expression, scope).value, expression));
+  return collectProblems(loginInputFromValue(evaluate(expression, scope).value, expression));
 };
 
 /** The test cases. Each has a host expression, the expected problems with their settings, and the unusable settings. */
@@ -68,8 +68,8 @@ const cases: readonly [string, readonly (readonly [string, string?])[], readonly
 
 describe.each(cases)("%s", (host, problems, unusable) => {
   const expected = { problems: problems.map(([summary, setting]) => [summary, setting]), unusable };
-  test("is validated as source text", () => expect(asText(host)).toEqual(expected));
-  test("is validated as an evaluated value", () => expect(asValue(host)).toEqual(expected));
+  test("is validated as source text", () => expect(checkExpression(host)).toEqual(expected));
+  test("is validated as an evaluated value", () => expect(checkValue(host)).toEqual(expected));
 });
 
 describe("differences between validating source text and values", () => {
@@ -87,14 +87,15 @@ describe("differences between validating source text and values", () => {
     ],
     ['{ address = "x", proxy_jump = "y,z,y" }', 'Duplicate jump host "y"', undefined],
   ])("%s", (host, text, value) => {
-    expect(asText(host).problems.map(([summary]) => summary)).toEqual([text]);
-    expect(asValue(host).problems.map(([summary]) => summary)).toEqual(value === undefined ? [] : [value]);
+    expect(checkExpression(host).problems.map(([summary]) => summary)).toEqual([text]);
+    expect(checkValue(host).problems.map(([summary]) => summary)).toEqual(value === undefined ? [] : [value]);
   });
 
   test("validates a value that is marked as sensitive", () => {
     const value = evaluate(parseTestExpression('{ address = "" }'), scope).value;
-    expect(found(givenValue(withMark(value, "sensitive"), parseTestExpression("null"))).unusable).toEqual([
-      "address",
-    ]);
+    expect(
+      collectProblems(loginInputFromValue(withMark(value, "sensitive"), parseTestExpression("null")))
+        .unusable,
+    ).toEqual(["address"]);
   });
 });

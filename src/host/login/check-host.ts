@@ -1,23 +1,23 @@
 /** @module Validates the address and settings of a host in a circuit. */
 import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
-import { nearest } from "../../diagnostics/nearest.ts";
+import { findClosestName } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Given, GivenEntry } from "./given.ts";
+import type { LoginInput, LoginInputEntry } from "./given.ts";
 import {
-  badGroup,
-  emptyAddress,
+  emptyAddressError,
+  invalidAddressError,
+  invalidGroupNameError,
+  invalidGroupsError,
+  invalidHostError,
   isHostName,
-  nameAsSetting,
-  noAddress,
-  notAHost,
-  notAnAddress,
-  notGroups,
+  missingAddressError,
+  nameSettingError,
 } from "./host-problems.ts";
 import { checkJumpHosts, checkOneJumpPath, warnOfRepeatedJumpHosts } from "./jump-path.ts";
 import { checkSshSetting, hostSettings } from "./settings.ts";
 
 /** A callback that receives a problem with a host. `setting` is undefined if the problem concerns the whole host. */
-export type ReportOfHost = (problem: Diagnostic, setting?: string) => void;
+export type HostProblemReporter = (problem: Diagnostic, setting?: string) => void;
 
 /**
  * Validates one entry of a circuit's `hosts` and reports its problems.
@@ -26,100 +26,106 @@ export type ReportOfHost = (problem: Diagnostic, setting?: string) => void;
  * @returns the names of the settings whose values are unusable. Unknown settings are not included, because they are
  *   never used.
  */
-export function checkHost(host: Given, report: ReportOfHost, ownName?: string): ReadonlySet<string> {
+export function checkHost(
+  host: LoginInput,
+  report: HostProblemReporter,
+  ownName?: string,
+): ReadonlySet<string> {
   if (host.kind === "unknown") return new Set();
   if (host.kind === "string") return checkAddress(host, report);
   if (host.entries !== undefined) return checkHostObject(host.entries, host, report, ownName);
-  report(notAHost(host.description, { range: host.range }));
+  report(invalidHostError(host.description, { range: host.range }));
   return onlyAddress;
 }
 
 const onlyAddress: ReadonlySet<string> = new Set(["address"]);
 
 function checkHostObject(
-  entries: readonly GivenEntry[],
-  host: Given,
-  report: ReportOfHost,
+  entries: readonly LoginInputEntry[],
+  host: LoginInput,
+  report: HostProblemReporter,
   ownName: string | undefined,
 ): ReadonlySet<string> {
   const unusable = new Set<string>();
   const misspelt = checkNames(entries, report, ownName);
-  const wrong = (problem: Diagnostic, setting: string): void => {
+  const reportUnusable = (problem: Diagnostic, setting: string): void => {
     unusable.add(setting);
     report(problem, setting);
   };
   for (const { name, value } of entries) {
     if (name === "address") for (const setting of checkAddress(value, report)) unusable.add(setting);
-    if (name === "groups") checkGroups(value, (problem) => wrong(problem, name));
+    if (name === "groups") checkGroups(value, (problem) => reportUnusable(problem, name));
     // An unknown setting is reported, but does not make the jump host unusable.
     if (name === "bastion")
       checkJumpHosts(
         value,
-        (problem) => wrong(problem, name),
+        (problem) => reportUnusable(problem, name),
         (problem) => report(problem, name),
       );
   }
-  checkOneJumpPath(entries, wrong);
+  checkOneJumpPath(entries, reportUnusable);
   // A value comes from source text that has already been checked, so warning again would create duplicates.
   if (host.isFromSource) warnOfRepeatedJumpHosts(entries, report);
   if (entries.some(({ name }) => name === "address")) return unusable;
-  if (!misspelt) report(noAddress({ range: host.range }));
+  if (!misspelt) report(missingAddressError({ range: host.range }));
   return unusable.add("address");
 }
 
 /** Reports unknown setting names, and returns whether one of them looks like a misspelling of `address`. */
 function checkNames(
-  entries: readonly GivenEntry[],
-  report: ReportOfHost,
+  entries: readonly LoginInputEntry[],
+  report: HostProblemReporter,
   ownName: string | undefined,
 ): boolean {
   let misspelt = false;
   for (const { name, nameRange, value } of entries) {
     if (name === undefined) continue;
     if (name === "name") {
-      if (ownName === undefined || value.text !== ownName) report(nameAsSetting({ range: nameRange }), name);
+      if (ownName === undefined || value.text !== ownName)
+        report(nameSettingError({ range: nameRange }), name);
     } else if (
       !checkSshSetting(name, nameRange, hostSettings, "a host", (problem) => report(problem, name))
     ) {
-      misspelt ||= nearest(name, hostSettings) === "address";
+      misspelt ||= findClosestName(name, hostSettings) === "address";
     }
   }
   return misspelt;
 }
 
 /** Checks that a host's `groups` setting is a list or set of valid group names. */
-function checkGroups({ kind, items, description, range }: Given, report: Report): void {
+function checkGroups({ kind, items, description, range }: LoginInput, report: Report): void {
   if (kind === "unknown" || kind === "null") return;
-  if (items === undefined) report(notGroups(description, { range }));
+  if (items === undefined) report(invalidGroupsError(description, { range }));
   for (const group of items ?? []) {
     if (group.kind === "unknown") continue;
-    if (group.kind !== "string") report(badGroup(group.description, { range: group.range }));
-    else if (!isHostName(group.text!)) report(badGroup(quoted(group.text!), { range: group.range }));
+    if (group.kind !== "string") report(invalidGroupNameError(group.description, { range: group.range }));
+    else if (!isHostName(group.text!))
+      report(invalidGroupNameError(quoted(group.text!), { range: group.range }));
   }
 }
 
-function checkAddress(address: Given, report: ReportOfHost): ReadonlySet<string> {
-  const problem = problemOfAddress(address);
+function checkAddress(address: LoginInput, report: HostProblemReporter): ReadonlySet<string> {
+  const problem = findAddressProblem(address);
   if (problem === undefined) return new Set();
   report(problem, "address");
   return onlyAddress;
 }
 
-function problemOfAddress({
+function findAddressProblem({
   kind,
   text = "",
   description,
   isFromSource,
   range,
-}: Given): Diagnostic | undefined {
+}: LoginInput): Diagnostic | undefined {
   switch (kind) {
     case "unknown":
       return undefined;
     case "null":
-      return isFromSource ? notAnAddress(description, { range }) : noAddress({ range });
+      return isFromSource ? invalidAddressError(description, { range }) : missingAddressError({ range });
     case "string":
-      return text.trim() === "" ? emptyAddress({ range }) : undefined;
+      return text.trim() === "" ? emptyAddressError({ range }) : undefined;
     default:
-      return notAnAddress(description, { range });
+      return invalidAddressError(description, { range });
   }
 }

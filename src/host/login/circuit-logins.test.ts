@@ -8,7 +8,7 @@ import {
   unknownValue,
   type Value,
 } from "../../values/value.ts";
-import { circuitLogin, missingEntryAdvice } from "./circuit-logins.ts";
+import { findCircuitLogin, missingEntryAdvice } from "./circuit-logins.ts";
 
 const entry = (password: string): Value =>
   mapValue(stringType, new Map([["password", stringValue(password)]]));
@@ -37,14 +37,14 @@ describe("looking up the login entry of an ssh block", () => {
     ["web/web2/backup", "of the step"],
     ["app/app1/backup", "of the step"],
   ])("resolves %s to the entry %s", (name, expected) => {
-    expect(circuitLogin(logins, named(name))).toEqual(entry(expected));
+    expect(findCircuitLogin(logins, named(name))).toEqual(entry(expected));
   });
 
   it("returns undefined if the block does not refer to an entry", () => {
-    expect(circuitLogin(logins, undefined)).toBeUndefined();
-    expect(circuitLogin(logins, ssh(nullValue(stringType)))).toBeUndefined();
-    expect(circuitLogin(logins, nullValue(objectOf({ login: stringType })))).toBeUndefined();
-    expect(circuitLogin(logins, objectValue({ address: stringValue("10.0.0.1") }))).toBeUndefined();
+    expect(findCircuitLogin(logins, undefined)).toBeUndefined();
+    expect(findCircuitLogin(logins, ssh(nullValue(stringType)))).toBeUndefined();
+    expect(findCircuitLogin(logins, nullValue(objectOf({ login: stringType })))).toBeUndefined();
+    expect(findCircuitLogin(logins, objectValue({ address: stringValue("10.0.0.1") }))).toBeUndefined();
   });
 
   it.each([
@@ -62,13 +62,16 @@ describe("looking up the login entry of an ssh block", () => {
       "webs/web1 was removed from",
       "-circuit=webs",
     ],
-  ])("returns no entry if the circuit has none, and explains how to destroy %s", (_, name, what, how) => {
-    for (const known of [logins, undefined, nullValue(mapOf(mapOf(stringType)))]) {
-      expect(circuitLogin(known, named(name))).toBeUndefined();
-      expect(missingEntryAdvice(known, named(name))).toContain(what);
-      expect(missingEntryAdvice(known, named(name))).toContain(how);
-    }
-  });
+  ])(
+    "returns no entry if the circuit has none, and explains how to destroy %s",
+    (_, name, subject, flags) => {
+      for (const known of [logins, undefined, nullValue(mapOf(mapOf(stringType)))]) {
+        expect(findCircuitLogin(known, named(name))).toBeUndefined();
+        expect(missingEntryAdvice(known, named(name))).toContain(subject);
+        expect(missingEntryAdvice(known, named(name))).toContain(flags);
+      }
+    },
+  );
 
   it("gives no advice if the entry exists, is not needed or is still unknown", () => {
     expect(missingEntryAdvice(logins, named("web/web7"))).toBeUndefined();
@@ -78,7 +81,7 @@ describe("looking up the login entry of an ssh block", () => {
 
   it("reports a problem if the secrets are known only after apply", () => {
     const problem = { unknown: true, problem: expect.stringContaining("known only after apply") };
-    expect(circuitLogin(logins, named("db/db1"))).toEqual(problem);
-    expect(circuitLogin(unknownValue(mapOf(mapOf(stringType))), named("web/web1"))).toEqual(problem);
+    expect(findCircuitLogin(logins, named("db/db1"))).toEqual(problem);
+    expect(findCircuitLogin(unknownValue(mapOf(mapOf(stringType))), named("web/web1"))).toEqual(problem);
   });
 });

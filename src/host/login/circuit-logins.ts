@@ -10,8 +10,8 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import type { Value } from "../../values/value.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import { isEntries } from "../../values/walk.ts";
-import { entriesFor, entryParts, memberOf } from "./entry-name.ts";
-import type { NoLogin } from "./login-settings.ts";
+import { getMemberName, listFallbackNames, parseEntryName } from "./entry-name.ts";
+import type { LoginProblem } from "./login-settings.ts";
 
 /**
  * Returns the login secrets that an `ssh` block refers to.
@@ -23,12 +23,15 @@ import type { NoLogin } from "./login-settings.ts";
  * @returns a map of settings, a problem if the secrets are known only after apply, or undefined if there is no matching
  *   entry
  */
-export function circuitLogin(logins: Value | undefined, ssh: Value | undefined): Value | NoLogin | undefined {
-  const name = nameIn(ssh);
+export function findCircuitLogin(
+  logins: Value | undefined,
+  ssh: Value | undefined,
+): Value | LoginProblem | undefined {
+  const name = getLoginName(ssh);
   if (name === undefined) return undefined;
-  if (logins !== undefined && isUnknown(logins)) return notKnown;
-  const entry = entryFor(name, logins);
-  return entry !== undefined && isUnknown(entry) ? notKnown : entry;
+  if (logins !== undefined && isUnknown(logins)) return unknownSecretProblem;
+  const entry = findEntry(name, logins);
+  return entry !== undefined && isUnknown(entry) ? unknownSecretProblem : entry;
 }
 
 /**
@@ -37,32 +40,32 @@ export function circuitLogin(logins: Value | undefined, ssh: Value | undefined):
  * A host without secrets needs no entry, so a missing entry is a problem only after the host has rejected the login.
  */
 export function missingEntryAdvice(logins: Value | undefined, ssh: Value | undefined): string | undefined {
-  const name = nameIn(ssh);
+  const name = getLoginName(ssh);
   if (name === undefined || (logins !== undefined && isUnknown(logins))) return undefined;
-  if (entryFor(name, logins) !== undefined) return undefined;
-  const { circuit, host, member } = entryParts(name);
-  const what = member === undefined ? `${circuit}/${host}` : `${member} of ${circuit}/${host}`;
-  const narrowed = member === undefined ? "" : ` -step=${memberOf(member)}`;
-  return `${what} was removed from the configuration together with its login secrets, which are not stored in the state. Restore it, run "conn3x destroy -circuit=${circuit} -limit=${host}${narrowed}", and then remove it again. Alternatively, set the secret for all hosts in the ssh block of the circuit or the provider.`;
+  if (findEntry(name, logins) !== undefined) return undefined;
+  const { circuit, host, member } = parseEntryName(name);
+  const subject = member === undefined ? `${circuit}/${host}` : `${member} of ${circuit}/${host}`;
+  const stepFlag = member === undefined ? "" : ` -step=${getMemberName(member)}`;
+  return `${subject} was removed from the configuration together with its login secrets, which are not stored in the state. Restore it, run "conn3x destroy -circuit=${circuit} -limit=${host}${stepFlag}", and then remove it again. Alternatively, set the secret for all hosts in the ssh block of the circuit or the provider.`;
 }
 
-function nameIn(ssh: Value | undefined): string | undefined {
+function getLoginName(ssh: Value | undefined): string | undefined {
   if (ssh === undefined || isNull(ssh) || isUnknown(ssh)) return undefined;
-  const login = entriesIn(ssh)?.get("login");
+  const login = getEntries(ssh)?.get("login");
   return login === undefined || isNull(login) || isUnknown(login) ? undefined : (login.data as string);
 }
 
-function entryFor(name: string, logins: Value | undefined): Value | undefined {
-  const entries = logins && entriesIn(logins);
-  return entriesFor(entryParts(name))
+function findEntry(name: string, logins: Value | undefined): Value | undefined {
+  const entries = logins && getEntries(logins);
+  return listFallbackNames(parseEntryName(name))
     .map((one) => entries?.get(one))
     .find((entry) => entry !== undefined);
 }
 
-const entriesIn = ({ data }: Value): ReadonlyMap<string, Value> | undefined =>
+const getEntries = ({ data }: Value): ReadonlyMap<string, Value> | undefined =>
   isEntries(data) ? data : undefined;
 
-const notKnown: NoLogin = {
+const unknownSecretProblem: LoginProblem = {
   problem:
     "Conn3x cannot log in to the host yet, because one of its login secrets is known only after apply.",
   unknown: true,
@@ -71,10 +74,10 @@ const notKnown: NoLogin = {
 /**
  * The `login` value that the compiler sets if a login secret is configured in a module. It is not a valid circuit name.
  */
-export const refusedEntry = "(secret in a module)";
+export const moduleSecretMarker = "(secret in a module)";
 
 /** Returns the error for a login secret in a module. Only the root module can configure the provider, so the secret would be stored. */
-export const secretInModule = (location: Pick<Diagnostic, "range" | "attribute">): Diagnostic =>
+export const secretInModuleError = (location: Pick<Diagnostic, "range" | "attribute">): Diagnostic =>
   errorDiagnostic(
     "login-secret-in-module",
     "Login secrets are not allowed in a module",

@@ -9,7 +9,7 @@ import {
   type Value,
 } from "../../values/value.ts";
 import { resolveLogin } from "../ssh/login/resolve-login.ts";
-import { hostOf, isElsewhere } from "./endpoint.ts";
+import { getHostIdentity, hasEndpointChanged } from "./endpoint.ts";
 
 const ssh = (address: string | Value, port: number | Value = nullValue(numberType)): Value =>
   objectValue({
@@ -32,18 +32,20 @@ test.each<[string, Value | undefined, Value | undefined, string | undefined, boo
   ["a change to the provider's default address", ssh("a"), ssh(noAddress), undefined, false],
   ["a change from the provider's default address", ssh(noAddress), ssh("a"), undefined, false],
   ["a missing ssh block", undefined, undefined, undefined, false],
-])("determines whether the endpoint has changed for %s", (_, stored, wanted, readAt, expected) => {
-  expect(isElsewhere(stored, wanted, readAt)).toBe(expected);
+])("determines whether the endpoint has changed for %s", (_, stored, desired, readAt, expected) => {
+  expect(hasEndpointChanged(stored, desired, readAt)).toBe(expected);
 });
 
-const of = (more: Parameters<typeof resolveLogin>[0]) => hostOf({ login: resolveLogin(more) });
+const identify = (more: Parameters<typeof resolveLogin>[0]) => getHostIdentity({ login: resolveLogin(more) });
 
 test("identifies a host by its address and jump path, regardless of the user", () => {
-  expect(of({ address: "a", user: "x" })).toBe(of({ address: "a", user: "y", proxyJump: "none" }));
-  const bastions = [{ address: "gate", user: "x" }];
-  expect(of({ address: "a", bastions })).toBe("a:22 through gate:22");
-  expect(of({ address: "a", bastions: [{ address: "gate", port: 22 }] })).toBe(
-    of({ address: "a", bastions }),
+  expect(identify({ address: "a", user: "x" })).toBe(
+    identify({ address: "a", user: "y", proxyJump: "none" }),
   );
-  expect(of({ address: "a", proxyJump: "other" })).not.toBe(of({ address: "a", bastions }));
+  const bastions = [{ address: "gate", user: "x" }];
+  expect(identify({ address: "a", bastions })).toBe("a:22 through gate:22");
+  expect(identify({ address: "a", bastions: [{ address: "gate", port: 22 }] })).toBe(
+    identify({ address: "a", bastions }),
+  );
+  expect(identify({ address: "a", proxyJump: "other" })).not.toBe(identify({ address: "a", bastions }));
 });

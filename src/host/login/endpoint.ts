@@ -17,7 +17,7 @@ import type { Session } from "../ssh/index.ts";
 export type Endpoint = string;
 
 /** Returns the endpoint of an `ssh` block, or undefined if the address is not set or the endpoint is not known yet. */
-export function endpointOf(ssh: Value | undefined): Endpoint | undefined {
+export function getEndpoint(ssh: Value | undefined): Endpoint | undefined {
   if (ssh === undefined) return undefined;
   const [address, port] = ["address", "port"].map((name) => getPath(ssh, at(name))?.data ?? null);
   if (typeof address !== "string") return undefined;
@@ -26,7 +26,7 @@ export function endpointOf(ssh: Value | undefined): Endpoint | undefined {
 }
 
 /** Formats an endpoint for messages. The default port is omitted, and a sensitive address is masked. */
-export const endpointText = (endpoint: Endpoint): string => maskIfSecret(endpoint.replace(/:22$/, ""));
+export const formatEndpoint = (endpoint: Endpoint): string => maskIfSecret(endpoint.replace(/:22$/, ""));
 
 /**
  * Checks whether an instance may be moving to an endpoint at which it has not been read. An unknown endpoint counts as
@@ -36,16 +36,16 @@ export const endpointText = (endpoint: Endpoint): string => maskIfSecret(endpoin
  * @param desired the `ssh` block in the configuration
  * @param readAt the endpoint at which the object was last read, if it differs from the stored one
  */
-export function isElsewhere(
+export function hasEndpointChanged(
   stored: Value | undefined,
-  wanted: Value | undefined,
+  desired: Value | undefined,
   readAt: Endpoint | undefined,
 ): boolean {
-  const before = endpointOf(stored);
-  if (before === undefined || wanted === undefined) return false;
-  const now = endpointOf(wanted);
+  const before = getEndpoint(stored);
+  if (before === undefined || desired === undefined) return false;
+  const now = getEndpoint(desired);
   if (now !== undefined) return now !== before && now !== readAt;
-  return isUnknown(wanted) || ["address", "port"].some((name) => isUnknownAt(wanted, name));
+  return isUnknown(desired) || ["address", "port"].some((name) => isUnknownAt(desired, name));
 }
 
 function isUnknownAt(ssh: Value, name: string): boolean {
@@ -54,7 +54,7 @@ function isUnknownAt(ssh: Value, name: string): boolean {
 }
 
 /** Identifies the host of a session. It is the same for every user, but one address behind two bastions counts as two hosts. */
-export function hostOf({
+export function getHostIdentity({
   login: { address, port, bastions = [], proxyJump },
 }: Pick<Session, "login">): string {
   const jumpHosts = bastions.map((jumpHost) => `${jumpHost.address}:${jumpHost.port ?? 22}`);

@@ -19,25 +19,25 @@ export interface EntryParts<P = string> {
 }
 
 /** Returns the segments that form the key of an entry when they are concatenated. */
-export function entryName<P>({ circuit, host, member }: EntryParts<P>): readonly (string | P)[] {
+export function entryNameSegments<P>({ circuit, host, member }: EntryParts<P>): readonly (string | P)[] {
   if (member === undefined) return host === undefined ? [circuit] : [`${circuit}/`, host];
   return host === undefined ? [`${circuit}//${member}`] : [`${circuit}/`, host, `/${member}`];
 }
 
-export const entryNameText = (parts: EntryParts): string => entryName(parts).join("");
+export const formatEntryName = (parts: EntryParts): string => entryNameSegments(parts).join("");
 
 /** Returns the `MEMBER` part of a key. Handlers have a prefix, because a step and a handler may have the same name. */
 export const entryMember = (role: "step" | "handler", name: string): string =>
   role === "step" ? name : `handler.${name}`;
 
 /** Returns the name of the step or handler in the `MEMBER` part of a key. */
-export const memberOf = (entryMember: string): string => entryMember.replace(/^handler\./, "");
+export const getMemberName = (entryMember: string): string => entryMember.replace(/^handler\./, "");
 
 /**
  * Splits the `login` key of a stored `ssh` block into its parts, which identify a step even after it is removed from
  * the configuration.
  */
-export function entryParts(name: string): EntryParts {
+export function parseEntryName(name: string): EntryParts {
   const [circuit = "", host, member] = name.split("/");
   return { circuit, host, member };
 }
@@ -46,12 +46,12 @@ export function entryParts(name: string): EntryParts {
  * Returns the keys to try for a login, most specific first: the member on the host, the member on any host, the host,
  * the circuit.
  */
-export function entriesFor({ circuit, host, member }: EntryParts): readonly string[] {
+export function listFallbackNames({ circuit, host, member }: EntryParts): readonly string[] {
   return [
     ...(member === undefined
       ? []
-      : [entryNameText({ circuit, host, member }), entryNameText({ circuit, member })]),
-    ...(host === undefined ? [] : [entryNameText({ circuit, host })]),
-    entryNameText({ circuit }),
+      : [formatEntryName({ circuit, host, member }), formatEntryName({ circuit, member })]),
+    ...(host === undefined ? [] : [formatEntryName({ circuit, host })]),
+    formatEntryName({ circuit }),
   ];
 }

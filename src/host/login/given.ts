@@ -9,7 +9,7 @@ import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 
 /** A host or login setting to validate, derived from source text or from an evaluated value. */
-export interface Given {
+export interface LoginInput {
   readonly kind: "unknown" | "null" | "string" | "list" | "object" | "other";
   /** A description of the input's type for use in messages, such as `a number`. */
   readonly description: string;
@@ -18,17 +18,17 @@ export interface Given {
   /** The content of a string, or the source text of a number. */
   readonly text?: string;
   /** The elements, if the input is a list. */
-  readonly items?: readonly Given[];
+  readonly items?: readonly LoginInput[];
   /** The attributes, if the input is an object. */
-  readonly entries?: readonly GivenEntry[];
+  readonly entries?: readonly LoginInputEntry[];
   readonly range: SourceRange;
 }
 
-export interface GivenEntry {
+export interface LoginInputEntry {
   /** The name of the attribute, or undefined if the name is not a literal. */
   readonly name: string | undefined;
   readonly nameRange: SourceRange;
-  readonly value: Given;
+  readonly value: LoginInput;
 }
 
 /**
@@ -36,22 +36,22 @@ export interface GivenEntry {
  *
  * @param range the range of the whole expression. It is also used for nested values, whose locations are unknown.
  */
-export function givenValue(given: Value, range: SourceRange): Given {
-  const value = unmark(given);
+export function loginInputFromValue(marked: Value, range: SourceRange): LoginInput {
+  const value = unmark(marked);
   const { data, type } = value;
   const name = friendlyName(type);
   const description = isNull(value) ? "null" : `${name === "object" ? "an" : "a"} ${name}`;
-  const about = { description, isFromSource: false, range };
-  if (isUnknown(value)) return { kind: "unknown", ...about };
-  if (data === null) return { kind: "null", ...about };
-  if (typeof data === "string") return { kind: "string", text: data, ...about };
+  const common = { description, isFromSource: false, range };
+  if (isUnknown(value)) return { kind: "unknown", ...common };
+  if (data === null) return { kind: "null", ...common };
+  if (typeof data === "string") return { kind: "string", text: data, ...common };
   if (isElements(data))
-    return { kind: "list", items: data.map((element) => givenValue(element, range)), ...about };
-  if (!isEntries(data)) return { kind: "other", ...about };
+    return { kind: "list", items: data.map((element) => loginInputFromValue(element, range)), ...common };
+  if (!isEntries(data)) return { kind: "other", ...common };
   const entries = [...data].map(([name, entry]) => ({
     name,
     nameRange: range,
-    value: givenValue(entry, range),
+    value: loginInputFromValue(entry, range),
   }));
-  return { kind: "object", entries, ...about };
+  return { kind: "object", entries, ...common };
 }

@@ -12,7 +12,7 @@ const hostName = new RegExp(hostNamePattern);
 
 export const isHostName = (name: string): boolean => hostName.test(name);
 
-export const badHostName = (name: string, location: DiagnosticLocation): Diagnostic =>
+export const invalidHostNameError = (name: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-host-name",
     `Invalid host name ${quoted(name)}`,
@@ -20,7 +20,7 @@ export const badHostName = (name: string, location: DiagnosticLocation): Diagnos
     location,
   );
 
-export const namelessHost = (location: DiagnosticLocation): Diagnostic =>
+export const missingHostNameError = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "missing-host-name",
     "Missing host name",
@@ -29,15 +29,15 @@ export const namelessHost = (location: DiagnosticLocation): Diagnostic =>
   );
 
 /** Creates the error for a host of the wrong type. `actual` describes the value, such as `null` or `a number`. */
-export const notAHost = (what: string, location: DiagnosticLocation): Diagnostic =>
+export const invalidHostError = (actual: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-host",
     "Invalid host",
-    `This host is ${what}, but it must be an address, such as "10.0.1.5", or an object with an address, such as { address = "10.0.1.5", port = 2222 }.`,
+    `This host is ${actual}, but it must be an address, such as "10.0.1.5", or an object with an address, such as { address = "10.0.1.5", port = 2222 }.`,
     location,
   );
 
-export const noAddress = (location: DiagnosticLocation): Diagnostic =>
+export const missingAddressError = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "missing-host-address",
     "Missing host address",
@@ -45,7 +45,7 @@ export const noAddress = (location: DiagnosticLocation): Diagnostic =>
     location,
   );
 
-export const emptyAddress = (location: DiagnosticLocation): Diagnostic =>
+export const emptyAddressError = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "missing-host-address",
     "Empty host address",
@@ -54,16 +54,16 @@ export const emptyAddress = (location: DiagnosticLocation): Diagnostic =>
   );
 
 /** Creates the error for an address that is not a string. `actual` describes the value, such as `a number`. */
-export const notAnAddress = (what: string, location: DiagnosticLocation): Diagnostic =>
+export const invalidAddressError = (actual: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-host-address",
     "Invalid host address",
-    `The address of this host is ${what}, but it must be a string, such as address = "10.0.1.5".`,
+    `The address of this host is ${actual}, but it must be a string, such as address = "10.0.1.5".`,
     location,
   );
 
 /** Creates the error for a host that has a `name` setting. */
-export const nameAsSetting = (location: DiagnosticLocation): Diagnostic =>
+export const nameSettingError = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "unsupported-argument",
     'Unknown setting "name"',
@@ -72,24 +72,24 @@ export const nameAsSetting = (location: DiagnosticLocation): Diagnostic =>
   );
 
 /** Creates the error for a `groups` setting that is not a list. `actual` describes the value, such as `a string`. */
-export const notGroups = (what: string, location: DiagnosticLocation): Diagnostic =>
+export const invalidGroupsError = (actual: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-host-groups",
     "Invalid host groups",
-    `The setting "groups" is ${what}, but it must be a list of group names, such as groups = ["web"].`,
+    `The setting "groups" is ${actual}, but it must be a list of group names, such as groups = ["web"].`,
     location,
   );
 
 /** Creates the error for an invalid group name. `actual` is the quoted name, or a description such as `a number`. */
-export const badGroup = (what: string, location: DiagnosticLocation): Diagnostic =>
+export const invalidGroupNameError = (actual: string, location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "invalid-group-name",
     "Invalid group name",
-    `This group name is ${what}, but it must be a string that contains only letters, digits, dots, underscores and dashes.`,
+    `This group name is ${actual}, but it must be a string that contains only letters, digits, dots, underscores and dashes.`,
     location,
   );
 
-export const sensitiveHosts = (location: DiagnosticLocation): Diagnostic =>
+export const sensitiveHostsError = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "sensitive-hosts",
     "Invalid sensitive value for hosts",

@@ -7,19 +7,25 @@
 // The schema and the categories of settings.
 export { providerBlock, sshBlock } from "./schema.ts";
 export {
-  adviceOf,
+  getSettingAdvice,
   checkSshSetting,
   hostSettings,
-  laterSettings,
+  reservedSettings,
   plainSettings,
   secretSettings,
   sharedSshSettings,
 } from "./settings.ts";
 
 // Validation of a configured host.
-export { checkHost, type ReportOfHost } from "./check-host.ts";
-export { type Given, type GivenEntry, givenValue } from "./given.ts";
-export { badHostName, hostNamePattern, isHostName, namelessHost, sensitiveHosts } from "./host-problems.ts";
+export { checkHost, type HostProblemReporter } from "./check-host.ts";
+export { type LoginInput, type LoginInputEntry, loginInputFromValue } from "./given.ts";
+export {
+  invalidHostNameError,
+  hostNamePattern,
+  isHostName,
+  missingHostNameError,
+  sensitiveHostsError,
+} from "./host-problems.ts";
 
 // Jump hosts and proxy commands.
 export {
@@ -28,20 +34,20 @@ export {
   jumpHostSecretName,
   jumpHostSecrets,
   jumpHostSettingNames,
-  jumpHostWithoutAddress,
+  missingBastionAddressError,
   isJumpPathSetting,
   type JumpPathSetting,
   jumpPathSettings,
   warnOfRepeatedJumpHosts,
 } from "./jump-path.ts";
-export { jumpPathOf } from "./jump-path-of.ts";
+export { getJumpPathKey } from "./jump-path-of.ts";
 
 // Login secrets, which are passed in circuit_logins.
-export { circuitLogin, missingEntryAdvice } from "./circuit-logins.ts";
-export { entryMember, entryName, entryNameText } from "./entry-name.ts";
-export { refusedEntry, secretInModule } from "./circuit-logins.ts";
+export { findCircuitLogin, missingEntryAdvice } from "./circuit-logins.ts";
+export { entryMember, entryNameSegments, formatEntryName } from "./entry-name.ts";
+export { moduleSecretMarker, secretInModuleError } from "./circuit-logins.ts";
 
 // The effective settings of a login and the host that it connects to.
-export { type Endpoint, endpointOf, endpointText, isElsewhere } from "./endpoint.ts";
-export { hostOf } from "./endpoint.ts";
-export { loginSettings, type NoLogin } from "./login-settings.ts";
+export { type Endpoint, getEndpoint, formatEndpoint, hasEndpointChanged } from "./endpoint.ts";
+export { getHostIdentity } from "./endpoint.ts";
+export { mergeLoginSettings, type LoginProblem } from "./login-settings.ts";

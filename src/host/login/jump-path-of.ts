@@ -8,22 +8,22 @@ import type { Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 
 /** A cache of jump path keys. It is effective because all instances on a host share the same `ssh` value. */
-const jumpSettings = new WeakMap<Value, string>();
+const keyCache = new WeakMap<Value, string>();
 
 /**
  * Returns a string that identifies the jump path of an `ssh` block, ignoring bastion credentials. It is empty if no
  * jump path is set.
  */
-export function jumpPathOf(ssh: Value | undefined): string {
+export function getJumpPathKey(ssh: Value | undefined): string {
   if (ssh === undefined) return "";
-  const known = jumpSettings.get(ssh);
+  const known = keyCache.get(ssh);
   if (known !== undefined) return known;
-  const jumpPath = jumpPathIn(ssh);
-  jumpSettings.set(ssh, jumpPath);
+  const jumpPath = computeJumpPathKey(ssh);
+  keyCache.set(ssh, jumpPath);
   return jumpPath;
 }
 
-function jumpPathIn(ssh: Value): string {
+function computeJumpPathKey(ssh: Value): string {
   const known = (name: string) => {
     const value = getPath(ssh, at(name));
     return value !== undefined && isWhollyKnown(value) ? toPlain(value) : null;

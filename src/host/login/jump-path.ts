@@ -8,12 +8,12 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { Given, GivenEntry } from "./given.ts";
+import type { LoginInput, LoginInputEntry } from "./given.ts";
 import { sshBlock } from "./schema.ts";
-import { unknownSetting } from "./settings.ts";
+import { unknownSettingError } from "./settings.ts";
 
 /** The mutually exclusive settings that specify how to reach a host. */
 export const jumpPathSettings = ["proxy_jump", "proxy_command", "bastion"] as const;
@@ -45,24 +45,24 @@ export const jumpHostSecretName = (index: number, setting: string): string => `b
  *
  * @param reportName receives the errors for unknown setting names, while `report` receives all other errors
  */
-export function checkJumpHosts(given: Given, report: Report, reportName: Report = report): void {
-  if (given.kind === "unknown" || given.kind === "null") return;
-  if (given.items !== undefined)
-    for (const jumpHost of given.items) checkJumpHost(jumpHost, report, reportName);
+export function checkJumpHosts(input: LoginInput, report: Report, reportName: Report = report): void {
+  if (input.kind === "unknown" || input.kind === "null") return;
+  if (input.items !== undefined)
+    for (const jumpHost of input.items) checkJumpHost(jumpHost, report, reportName);
   // An evaluated map or object is accepted in place of a list.
-  else if (given.isFromSource || given.kind !== "object") {
+  else if (input.isFromSource || input.kind !== "object") {
     report(
       errorDiagnostic(
         "invalid-bastion",
         "Invalid bastion list",
-        `The setting "bastion" is ${given.description}, but it must be a list with one object for each jump host, in connection order, such as bastion = [{ address = "10.0.1.9" }].`,
-        { range: given.range },
+        `The setting "bastion" is ${input.description}, but it must be a list with one object for each jump host, in connection order, such as bastion = [{ address = "10.0.1.9" }].`,
+        { range: input.range },
       ),
     );
   }
 }
 
-function checkJumpHost(jumpHost: Given, report: Report, reportName: Report): void {
+function checkJumpHost(jumpHost: LoginInput, report: Report, reportName: Report): void {
   if (jumpHost.kind === "unknown") return;
   const { entries } = jumpHost;
   if (entries === undefined) {
@@ -72,13 +72,15 @@ function checkJumpHost(jumpHost: Given, report: Report, reportName: Report): voi
   }
   for (const { name, nameRange } of entries) {
     if (name !== undefined && !jumpHostSettingNames.includes(name))
-      reportName(unknownSetting(name, "a bastion", suggestion(name, jumpHostSettingNames), nameRange));
+      reportName(
+        unknownSettingError(name, "a bastion", suggestOrListChoices(name, jumpHostSettingNames), nameRange),
+      );
   }
   if (entries.every(({ name }) => name !== undefined && name !== "address"))
-    report(jumpHostWithoutAddress(jumpHost.range));
+    report(missingBastionAddressError(jumpHost.range));
 }
 
-export const jumpHostWithoutAddress = (range: SourceRange): Diagnostic =>
+export const missingBastionAddressError = (range: SourceRange): Diagnostic =>
   errorDiagnostic(
     "missing-bastion-address",
     "Missing bastion address",
@@ -88,7 +90,7 @@ export const jumpHostWithoutAddress = (range: SourceRange): Diagnostic =>
 
 /** Reports an error if a login has more than one of `proxy_jump`, `proxy_command` and `bastion`. */
 export function checkOneJumpPath(
-  settings: readonly GivenEntry[],
+  settings: readonly LoginInputEntry[],
   report: (problem: Diagnostic, setting: JumpPathSetting) => void,
 ): void {
   const set = new Map(settings.map(({ name, value }) => [name, value]));
@@ -112,22 +114,22 @@ export function checkOneJumpPath(
  * Checks whether a setting is set. In source text, anything but `null` counts. Unknown values and empty lists do not
  * count.
  */
-const isSet = ({ kind, isFromSource, items }: Given): boolean =>
+const isSet = ({ kind, isFromSource, items }: LoginInput): boolean =>
   isFromSource ? kind !== "null" : kind !== "null" && kind !== "unknown" && items?.length !== 0;
 
 /** Warns if the settings of a login list the same jump host twice. This is not an error, because it may be intended. */
-export function warnOfRepeatedJumpHosts(settings: readonly GivenEntry[], report: Report): void {
+export function warnOfRepeatedJumpHosts(settings: readonly LoginInputEntry[], report: Report): void {
   const set = new Map(settings.map(({ name, value }) => [name, value]));
-  for (const jumpHosts of [jumpsIn(set.get("proxy_jump")), bastionsIn(set.get("bastion"))]) {
+  for (const jumpHosts of [parseProxyJump(set.get("proxy_jump")), listBastions(set.get("bastion"))]) {
     const seen = new Set<string>();
     for (const { name, range } of jumpHosts) {
-      if (seen.has(name)) report(repeated(name, range));
+      if (seen.has(name)) report(duplicateJumpHostWarning(name, range));
       seen.add(name);
     }
   }
 }
 
-const repeated = (name: string, range: SourceRange): Diagnostic =>
+const duplicateJumpHostWarning = (name: string, range: SourceRange): Diagnostic =>
   warningDiagnostic(
     "jump-path-loop",
     `Duplicate jump host ${quoted(name)}`,
@@ -141,13 +143,13 @@ interface JumpHost {
   readonly range: SourceRange;
 }
 
-function jumpsIn(jump: Given | undefined): readonly JumpHost[] {
+function parseProxyJump(jump: LoginInput | undefined): readonly JumpHost[] {
   const words = jump?.text?.split(",") ?? [];
   return words.map((word) => ({ name: word.trim().replace(/^(ssh:\/\/)?(.+@)?/, ""), range: jump!.range }));
 }
 
 /** Returns the jump hosts in a `bastion` list whose address and port are known. */
-const bastionsIn = (list: Given | undefined): readonly JumpHost[] =>
+const listBastions = (list: LoginInput | undefined): readonly JumpHost[] =>
   (list?.items ?? []).flatMap(({ entries = [] }) => {
     const [address, port] = ["address", "port"].map(
       (name) => entries.find((entry) => entry.name === name)?.value,

@@ -6,7 +6,7 @@ import type { Bastion, Login, PartialLogin } from "../ssh/index.ts";
 import { isJumpPathSetting, jumpHostSecretName, jumpPathSettings } from "./jump-path.ts";
 
 /** The reason why a login cannot be determined. `problem` consists of complete sentences. */
-export interface NoLogin {
+export interface LoginProblem {
   readonly problem: string;
   /** Whether the cause is a value that is known only after apply. */
   readonly unknown: boolean;
@@ -17,7 +17,7 @@ export interface NoLogin {
  *
  * @param blocks `ssh` blocks or maps of their settings. Later ones override earlier ones, and null values are skipped.
  */
-export function loginSettings(...blocks: readonly (Value | undefined)[]): PartialLogin | NoLogin {
+export function mergeLoginSettings(...blocks: readonly (Value | undefined)[]): PartialLogin | LoginProblem {
   const settings = new Map<string, Plain>();
   for (const block of blocks) {
     const plain = block === undefined ? null : toPlain(block);
@@ -28,7 +28,7 @@ export function loginSettings(...blocks: readonly (Value | undefined)[]): Partia
       for (const name of jumpPathSettings) settings.delete(name);
     for (const [name, value] of set) settings.set(name, value);
   }
-  const jumpHosts = bastionsIn(settings);
+  const jumpHosts = listBastionSettings(settings);
   if (
     [...settings.values(), ...jumpHosts.flatMap((jumpHost) => [...jumpHost.values()])].some(isUnknownPlain)
   ) {
@@ -38,7 +38,7 @@ export function loginSettings(...blocks: readonly (Value | undefined)[]): Partia
       unknown: true,
     };
   }
-  const address = text(settings, "address");
+  const address = getString(settings, "address");
   if (address === undefined) {
     return {
       problem:
@@ -46,24 +46,24 @@ export function loginSettings(...blocks: readonly (Value | undefined)[]): Partia
       unknown: false,
     };
   }
-  const port = number(settings, "port");
+  const port = getNumber(settings, "port");
   return {
-    host: labelOf(address, port),
+    host: formatHostLabel(address, port),
     address,
-    ...ofOneHost(settings),
-    sshConfigFile: text(settings, "ssh_config_file"),
-    proxyJump: text(settings, "proxy_jump"),
-    proxyCommand: text(settings, "proxy_command"),
-    ...(jumpHosts.length > 0 && { bastions: jumpHosts.map(bastionOf) }),
-    connectTimeout: number(settings, "connect_timeout"),
-    retries: number(settings, "retries"),
-    commandTimeout: number(settings, "command_timeout"),
-    keepalive: number(settings, "keepalive"),
-    become: flag(settings, "become"),
-    becomeUser: text(settings, "become_user"),
-    becomeMethod: text(settings, "become_method") as Login["becomeMethod"] | undefined,
-    becomePassword: text(settings, "become_password"),
-    transport: text(settings, "transport") as Login["transport"] | undefined,
+    ...readCommonSettings(settings),
+    sshConfigFile: getString(settings, "ssh_config_file"),
+    proxyJump: getString(settings, "proxy_jump"),
+    proxyCommand: getString(settings, "proxy_command"),
+    ...(jumpHosts.length > 0 && { bastions: jumpHosts.map(toBastion) }),
+    connectTimeout: getNumber(settings, "connect_timeout"),
+    retries: getNumber(settings, "retries"),
+    commandTimeout: getNumber(settings, "command_timeout"),
+    keepalive: getNumber(settings, "keepalive"),
+    become: getBoolean(settings, "become"),
+    becomeUser: getString(settings, "become_user"),
+    becomeMethod: getString(settings, "become_method") as Login["becomeMethod"] | undefined,
+    becomePassword: getString(settings, "become_password"),
+    transport: getString(settings, "transport") as Login["transport"] | undefined,
   };
 }
 
@@ -73,65 +73,68 @@ const isSet = (value: Plain): boolean => value !== null && !(Array.isArray(value
 const isUnknownPlain = (value: Plain): boolean => value instanceof Unknown;
 
 /** Reads the settings that apply to both the target host and jump hosts. */
-const ofOneHost = (settings: Settings) => ({
-  port: number(settings, "port"),
-  user: text(settings, "user"),
-  privateKey: text(settings, "private_key"),
-  passphrase: text(settings, "passphrase"),
-  password: text(settings, "password"),
-  privateKeyFile: text(settings, "private_key_file"),
-  certificateFile: text(settings, "certificate_file"),
-  agent: flag(settings, "agent"),
-  identitiesOnly: flag(settings, "identities_only"),
-  hostKey: text(settings, "host_key"),
-  knownHostsFile: text(settings, "known_hosts_file"),
-  hostKeyChecking: text(settings, "host_key_checking") as Login["hostKeyChecking"] | undefined,
-  hostKeyAlgorithms: text(settings, "host_key_algorithms"),
-  kexAlgorithms: text(settings, "kex_algorithms"),
-  ciphers: text(settings, "ciphers"),
-  macs: text(settings, "macs"),
-  pubkeyAcceptedAlgorithms: text(settings, "pubkey_accepted_algorithms"),
-  requiredRsaSize: number(settings, "required_rsa_size"),
+const readCommonSettings = (settings: Settings) => ({
+  port: getNumber(settings, "port"),
+  user: getString(settings, "user"),
+  privateKey: getString(settings, "private_key"),
+  passphrase: getString(settings, "passphrase"),
+  password: getString(settings, "password"),
+  privateKeyFile: getString(settings, "private_key_file"),
+  certificateFile: getString(settings, "certificate_file"),
+  agent: getBoolean(settings, "agent"),
+  identitiesOnly: getBoolean(settings, "identities_only"),
+  hostKey: getString(settings, "host_key"),
+  knownHostsFile: getString(settings, "known_hosts_file"),
+  hostKeyChecking: getString(settings, "host_key_checking") as Login["hostKeyChecking"] | undefined,
+  hostKeyAlgorithms: getString(settings, "host_key_algorithms"),
+  kexAlgorithms: getString(settings, "kex_algorithms"),
+  ciphers: getString(settings, "ciphers"),
+  macs: getString(settings, "macs"),
+  pubkeyAcceptedAlgorithms: getString(settings, "pubkey_accepted_algorithms"),
+  requiredRsaSize: getNumber(settings, "required_rsa_size"),
 });
 
 /** Returns the settings of each jump host, merged with its secrets from keys such as `bastion/0/password`. */
-function bastionsIn(settings: Settings): readonly Settings[] {
+function listBastionSettings(settings: Settings): readonly Settings[] {
   const blocks = settings.get("bastion");
   if (!Array.isArray(blocks)) return [];
   return blocks.map((block: Plain, index) => {
     const prefix = jumpHostSecretName(index, "");
-    const apart = [...settings].filter(([name]) => name.startsWith(prefix));
+    const secrets = [...settings].filter(([name]) => name.startsWith(prefix));
     const own = isPlainObject(block) ? Object.entries(block).filter(([, value]) => isSet(value)) : [];
-    return new Map([...apart.map(([name, value]) => [name.slice(prefix.length), value] as const), ...own]);
+    return new Map([...secrets.map(([name, value]) => [name.slice(prefix.length), value] as const), ...own]);
   });
 }
 
-function bastionOf(settings: Settings): Bastion {
-  const given = Object.entries({ address: text(settings, "address")!, ...ofOneHost(settings) });
-  return Object.fromEntries(given.filter(([, value]) => value !== undefined)) as unknown as Bastion;
+function toBastion(settings: Settings): Bastion {
+  const entries = Object.entries({
+    address: getString(settings, "address")!,
+    ...readCommonSettings(settings),
+  });
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined)) as unknown as Bastion;
 }
 
 /**
  * Formats the name of a host for messages. A non-default port is included, because several hosts may share an address.
  */
-const labelOf = (address: string, port = 22): string => {
+const formatHostLabel = (address: string, port = 22): string => {
   if (port === 22) return address;
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 };
 
 type Settings = ReadonlyMap<string, Plain>;
 
-const text = (settings: Settings, name: string): string | undefined => {
+const getString = (settings: Settings, name: string): string | undefined => {
   const value = settings.get(name);
   return typeof value === "string" ? value : undefined;
 };
 
-const number = (settings: Settings, name: string): number | undefined => {
+const getNumber = (settings: Settings, name: string): number | undefined => {
   const value = settings.get(name);
   return typeof value === "number" ? value : undefined;
 };
 
-const flag = (settings: Settings, name: string): boolean | undefined => {
+const getBoolean = (settings: Settings, name: string): boolean | undefined => {
   const value = settings.get(name);
   return typeof value === "boolean" ? value : undefined;
 };

@@ -10,17 +10,17 @@ import {
   string,
 } from "../../values/schema/schema.ts";
 import { mapOf, stringType } from "../../values/type.ts";
-import { badHostName, badUserName } from "../shell/login-names.ts";
+import { validateHostName, validateUserName } from "../shell/login-names.ts";
 
 /** Validates a duration in seconds, which must not be negative. */
-const seconds = (value: number) => (value >= 0 ? undefined : "must be a non-negative number of seconds");
+const checkSeconds = (value: number) => (value >= 0 ? undefined : "must be a non-negative number of seconds");
 
 /**
  * Validates a host address. It must not include a user or port, and must not be empty, which would connect to the
  * controller.
  */
-function badAddress(address: string, show: Show): string | undefined {
-  const bad = badHostName(address);
+function validateAddress(address: string, show: Show): string | undefined {
+  const bad = validateHostName(address);
   if (bad !== undefined) return bad;
   if (address.includes("@"))
     return `must not include a user name. Use the user setting instead${show(`, and set address to "${address.split("@").at(-1)}"`)}`;
@@ -31,7 +31,7 @@ function badAddress(address: string, show: Show): string | undefined {
 }
 
 /** Validates `proxy_jump`, and returns the problem with the first entry that ssh(1) would reject. */
-function badJump(jump: string, show: Show): string | undefined {
+function validateProxyJump(jump: string, show: Show): string | undefined {
   if (jump.toLowerCase() === "none") return undefined;
   const form = 'must be a comma-separated list of [user@]host[:port] entries, or "none"';
   for (const jumpHost of jump.split(",")) {
@@ -40,9 +40,9 @@ function badJump(jump: string, show: Show): string | undefined {
     );
     if (parts === null) return `${form}${show(`, but it contains "${jumpHost.trim()}"`)}`;
     const [, user, bracketed, plain, written] = parts;
-    const badUser = user === undefined ? undefined : badUserName(user);
+    const badUser = user === undefined ? undefined : validateUserName(user);
     if (badUser !== undefined) return `has an invalid user name, which ${badUser}`;
-    const badHost = badHostName(bracketed ?? plain!);
+    const badHost = validateHostName(bracketed ?? plain!);
     if (badHost !== undefined) return `has an invalid host name, which ${badHost}`;
     const port = Number(written ?? 22);
     if (port < 1 || port > 65535) return `must use ports from 1 to 65535${show(`, not ${port}`)}`;
@@ -81,7 +81,7 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
     optional: true,
     hostEffect: false,
     description: "The user to log in as. Defaults to the user who runs Conn3x.",
-    check: badUserName,
+    check: validateUserName,
   }),
   private_key_file: string({
     optional: true,
@@ -174,7 +174,7 @@ const bastionBlock: BlockSchema = {
       required: true,
       description:
         "The host name or IP address of the jump host, as seen from the previous hop, or a `Host` alias from the `ssh_config` file.",
-      check: badAddress,
+      check: validateAddress,
     }),
     ...loginSettings,
   },
@@ -189,7 +189,7 @@ export const sshBlock: BlockSchema = {
     address: string({
       optional: true,
       description: "The host name or IP address to connect to, or a `Host` alias from the `ssh_config` file.",
-      check: badAddress,
+      check: validateAddress,
     }),
     ...loginSettings,
     // This setting affects the host, because a different file may map the same address to a different machine.
@@ -204,7 +204,7 @@ export const sshBlock: BlockSchema = {
       hostEffect: false,
       description:
         "A comma-separated list of jump hosts in the `[user@]host[:port]` format of `ssh -J`, or `none` to connect directly. The jump hosts use their settings from the `ssh_config` file, and otherwise inherit the settings of this block, except `password`, `host_key` and the algorithms.",
-      check: badJump,
+      check: validateProxyJump,
     }),
     proxy_command: string({
       optional: true,
@@ -217,7 +217,7 @@ export const sshBlock: BlockSchema = {
       optional: true,
       hostEffect: false,
       description: "The timeout in seconds for connecting and logging in. Defaults to 10.",
-      check: seconds,
+      check: checkSeconds,
     }),
     retries: number({
       optional: true,
@@ -233,14 +233,14 @@ export const sshBlock: BlockSchema = {
       optional: true,
       hostEffect: false,
       description: "The timeout in seconds for a single command. Defaults to 0, which means no timeout.",
-      check: seconds,
+      check: checkSeconds,
     }),
     keepalive: number({
       optional: true,
       hostEffect: false,
       description:
         "The interval in seconds between keep-alive messages. The connection is considered lost after four intervals, when three messages have received no response. Defaults to 15, so an unresponsive host is detected within 60 seconds. Set it to 0 to disable keep-alive messages.",
-      check: seconds,
+      check: checkSeconds,
     }),
     become: bool({
       optional: true,

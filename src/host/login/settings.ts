@@ -1,8 +1,8 @@
 /** @module Groups the names of login settings by where they are allowed and whether they may be stored. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
-import { type Diagnostic, errorDiagnostic, notYet } from "../../diagnostics/diagnostic.ts";
-import { suggestion } from "../../diagnostics/nearest.ts";
+import { type Diagnostic, errorDiagnostic, unsupportedFeatureError } from "../../diagnostics/diagnostic.ts";
+import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { sshBlock } from "./schema.ts";
@@ -33,14 +33,14 @@ export const plainSettings: readonly string[] = sharedSshSettings.filter(
 /**
  * The setting names that are reserved for a later version. Using one is an error, so that it is not silently ignored.
  */
-export const laterSettings: readonly string[] = ["connect_wait"].filter(
+export const reservedSettings: readonly string[] = ["connect_wait"].filter(
   (name) => !sshSettings.includes(name),
 );
 
 /**
  * Returns advice for a setting that exists but is not allowed in a circuit's `ssh` block, or undefined for other names.
  */
-export const adviceOf = (name: string): string | undefined =>
+export const getSettingAdvice = (name: string): string | undefined =>
   name === "address"
     ? 'Set the address of each host in the circuit\'s "hosts" argument.'
     : name === "login"
@@ -56,24 +56,34 @@ export function checkSshSetting(
   name: string,
   range: SourceRange,
   allowed: readonly string[],
-  of: string,
+  blockDescription: string,
   report: Report,
 ): boolean {
   if (allowed.includes(name)) return true;
   report(
-    laterSettings.includes(name)
-      ? notYet(name, of, range)
-      : unknownSetting(name, of, adviceOf(name) ?? suggestion(name, allowed), range),
+    reservedSettings.includes(name)
+      ? unsupportedFeatureError(name, blockDescription, range)
+      : unknownSettingError(
+          name,
+          blockDescription,
+          getSettingAdvice(name) ?? suggestOrListChoices(name, allowed),
+          range,
+        ),
   );
   return false;
 }
 
 /** Creates the error for an unknown setting. `blockDescription` names the enclosing block, such as `a bastion`. */
-export const unknownSetting = (name: string, of: string, advice: string, range: SourceRange): Diagnostic =>
+export const unknownSettingError = (
+  name: string,
+  blockDescription: string,
+  advice: string,
+  range: SourceRange,
+): Diagnostic =>
   errorDiagnostic(
     "unsupported-argument",
     `Unknown setting ${quoted(name)}`,
-    `This setting is not supported in ${of}. ${advice}`,
+    `This setting is not supported in ${blockDescription}. ${advice}`,
     {
       range,
     },

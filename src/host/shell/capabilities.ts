@@ -13,7 +13,7 @@ export const capabilities: Script = raw(capabilitiesLibrary);
  *
  * @param change a command or command list that changes the file's owner
  */
-export const keepingCapabilities = (path: string | Script, change: Script): Script =>
+export const preserveCapabilities = (path: string | Script, change: Script): Script =>
   lines([
     capabilities,
     script`c3x_save_caps ${path}

@@ -8,11 +8,11 @@
  *
  * @returns the violated rule, such as `must not be empty`, or undefined if the name is valid
  */
-export function badHostName(name: string): string | undefined {
+export function validateHostName(name: string): string | undefined {
   if (name === "") return "must not be empty";
   if (name.startsWith("-")) return 'must not start with "-"';
   if (/[\s\p{Cc}]/u.test(name)) return "must not contain whitespace or control characters";
-  if (/['"`$\\;&<>|(){},]/.test(name)) return `must not contain ${ofShells}`;
+  if (/['"`$\\;&<>|(){},]/.test(name)) return `must not contain ${shellMetacharacters}`;
   return undefined;
 }
 
@@ -21,14 +21,14 @@ export function badHostName(name: string): string | undefined {
  *
  * @returns the violated rule, such as `must not be empty`, or undefined if the name is valid
  */
-export function badUserName(name: string): string | undefined {
+export function validateUserName(name: string): string | undefined {
   if (name === "") return "must not be empty";
   if (name.startsWith("-")) return 'must not start with "-"';
   if (/\p{Cc}/u.test(name)) return "must not contain control characters";
   if (/\s-/.test(name)) return 'must not contain "-" after whitespace';
   if (name.endsWith("\\")) return "must not end with a backslash";
-  if (/['"`;&<>|(){}]/.test(name)) return `must not contain ${ofShells}`;
+  if (/['"`;&<>|(){}]/.test(name)) return `must not contain ${shellMetacharacters}`;
   return undefined;
 }
 
-const ofShells = "quotes, brackets or other shell metacharacters";
+const shellMetacharacters = "quotes, brackets or other shell metacharacters";

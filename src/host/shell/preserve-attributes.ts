@@ -54,9 +54,9 @@ export const copyAclToBackup = (args: Script): Script =>
  * sets them.
  */
 export function verifyModeAndOwner({ mode, owner, group }: PutRequest): Script {
-  const expectSame = (what: string, actual: string, expected: string) =>
+  const expectSame = (property: string, actual: string, expected: string) =>
     raw(
-      `[ "${actual}" = "${expected}" ] || c3x_refuse_loss ${what} "The new file has ${actual} instead of ${expected}"`,
+      `[ "${actual}" = "${expected}" ] || c3x_refuse_loss ${property} "The new file has ${actual} instead of ${expected}"`,
     );
   return script`if [ -n "$like_owner" ]; then
   # shellcheck disable=SC2046 # Each field of the output is an argument.

@@ -11,7 +11,7 @@ import { posix } from "node:path";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PutRequest } from "./put-request.ts";
-import { hashOf, hasSelinux, newFileMode, octal, putCommands, putFunctions } from "./put-script.ts";
+import { hashContent, hasSelinux, newFileMode, octal, putCommands, putFunctions } from "./put-script.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 import { sweep, temporaryName } from "./temporary-files.ts";
 import { goTo } from "./walk/go.ts";
@@ -23,7 +23,7 @@ export interface NewFile extends Omit<PutRequest, "validate"> {
 }
 
 /** A new file together with the shell identifiers that the script uses for it. */
-interface Named extends NewFile {
+interface ScriptFile extends NewFile {
   /** The name of the shell function that runs `source`. */
   readonly print: Script;
   /** The name of the shell variable that holds the temporary path. `target` is the variable for the final path. */
@@ -44,17 +44,17 @@ export function putNewScript(files: readonly NewFile[], run: string): Script {
     temporary: raw(`temp${i}`),
     target: raw(`target${i}`),
   }));
-  const alone = (file: Named, i: number) =>
+  const putSingleFile = (file: ScriptFile, i: number) =>
     script`[ \${#placed} -gt ${i} ] || { (${putCommands(file, file.print, run)}) || exit; printf .; }`;
   return script`${putFunctions}
 ${lines(named.map(({ print, source }) => script`${print}() { ${source}; }`))}
 together() {
-${together(named, run)}
+${putAllAtOnce(named, run)}
 }
 placed=$(together 2>/dev/null)
 printf %s "$placed"
 [ \${#placed} != ${files.length} ] || exit 0
-${lines(named.map(alone))}`;
+${lines(named.map(putSingleFile))}`;
 }
 
 /**
@@ -65,15 +65,15 @@ ${lines(named.map(alone))}`;
  * power failure leaves a private file, which is detected as drift. The script traps SIGXFSZ because the shell itself
  * writes the files.
  */
-function together(files: readonly Named[], run: string): Script {
+function putAllAtOnce(files: readonly ScriptFile[], run: string): Script {
   // Without a colon, GNU chown may interpret `john.doe` as a user and a group.
   if (files.some(({ owner, group }) => owner?.includes(".") && group === undefined)) return raw(":");
   const directories = groupBy(files, ({ path }) => posix.dirname(plainPath(path)));
-  const sums = files.map(({ content, temporary }) => `${hashOf(content)}  $${temporary.text}`);
-  const all = temporaries(files);
+  const sums = files.map(({ content, temporary }) => `${hashContent(content)}  $${temporary.text}`);
+  const all = listTemporaryPaths(files);
   return script`if ${hasSelinux}; then exit; fi
 c3x_refuse() { exit; }
-${lines([...directories.values()].map((beside) => locate(beside, run)))}
+${lines([...directories.values()].map((siblings) => assignPaths(siblings, run)))}
 trap 'rm -f -- ${all}' EXIT
 trap 'exit 1' HUP INT TERM PIPE XFSZ
 umask 077
@@ -81,7 +81,7 @@ set -C
 ${createPrivate(files.filter(isPrivate))}
 ${lines(files.map((file) => script`${file.print} ${raw(isPrivate(file) ? ">|" : ">")}"$${file.temporary}" || exit`))}
 [ "$(exec sha256sum -- ${all})" = "${raw(sums.join("\n"))}" ] || exit
-${forEachValue("chown", files, ownerOf)}
+${forEachValue("chown", files, formatOwner)}
 ${forEachValue("chmod", files, ({ mode = newFileMode }) => octal(mode))}
 sync -d -- ${all} || exit
 rename() { ! [ -e "$2" ] && ! [ -L "$2" ] && mv -f -- "$1" "$2" && printf . || exit; }
@@ -89,21 +89,21 @@ ${lines(files.map(({ temporary, target }) => script`rename "$${temporary}" "$${t
 trap - EXIT`;
 }
 
-const isPrivate = ({ mode = newFileMode }: Named): boolean => (mode & 0o004) === 0;
+const isPrivate = ({ mode = newFileMode }: ScriptFile): boolean => (mode & 0o004) === 0;
 
 /** Creates empty temporary files, and exits if a default ACL lets other users open them. See `private-file.sh`. */
-const createPrivate = (files: readonly Named[]): Script =>
+const createPrivate = (files: readonly ScriptFile[]): Script =>
   files.length === 0
     ? raw("")
-    : script`for file in ${temporaries(files)}; do true >"$file" || exit; done
-for bits in $(c3x_exec_stat "$c3x_f_perms" ${temporaries(files)} || echo failed); do [ "\${bits#0}" = 600 ] || exit; done`;
+    : script`for file in ${listTemporaryPaths(files)}; do true >"$file" || exit; done
+for bits in $(c3x_exec_stat "$c3x_f_perms" ${listTemporaryPaths(files)} || echo failed); do [ "\${bits#0}" = 600 ] || exit; done`;
 
 /**
  * Sets the path variables for files in one directory. Absolute paths are safe because only trusted users can modify
  * them.
  */
-function locate(files: readonly Named[], run: string): Script {
-  const variables = ({ path, temporary, target }: Named) =>
+function assignPaths(files: readonly ScriptFile[], run: string): Script {
+  const variables = ({ path, temporary, target }: ScriptFile) =>
     script`${temporary}=$c3x_reached/${temporaryName(path, run)} ${target}=$c3x_reached/${posix.basename(plainPath(path))}`;
   return script`${goTo(files[0]!.path, false)}
 [ -z "$c3x_shared" ] || exit
@@ -111,15 +111,20 @@ ${sweep(files.map(({ path }) => path))}
 ${lines(files.map(variables))}`;
 }
 
-const temporaries = (files: readonly Named[]): Script =>
+const listTemporaryPaths = (files: readonly ScriptFile[]): Script =>
   raw(files.map(({ temporary }) => `"$${temporary.text}"`).join(" "));
 
-const ownerOf = ({ owner = "", group }: Named): string => (group === undefined ? owner : `${owner}:${group}`);
+const formatOwner = ({ owner = "", group }: ScriptFile): string =>
+  group === undefined ? owner : `${owner}:${group}`;
 
 /** Runs `tool` once for each distinct non-empty value, on all temporary files that have this value. */
-const forEachValue = (tool: string, files: readonly Named[], valueFor: (file: Named) => string): Script =>
+const forEachValue = (
+  tool: string,
+  files: readonly ScriptFile[],
+  valueFor: (file: ScriptFile) => string,
+): Script =>
   lines(
     [...groupBy(files, valueFor)]
       .filter(([value]) => value !== "")
-      .map(([value, alike]) => script`${tool} -- ${value} ${temporaries(alike)} || exit`),
+      .map(([value, matching]) => script`${tool} -- ${value} ${listTemporaryPaths(matching)} || exit`),
   );

@@ -17,12 +17,12 @@ import privateFileLibrary from "./private-file.sh";
 import type { PutRequest } from "./put-request.ts";
 import { renameOver } from "./rename-over.ts";
 import renameTemporary from "./rename-temporary.sh";
-import { sentOnce } from "./repeated-passages.ts";
+import { registerFragment } from "./repeated-passages.ts";
 import type { Script } from "./script.ts";
 import { lines, raw, script } from "./script.ts";
 import { sweep, sweepFunction, temporaryName } from "./temporary-files.ts";
-import { goTo, walk } from "./walk/go.ts";
-import { held } from "./walk/held.ts";
+import { goTo, walkFunctions } from "./walk/go.ts";
+import { safetyCheckFunctions } from "./walk/held.ts";
 import { requireNoSquattedParent } from "./walk/squatted-test.ts";
 
 /** The exit status for a write that the script refused. Standard error contains the reason. */
@@ -36,12 +36,12 @@ export const invalidStatus = 73;
 export const newFileMode = 0o644;
 
 /** The content that the host must receive, as bytes or as their SHA-256 hash. */
-type Expected = Buffer | { readonly sha256: string };
+type ExpectedContent = Buffer | { readonly sha256: string };
 
-const writeFunctions = sentOnce(lines([preserveFunctions, renameOver, raw(privateFileLibrary)]));
+const writeFunctions = registerFragment(lines([preserveFunctions, renameOver, raw(privateFileLibrary)]));
 
 /** Defines the shell functions that {@link putCommands} needs. */
-export const putFunctions = lines([walk, held, sweepFunction, writeFunctions]);
+export const putFunctions = lines([walkFunctions, safetyCheckFunctions, sweepFunction, writeFunctions]);
 
 /** Returns a self-contained script that writes a file. It consists of {@link putFunctions} and {@link putCommands}. */
 export const putScript: typeof putCommands = (request, source, run) =>
@@ -54,14 +54,14 @@ export const putScript: typeof putCommands = (request, source, run) =>
  * @param run the identifier of the current run, which is used in temporary file names
  */
 export function putCommands(
-  request: PutRequest & { readonly content: Expected },
+  request: PutRequest & { readonly content: ExpectedContent },
   source: Script,
   run: string,
 ): Script {
-  const sha256 = hashOf(request.content);
+  const sha256 = hashContent(request.content);
   return replaceFile(
     request,
-    script`${write(source, temporaryName(request.path, run), request)}
+    script`${writeTemporary(source, temporaryName(request.path, run), request)}
 sum=$(c3x_sha256 exec <"$held") || refuse 'the host needs sha256sum, shasum or openssl'
 [ "\${sum%%[ *]*}" = ${sha256} ] || exit ${damagedStatus}`,
   );
@@ -76,7 +76,7 @@ sum=$(c3x_sha256 exec <"$held") || refuse 'the host needs sha256sum, shasum or o
 export const produceFile = (request: PutRequest, produce: Script): Script =>
   script`(${putFunctions}${replaceFile(
     request,
-    script`${write(raw(":"), temporaryName(request.path), request)}
+    script`${writeTemporary(raw(":"), temporaryName(request.path), request)}
 ( ${produce}
 ) || exit`,
   )})`;
@@ -104,8 +104,8 @@ umask 077
 ${sweep([path])}
 ${fill}
 ${validate === undefined ? raw("") : script`[ -z "$c3x_shared" ] || { ${validateCopy(validate)}; }`}
-${strangers(owner)}
-${ownership(owner, group)}
+${checkUntrustedOwner(owner)}
+${setOwnership(owner, group)}
 ${inPlace ? raw("") : copyAttributes}
 ${dropInheritedAcl(request)}
 ${mode === undefined ? script`chmod -- "\${like_mode:-${newFileMode.toString(8)}}" "$held" || exit 1` : script`chmod -- ${octal(mode)} "$held" || exit 1`}
@@ -113,20 +113,20 @@ ${inPlace ? raw("") : verifyModeAndOwner(request)}
 ${
   inPlace
     ? script`if [ -z "$old" ]; then
-${keepLabel}
+${preserveSelinuxLabel}
 fi`
-    : keepLabel
+    : preserveSelinuxLabel
 }
-${validate === undefined ? raw("") : script`[ -n "$c3x_shared" ] || { ${validateHere(validate)}; }`}
+${validate === undefined ? raw("") : script`[ -n "$c3x_shared" ] || { ${validateInDirectory(validate)}; }`}
 dd if=/dev/null of="$held" conv=notrunc,fsync 2>/dev/null || sync
-${backup ? keepOld(inPlace) : raw("")}
-${inPlace ? overwriteOr(request, raw(renameTemporary)) : raw(renameTemporary)}
+${backup ? backUpOldFile(inPlace) : raw("")}
+${inPlace ? overwriteOrRename(request, raw(renameTemporary)) : raw(renameTemporary)}
 `;
 }
 
 export const octal = (mode: number): string => mode.toString(8).padStart(4, "0");
 
-export const hashOf = (content: Expected): string =>
+export const hashContent = (content: ExpectedContent): string =>
   Buffer.isBuffer(content) ? createHash("sha256").update(content).digest("hex") : content.sha256;
 
 const refuseInPlace = raw(
@@ -141,7 +141,11 @@ const refuseInPlace = raw(
  * modify the directory. The check for a default ACL costs a process, so it is skipped for a world-readable file in such
  * a directory.
  */
-const write = (source: Script, temporary: Script, { mode }: PutRequest): Script => script`temp=./${temporary}
+const writeTemporary = (
+  source: Script,
+  temporary: Script,
+  { mode }: PutRequest,
+): Script => script`temp=./${temporary}
 set -C
 exec 4>"$temp" || { temp=; exit 1; }
 set +C
@@ -159,16 +163,16 @@ exec 3<"$held" 4>&- || exit 1
  * Runs the `validate` command with its output on standard error. A subshell keeps it from changing the script's
  * variables.
  */
-const validation = (command: string, file: string): Script => {
-  const text = command.replace(/%([%s])/g, (_, what) => (what === "%" ? "%" : file));
+const runValidation = (command: string, file: string): Script => {
+  const text = command.replace(/%([%s])/g, (_, placeholder) => (placeholder === "%" ? "%" : file));
   return script`( eval ${text} ) </dev/null >&2 3<&- || { case $? in 126 | 127) printf '\036cause=not-started\n' >&2 ;; esac; exit ${invalidStatus}; }`;
 };
 
 /**
  * Validates the temporary file in the target directory, because some programs resolve includes relative to the file.
  */
-const validateHere = (command: string): Script => script`file=$c3x_reached/\${temp#./}
-${validation(command, '"$file"')}`;
+const validateInDirectory = (command: string): Script => script`file=$c3x_reached/\${temp#./}
+${runValidation(command, '"$file"')}`;
 
 /**
  * Validates a private copy of the file, for shared directories. It must run before other users gain write access to the
@@ -177,7 +181,7 @@ ${validation(command, '"$file"')}`;
 const validateCopy = (command: string): Script => script`copy=$(mktemp -d) || exit 1
 trap 'rm -rf -- "$copy"; rm -f -- "$temp"; c3x_remove_created' EXIT
 cat <"$held" >"$copy/$c3x_name" || exit 1
-${validation(command, '"$copy/$c3x_name"')}
+${runValidation(command, '"$copy/$c3x_name"')}
 rm -rf -- "$copy"`;
 
 /**
@@ -187,7 +191,7 @@ rm -rf -- "$copy"`;
  * still have the owner, mode and link count that were inspected earlier, because the backup receives that owner and
  * mode. Otherwise, the directory's owner could substitute a link to one of root's files and obtain its content.
  */
-const keepOld = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
+const backUpOldFile = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
   kept=$name.$(date -u +%Y-%m-%dT%H%M%SZ)-${randomBytes(8).toString("hex")}~
   if [ -z "$c3x_shared" ]; then
     ${inPlace ? raw("") : raw('ln -- "$name" "$kept" 2>/dev/null ||')} {
@@ -214,18 +218,18 @@ const keepOld = (inPlace: boolean): Script => script`if [ -n "$old" ]; then
 fi`;
 
 /** Restores the setuid and setgid bits, which the kernel clears when a file is written to or its owner changes. */
-const keepSetId = raw('case $old_mode in [2467]???) chmod -- "$old_mode" "$name" || exit 1 ;; esac');
+const restoreSetIdBits = raw('case $old_mode in [2467]???) chmod -- "$old_mode" "$name" || exit 1 ;; esac');
 
 /**
  * Overwrites an existing file in place, or runs `rename` if it does not exist. The owner and mode change only if
  * requested.
  */
-function overwriteOr({ mode, owner, group }: PutRequest, rename: Script): Script {
+function overwriteOrRename({ mode, owner, group }: PutRequest, rename: Script): Script {
   const chown =
     owner === undefined && group === undefined
       ? raw("")
       : script`chown -- ${`${owner ?? ""}${group === undefined ? "" : `:${group}`}`} "$name" || exit 1`;
-  const chmod = mode === undefined ? keepSetId : script`chmod -- ${octal(mode)} "$name" || exit 1`;
+  const chmod = mode === undefined ? restoreSetIdBits : script`chmod -- ${octal(mode)} "$name" || exit 1`;
   return script`if [ -n "$old" ]; then
   ( : >>"$name" ) || exit 1
   c3x_save_caps "$name"
@@ -250,7 +254,7 @@ export const hasSelinux = raw(
  * File systems without label support are accepted. Any other failure aborts the write, because a wrong label could make
  * the file unusable. Sources: selinuxenabled(8), chcon(1), matchpathcon(8).
  */
-const keepLabel = sentOnce(script`if ${hasSelinux}; then
+const preserveSelinuxLabel = registerFragment(script`if ${hasSelinux}; then
   messages=
   if [ -n "$old" ]; then messages=$(chcon --reference="$name" -- "$held" 2>&1)
   elif context=$(matchpathcon -n "$c3x_reached/$c3x_name" 2>/dev/null); then messages=$(chcon -- "$context" "$held" 2>&1)
@@ -264,7 +268,7 @@ fi`);
  * Resets the group that a new file inherits from an untrusted user's setgid directory, so that user cannot choose its
  * readers.
  */
-const ownGroup = raw(`elif [ -g . ] && ! c3x_is_trusted "$c3x_owner"; then
+const resetInheritedGroup = raw(`elif [ -g . ] && ! c3x_is_trusted "$c3x_owner"; then
   chgrp -- "$(id -g)" "$held" || exit 1`);
 
 /**
@@ -274,7 +278,7 @@ const ownGroup = raw(`elif [ -g . ] && ! c3x_is_trusted "$c3x_owner"; then
  * file must belong to the owner of the directory. If the request sets an owner, the attributes are inherited only if
  * the old file has that owner.
  */
-const strangers = (
+const checkUntrustedOwner = (
   owner: string | undefined,
 ): Script => script`if [ -n "$old" ] && [ -n "$c3x_shared" ] && ! c3x_is_trusted "\${old_owner%:*}"; then
 ${
@@ -291,17 +295,17 @@ fi`;
  * Sets the requested owner and group, defaulting to those of the old file. An unneeded chown is skipped, as it may not
  * be permitted.
  */
-function ownership(owner: string | undefined, group: string | undefined): Script {
+function setOwnership(owner: string | undefined, group: string | undefined): Script {
   const keep = script`if [ -n "$like_owner" ]; then
   [ -z "$c3x_shared" ] && [ -O "$name" ] && [ -G "$name" ] && [ -O "$held" ] && [ -G "$held" ] ||
     [ "$(c3x_exec_stat %u:%g -L "$held")" = "$like_owner" ] || chown -- "$like_owner" "$held" || exit 1
-${group === undefined ? ownGroup : raw("")}
+${group === undefined ? resetInheritedGroup : raw("")}
 fi`;
   if (owner === undefined && group === undefined) return keep;
   // Both parts are always passed, because BusyBox chown reads a missing part from the link in /proc instead of the
   // file.
-  const isHalf = owner === undefined || group === undefined;
+  const isPartial = owner === undefined || group === undefined;
   return script`${keep}
-${isHalf ? script`has=\${like_owner:-$(c3x_exec_stat %u:%g -L "$held")} || exit 1` : raw("")}
+${isPartial ? script`has=\${like_owner:-$(c3x_exec_stat %u:%g -L "$held")} || exit 1` : raw("")}
 chown -- ${owner ?? script`"\${has%:*}"`}:${group ?? script`"\${has#*:}"`} "$held" || exit 1`;
 }

@@ -4,15 +4,15 @@
  */
 import { quote, type Script } from "./script.ts";
 
-const passages: string[] = [];
+const fragments: string[] = [];
 
 /**
  * The registered fragments, escaped for use in single quotes. The list only grows, so an index identifies a fragment.
  */
-export const repeatedPassages: readonly string[] = passages;
+export const sharedFragments: readonly string[] = fragments;
 
 /** Registers a module-level script as a fragment that is sent only once per connection, and returns it unchanged. */
-export function sentOnce(passage: Script): Script {
-  passages.push(quote(passage.text).slice(1, -1));
-  return passage;
+export function registerFragment(fragment: Script): Script {
+  fragments.push(quote(fragment.text).slice(1, -1));
+  return fragment;
 }

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, utimesSync, w
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { sweepBeside, sweepIn, temporaryFamily } from "./temporary-files.ts";
+import { sweepDirectory, sweepParentDirectories, temporaryFamily } from "./temporary-files.ts";
 
 let root: string;
 beforeEach(() => {
@@ -12,10 +12,10 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 /** Returns the ID of a process that has already exited. */
-const gone = (): string => execFileSync("/bin/sh", ["-c", "echo $$"], { encoding: "utf8" }).trim();
-const named = (path: string, pid: string | number) =>
+const exitedPid = (): string => execFileSync("/bin/sh", ["-c", "echo $$"], { encoding: "utf8" }).trim();
+const temporaryFileName = (path: string, pid: string | number) =>
   `.conn3x-${temporaryFamily(path)}-0123abcd-89abcdef-${pid}`;
-const make = (name: string, secondsAgo = 0) => {
+const createFile = (name: string, secondsAgo = 0) => {
   writeFileSync(join(root, name), "half a fi");
   const then = Date.now() / 1000 - secondsAgo;
   utimesSync(join(root, name), then, then);
@@ -33,25 +33,28 @@ describe.each(shells)("with %s", (program, ...args) => {
   };
 
   test("removes the temporary files that an exited process left for the same path", () => {
-    make(named(join(root, "config"), gone()));
-    symlinkSync("nowhere", join(root, named(join(root, "config"), gone())));
-    make("config");
-    expect(run(sweepBeside([join(root, "other"), join(root, "config")]).text)).toEqual(["config"]);
+    createFile(temporaryFileName(join(root, "config"), exitedPid()));
+    symlinkSync("nowhere", join(root, temporaryFileName(join(root, "config"), exitedPid())));
+    createFile("config");
+    expect(run(sweepParentDirectories([join(root, "other"), join(root, "config")]).text)).toEqual(["config"]);
   });
 
   test("removes the temporary files of other paths only if they are older than a minute", () => {
-    const [young, old] = [named("/elsewhere/young", gone()), named("/elsewhere/old", gone())];
-    make(young);
-    make(old, 130);
-    expect(run(sweepIn(root).text)).toEqual([young]);
+    const [young, old] = [
+      temporaryFileName("/elsewhere/young", exitedPid()),
+      temporaryFileName("/elsewhere/old", exitedPid()),
+    ];
+    createFile(young);
+    createFile(old, 130);
+    expect(run(sweepDirectory(root).text)).toEqual([young]);
   });
 
   test("keeps a temporary file whose writer is still running", () => {
     const writer = spawn("sleep", ["20"], { stdio: "ignore" });
     try {
-      const name = named(join(root, "config"), writer.pid!);
-      make(name, 3600);
-      expect(run(sweepBeside([join(root, "config")]).text)).toEqual([name]);
+      const name = temporaryFileName(join(root, "config"), writer.pid!);
+      createFile(name, 3600);
+      expect(run(sweepParentDirectories([join(root, "config")]).text)).toEqual([name]);
     } finally {
       writer.kill();
     }
@@ -67,19 +70,19 @@ describe.each(shells)("with %s", (program, ...args) => {
       ".conn3x-notes",
       "conn3x",
     ].sort();
-    for (const name of names) make(name, 3600);
-    const directory = named(join(root, "config"), gone());
+    for (const name of names) createFile(name, 3600);
+    const directory = temporaryFileName(join(root, "config"), exitedPid());
     mkdirSync(join(root, directory));
-    expect(run(sweepBeside([join(root, "config")]).text)).toEqual([...names, directory].sort());
+    expect(run(sweepParentDirectories([join(root, "config")]).text)).toEqual([...names, directory].sort());
   });
 
   test.runIf(process.getuid?.() === 0)(
     "removes another user's temporary file only when running as root",
     () => {
-      const name = named(join(root, "config"), gone());
-      make(name, 3600);
+      const name = temporaryFileName(join(root, "config"), exitedPid());
+      createFile(name, 3600);
       execFileSync("chmod", ["777", root]);
-      const text = sweepBeside([join(root, "config")]).text;
+      const text = sweepParentDirectories([join(root, "config")]).text;
       spawnSync("setpriv", ["--reuid", "65534", "--clear-groups", program!, ...args], { input: text });
       expect(readdirSync(root)).toEqual([name]);
       expect(run(text)).toEqual([]);
@@ -89,8 +92,8 @@ describe.each(shells)("with %s", (program, ...args) => {
   test("handles paths in the root directory and paths with special characters", () => {
     const odd = join(root, 'it\'s "a" $(dir)\nof mine');
     mkdirSync(odd);
-    writeFileSync(join(odd, named(join(odd, "x"), gone())), "");
-    run(sweepBeside([join(odd, "x"), "/conn3x-no-such-file"]).text);
+    writeFileSync(join(odd, temporaryFileName(join(odd, "x"), exitedPid())), "");
+    run(sweepParentDirectories([join(odd, "x"), "/conn3x-no-such-file"]).text);
     expect(readdirSync(odd)).toEqual([]);
   });
 });

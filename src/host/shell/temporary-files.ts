@@ -8,10 +8,10 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import { plainPath } from "../../values/host-path.ts";
-import { sentOnce } from "./repeated-passages.ts";
+import { registerFragment } from "./repeated-passages.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 import sweepLibrary from "./temporary-files.sh";
-import { walk } from "./walk/go.ts";
+import { walkFunctions } from "./walk/go.ts";
 
 /** Returns the hash of a target path, which is part of the names of all its temporary files. */
 export const temporaryFamily = (path: string): string =>
@@ -22,13 +22,13 @@ export const temporaryFamily = (path: string): string =>
  *
  * @param run the identifier of the current run, as 8 hexadecimal digits
  */
-export const temporaryName = (path: string, run = digits()): Script =>
-  raw(`.conn3x-${temporaryFamily(path)}-${run}-${digits()}-$$`);
+export const temporaryName = (path: string, run = randomHex()): Script =>
+  raw(`.conn3x-${temporaryFamily(path)}-${run}-${randomHex()}-$$`);
 
-const digits = (): string => randomBytes(4).toString("hex");
+const randomHex = (): string => randomBytes(4).toString("hex");
 
 /** Defines `c3x_sweep FAMILIES`, which removes abandoned temporary files from the working directory. */
-export const sweepFunction = sentOnce(raw(sweepLibrary));
+export const sweepFunction = registerFragment(raw(sweepLibrary));
 
 /**
  * Removes abandoned temporary files from the working directory. It must follow {@link walkFunctions} and
@@ -40,24 +40,29 @@ export const sweep = (paths: readonly string[]): Script =>
   script`c3x_sweep ${paths.map(temporaryFamily).join(" ")}`;
 
 /** Returns a script that removes abandoned temporary files from a directory. It prints nothing and never fails. */
-export const sweepIn = (directory: string): Script => sweepDirectories([[directory, ""]]);
+export const sweepDirectory = (directory: string): Script => sweepDirectories([[directory, ""]]);
 
 /**
  * Runs {@link sweepDirectory} in the parent of each path. The abandoned files of these paths are removed regardless of
  * their age.
  */
-export function sweepBeside(paths: readonly string[]): Script {
-  const beside = new Map<string, string[]>();
+export function sweepParentDirectories(paths: readonly string[]): Script {
+  const familiesByDirectory = new Map<string, string[]>();
   for (const path of paths) {
     const directory = path.slice(0, path.lastIndexOf("/"));
-    beside.set(directory, [...(beside.get(directory) ?? []), temporaryFamily(path)]);
+    familiesByDirectory.set(directory, [
+      ...(familiesByDirectory.get(directory) ?? []),
+      temporaryFamily(path),
+    ]);
   }
-  return sweepDirectories([...beside].map(([directory, families]) => [directory, families.join(" ")]));
+  return sweepDirectories(
+    [...familiesByDirectory].map(([directory, families]) => [directory, families.join(" ")]),
+  );
 }
 
 const sweepDirectories = (directories: readonly (readonly [path: string, families: string])[]): Script =>
   lines([
-    walk,
+    walkFunctions,
     sweepFunction,
     ...directories.map(
       ([path, families]) => script`(c3x_cd ${plainPath(path)} && c3x_sweep ${families}) 2>/dev/null || :`,

@@ -11,10 +11,10 @@ import { type Script, script } from "./script.ts";
 const directory = "/run/conn3x-trial";
 
 /** The directory on the host in which a change can store the backups that its rollback needs. */
-export const trialDirectory = directory;
+export const rollbackDirectory = directory;
 
 /** A change that the host rolls back with `undo` unless it is confirmed in time. */
-export interface Trial {
+export interface UnconfirmedChange {
   /** A unique identifier of the change, in hexadecimal digits. */
   readonly id: string;
   readonly change: Script;
@@ -23,7 +23,7 @@ export interface Trial {
   readonly seconds: number;
 }
 
-const tokenOf = (id: string): string => `${directory}/pending-${id}`;
+const tokenPath = (id: string): string => `${directory}/pending-${id}`;
 
 /**
  * Defines `c3x_undo TOKEN`, which rolls the change back if the token still exists. It continues if the connection is
@@ -39,19 +39,19 @@ const undoFunction = script`c3x_undo() (
 )`;
 
 /** The number of seconds after which a running change is considered hung and the rollback countdown starts anyway. */
-const longestChange = 120;
+const maxChangeSeconds = 120;
 
 /**
  * Returns the rollback timer script. The countdown starts when the change finishes or its shell (`$1`) exits, because a
  * change that is still running could overwrite the rollback.
  */
-const timer = ({ id, seconds }: Trial): Script => script`${undoFunction}
-left=${seconds} patience=${longestChange}
-while [ -d ${tokenOf(id)} ] && [ $left -gt 0 ]; do
+const timer = ({ id, seconds }: UnconfirmedChange): Script => script`${undoFunction}
+left=${seconds} patience=${maxChangeSeconds}
+while [ -d ${tokenPath(id)} ] && [ $left -gt 0 ]; do
   if [ $patience -gt 0 ] && [ ! -e ${directory}/made ] && kill -0 "$1"; then patience=$((patience - 1)); else left=$((left - 1)); fi
   sleep 1
 done
-c3x_undo ${tokenOf(id)}`;
+c3x_undo ${tokenPath(id)}`;
 
 /**
  * Returns a script that starts the rollback timer and makes the change. A failed change is rolled back immediately.
@@ -59,7 +59,7 @@ c3x_undo ${tokenOf(id)}`;
  * With systemd, the timer runs as a separate unit, because logind may kill a session's remaining processes
  * (`KillUserProcesses` in logind.conf(5)).
  */
-export const beginTrial = (trial: Trial): Script => script`${undoFunction}
+export const beginUnconfirmedChange = (unconfirmed: UnconfirmedChange): Script => script`${undoFunction}
 if [ -d ${directory} ]; then
   echo 'Another unconfirmed change is in progress on this host. Try again in a minute. If no other run is active, remove' ${directory} >&2
   exit 1
@@ -67,32 +67,32 @@ fi
 trap '' HUP PIPE
 mkdir -m 0700 ${directory} || exit
 c3x_start_timer() {
-  [ -d /run/systemd/system ] && systemd-run --quiet --unit ${`conn3x-trial-${trial.id}`} /bin/sh ${directory}/timer $$ 2>/dev/null && return
+  [ -d /run/systemd/system ] && systemd-run --quiet --unit ${`conn3x-trial-${unconfirmed.id}`} /bin/sh ${directory}/timer $$ 2>/dev/null && return
   $(command -v setsid) sh ${directory}/timer $$ </dev/null >/dev/null 2>&1 &
 }
 # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
-printf '%s\n' ${trial.undo.text} >${directory}/undo &&
-  printf '%s\nexit 0\n' ${timer(trial).text} >${directory}/timer &&
-  mkdir ${tokenOf(trial.id)} && c3x_start_timer || { rm -rf ${directory}; exit 1; }
+printf '%s\n' ${unconfirmed.undo.text} >${directory}/undo &&
+  printf '%s\nexit 0\n' ${timer(unconfirmed).text} >${directory}/timer &&
+  mkdir ${tokenPath(unconfirmed.id)} && c3x_start_timer || { rm -rf ${directory}; exit 1; }
 (
-${trial.change}
+${unconfirmed.change}
 )
 c3x_changed=$?
 if [ $c3x_changed -eq 0 ]; then : >${directory}/made
-elif c3x_undo ${tokenOf(trial.id)}; then echo 'The change was rolled back.' >&2; fi
+elif c3x_undo ${tokenPath(unconfirmed.id)}; then echo 'The change was rolled back.' >&2; fi
 exit $c3x_changed`;
 
 /** Returns a script that confirms a change. The script fails if the change has already been rolled back. */
-export const confirmTrial = (id: string): Script => script`rmdir ${tokenOf(id)} && rm -rf ${directory}`;
+export const confirmChange = (id: string): Script => script`rmdir ${tokenPath(id)} && rm -rf ${directory}`;
 
 /** Returns a script that rolls back a change, unless the timer has already done so. */
-export const abortTrial = (id: string): Script => script`${undoFunction}
-c3x_undo ${tokenOf(id)}`;
+export const rollBackChange = (id: string): Script => script`${undoFunction}
+c3x_undo ${tokenPath(id)}`;
 
 /**
  * Silently rolls back an unconfirmed change from a killed run, so that a read does not report the change as applied.
  */
-export const abortLeftTrial: Script = script`${undoFunction}
+export const rollBackAbandonedChange: Script = script`${undoFunction}
 for c3x_token in ${directory}/pending-*; do [ ! -d "$c3x_token" ] || c3x_undo "$c3x_token" 2>/dev/null; done`;
 
 /** A shell condition that succeeds from the start of a change until it is confirmed or completely rolled back. */

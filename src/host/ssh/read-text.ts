@@ -3,7 +3,7 @@
  * connect at once, so reads are limited in number and retried if file descriptors run out.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { isShortage } from "../../diagnostics/system-error.ts";
+import { isResourceExhaustion } from "../../diagnostics/system-error.ts";
 import { readLoginFile } from "../../platform/files/read-regular.ts";
 import { createSemaphore } from "./semaphore.ts";
 
@@ -34,7 +34,7 @@ async function readWithRetries(path: string): Promise<string> {
       try {
         return (await readLoginFile(path)).toString("utf8");
       } catch (error) {
-        if (!isShortage(error) || Date.now() > end) throw error;
+        if (!isResourceExhaustion(error) || Date.now() > end) throw error;
       }
     }
   } finally {

@@ -1,6 +1,6 @@
 /** @module Creates and owns the host sessions of one run. */
 
-import { shortestHidden } from "../../diagnostics/hidden-texts.ts";
+import { defaultMinMaskLength } from "../../diagnostics/hidden-texts.ts";
 import { secretParts } from "../../values/secrets/secret-registry.ts";
 import { createPassphraseProvider, type SecretPrompt } from "./auth/passphrase-provider.ts";
 import type { HostSession } from "./host-session.ts";
@@ -177,7 +177,7 @@ function sensitiveStrings(login: Login): readonly string[] {
   const words = secretParts(parsed.filter(isString)).flatMap((secret) => secret.split(separator));
   return [
     ...secretParts(settings.filter(isString)),
-    ...words.filter(({ length }) => length >= shortestHidden),
+    ...words.filter(({ length }) => length >= defaultMinMaskLength),
   ];
 }
 

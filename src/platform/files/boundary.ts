@@ -78,7 +78,8 @@ export function checkAccess(path: string, access: Access, subject: "entry" | "ta
   const resolved = resolvePath(path);
   if (isWithin(resolved, resolved[subject], root)) return;
   const isGranted = [...boundary.grants.values()].some((grant) => covers(grant, resolved, access));
-  if (!isGranted || followsCheckoutLink(resolved, boundary)) throw refusal(resolved[subject], access, root);
+  if (!isGranted || followsCheckoutLink(resolved, boundary))
+    throw boundaryError(resolved[subject], access, root);
 }
 
 /** Checks a path from the configuration like {@link checkAccess}, but ignores grants. */
@@ -86,7 +87,7 @@ export function checkConfiguredPath(path: string, access: Access): void {
   const root = boundary?.roots[access];
   if (root === undefined) return;
   const resolved = resolvePath(path);
-  if (!isWithin(resolved, resolved.target, root)) throw refusal(resolved.target, access, root);
+  if (!isWithin(resolved, resolved.target, root)) throw boundaryError(resolved.target, access, root);
 }
 
 /** Checks whether an error was thrown because a path violates the file access boundary. */
@@ -103,11 +104,15 @@ const isWithin = ({ links }: ResolvedPath, path: string, root: string): boolean 
 const followsCheckoutLink = ({ links }: ResolvedPath, { checkout }: Boundary): boolean =>
   links.some((link) => isInside(link, checkout) || findWorkingTree(dirname(link)) !== undefined);
 
-function covers({ path, access, extent }: Grant, { entry, target }: ResolvedPath, wanted: Access): boolean {
-  if (wanted === "write" && access === "read") return false;
+function covers(
+  { path, access, extent }: Grant,
+  { entry, target }: ResolvedPath,
+  requested: Access,
+): boolean {
+  if (requested === "write" && access === "read") return false;
   if (extent === "file") return isCompanion(entry, path.entry) || isCompanion(entry, path.target);
   // The missing parents of a directory have to be created.
-  return isInside(target, path.target) || (wanted === "write" && isInside(path.target, target));
+  return isInside(target, path.target) || (requested === "write" && isInside(path.target, target));
 }
 
 /** Returns whether `path` is `file`, or is named after it as `FILE.backup` and `.FILE.journal` are. */
@@ -116,7 +121,7 @@ function isCompanion(path: string, file: string): boolean {
   return dirname(path) === dirname(file) && stem(path).startsWith(stem(file));
 }
 
-function refusal(path: string, access: Access, root: string): Error {
+function boundaryError(path: string, access: Access, root: string): Error {
   if (isInside(path, root) && isProtected(path, root))
     return systemError(
       "ERR_CHECKOUT_PROTECTED",

@@ -12,7 +12,7 @@ import { isInside, resolvePath } from "./resolve-path.ts";
  */
 export function findWorkingTree(directory: string): string | undefined {
   if (existsSync(join(directory, ".git")))
-    return inHomes(".").some((home) => isInside(home, directory)) ? undefined : directory;
+    return resolveInHomes(".").some((home) => isInside(home, directory)) ? undefined : directory;
   return directory === "/" ? undefined : findWorkingTree(dirname(directory));
 }
 
@@ -22,12 +22,12 @@ export function findWorkingTree(directory: string): string | undefined {
  */
 export const isProtected = (path: string, root: string): boolean =>
   /(?:^|\/)\.git(?:\/|$)/i.test(relative(root, path)) ||
-  inHomes(".ssh").some((directory) => isInside(path, directory));
+  resolveInHomes(".ssh").some((directory) => isInside(path, directory));
 
 const resolvedInHomes = new Map<string, readonly string[]>();
 
 /** Resolves a name relative to both `$HOME` and the home directory in the passwd database, which OpenSSH uses. */
-function inHomes(name: string): readonly string[] {
+function resolveInHomes(name: string): readonly string[] {
   const paths =
     resolvedInHomes.get(name) ??
     [homedir, () => userInfo().homedir].flatMap((home) => {

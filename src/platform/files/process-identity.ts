@@ -21,7 +21,7 @@ export interface ProcessIdentity {
   readonly started: string;
 }
 
-export async function processIdentity(pid: number): Promise<ProcessIdentity> {
+export async function readProcessIdentity(pid: number): Promise<ProcessIdentity> {
   const text = (path: string): Promise<string> =>
     readFile(path, "utf8").then(
       (content) => content.trim(),
@@ -33,7 +33,7 @@ export async function processIdentity(pid: number): Promise<ProcessIdentity> {
     machineId: await text("/etc/machine-id"),
     boot: await text("/proc/sys/kernel/random/boot_id"),
     namespace: await readlink("/proc/self/ns/pid").catch(() => ""),
-    started: startTime(await text(`/proc/${pid}/stat`)),
+    started: parseStartTime(await text(`/proc/${pid}/stat`)),
   };
 }
 
@@ -41,15 +41,16 @@ export async function processIdentity(pid: number): Promise<ProcessIdentity> {
  * Checks whether a process has definitely exited. Returns false if this cannot be determined, because the process ran
  * on another machine or in another container.
  */
-export async function processIsGone(identity: ProcessIdentity): Promise<boolean> {
-  const here = await processIdentity(identity.pid);
-  if (identity.boot === "" && here.boot !== "") return false;
-  if (identity.boot !== here.boot) return identity.machineId !== "" && identity.machineId === here.machineId;
-  if (identity.namespace !== here.namespace) return false;
+export async function hasProcessExited(identity: ProcessIdentity): Promise<boolean> {
+  const local = await readProcessIdentity(identity.pid);
+  if (identity.boot === "" && local.boot !== "") return false;
+  if (identity.boot !== local.boot)
+    return identity.machineId !== "" && identity.machineId === local.machineId;
+  if (identity.namespace !== local.namespace) return false;
   // Without a boot ID, only the host name shows whether the process ID belongs to this machine.
-  if (here.boot === "" && identity.machine !== here.machine) return false;
+  if (local.boot === "" && identity.machine !== local.machine) return false;
   if (!exists(identity.pid)) return true;
-  return identity.started !== "" && here.started !== "" && identity.started !== here.started;
+  return identity.started !== "" && local.started !== "" && identity.started !== local.started;
 }
 
 function exists(pid: number): boolean {
@@ -64,7 +65,7 @@ function exists(pid: number): boolean {
 /**
  * Extracts the start time (field 22) from /proc/PID/stat. The command in field 2 may contain spaces and parentheses.
  */
-function startTime(stat: string): string {
+function parseStartTime(stat: string): string {
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return fields[19] ?? "";
 }

@@ -42,17 +42,17 @@ export async function readRegular(path: string): Promise<Buffer> {
 export async function readLoginFile(path: string): Promise<Buffer> {
   const file = await open(path, flags);
   try {
-    return holdsNothing(await file.stat()) ? Buffer.alloc(0) : await file.readFile();
+    return isNullDevice(await file.stat()) ? Buffer.alloc(0) : await file.readFile();
   } finally {
     await file.close();
   }
 }
 
 /** Returns the size of a regular file in bytes. It throws the same errors as {@link readRegular}. */
-export async function sizeOfRegular(path: string): Promise<number> {
+export async function getRegularFileSize(path: string): Promise<number> {
   checkAccess(path, "read");
-  const found = await stat(path);
-  return holdsNothing(found) ? 0 : found.size;
+  const stats = await stat(path);
+  return isNullDevice(stats) ? 0 : stats.size;
 }
 
 /** Opens a file that may be larger than memory. @throws an error for a path outside the boundary */
@@ -71,9 +71,9 @@ export function readRegularSync(path: string, options: ReadRegularOptions = {}):
 export function readLoginFileSync(path: string, { pipes = false }: ReadRegularOptions = {}): Buffer {
   const file = openSync(path, pipes ? constants.O_RDONLY : flags);
   try {
-    const found = fstatSync(file);
-    const isPipe = pipes && (found.isFIFO() || found.isSocket());
-    return !isPipe && holdsNothing(found) ? Buffer.alloc(0) : readFileSync(file);
+    const stats = fstatSync(file);
+    const isPipe = pipes && (stats.isFIFO() || stats.isSocket());
+    return !isPipe && isNullDevice(stats) ? Buffer.alloc(0) : readFileSync(file);
   } finally {
     closeSync(file);
   }
@@ -85,10 +85,10 @@ export function readLoginFileSync(path: string, { pipes = false }: ReadRegularOp
  *
  * @throws an error for any other type of file
  */
-function holdsNothing(found: Stats): boolean {
-  if (found.isFile() || found.isDirectory()) return false;
-  const nothing = statSync(devNull, { throwIfNoEntry: false });
-  if (found.isCharacterDevice() && found.rdev === nothing?.rdev) return true;
+function isNullDevice(stats: Stats): boolean {
+  if (stats.isFile() || stats.isDirectory()) return false;
+  const nullDevice = statSync(devNull, { throwIfNoEntry: false });
+  if (stats.isCharacterDevice() && stats.rdev === nullDevice?.rdev) return true;
   // The error imitates a system error, so that diagnostics show its message.
   throw Object.assign(new Error("the path is not a regular file"), { code: "EINVAL", syscall: "read" });
 }

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { replaceFile, temporaryNamesOf } from "./replace-file.ts";
+import { replaceFile, temporaryNamePattern } from "./replace-file.ts";
 
 let folder: string;
 let path: string;
@@ -63,7 +63,7 @@ test("keeps the old file and leaves no temporary file if the write fails", async
 });
 
 test("recognizes the temporary files of a given file by their names", () => {
-  expect(temporaryNamesOf("a").test(".a.0b0ee9ea-12f6-4ac9-9f4b-0f1a6a0f2c11.tmp")).toBe(true);
-  expect(temporaryNamesOf("a").test(".b.0b0ee9ea-12f6-4ac9-9f4b-0f1a6a0f2c11.tmp")).toBe(false);
-  expect(temporaryNamesOf("a").test(".a.notes.tmp")).toBe(false);
+  expect(temporaryNamePattern("a").test(".a.0b0ee9ea-12f6-4ac9-9f4b-0f1a6a0f2c11.tmp")).toBe(true);
+  expect(temporaryNamePattern("a").test(".b.0b0ee9ea-12f6-4ac9-9f4b-0f1a6a0f2c11.tmp")).toBe(false);
+  expect(temporaryNamePattern("a").test(".a.notes.tmp")).toBe(false);
 });

@@ -8,13 +8,13 @@ import { basename, dirname, join } from "node:path";
 import { checkAccess } from "./boundary.ts";
 import { open, openDirectory, rename, rm, writeFile } from "./write.ts";
 
-export interface Replacing {
+export interface ReplaceFileOptions {
   /** The path of another file whose mode and owner are copied, if it exists. */
   readonly like?: string;
   /** The permission bits to use, regardless of the file's previous mode. */
   readonly mode?: number;
   /** The permission bits to use if the file does not exist yet, before the umask is applied. Defaults to 0666. */
-  readonly fresh?: number;
+  readonly newFileMode?: number;
 }
 
 /**
@@ -29,13 +29,13 @@ export interface Replacing {
 export async function replaceFile(
   path: string,
   content: string | Uint8Array | Iterable<Uint8Array>,
-  { like = path, mode, fresh = 0o666 }: Replacing = {},
+  { like = path, mode, newFileMode: fresh = 0o666 }: ReplaceFileOptions = {},
 ): Promise<void> {
   const parts = typeof content === "string" || content instanceof Uint8Array ? [content] : content;
   checkAccess(path, "write");
   const target = await realpath(path).catch(() => path);
-  const there = await stat(target).catch(() => undefined);
-  if (there?.isFile() === false) return writeFile(path, parts);
+  const existing = await stat(target).catch(() => undefined);
+  if (existing?.isFile() === false) return writeFile(path, parts);
   const temporary = join(dirname(target), temporaryName(basename(target)));
   const old = mode === undefined ? await stat(like).catch(() => undefined) : undefined;
   const file = await open(temporary, "wx", mode ?? (old === undefined ? fresh : 0o600));
@@ -67,7 +67,7 @@ const temporaryName = (name: string): string => `.${name}.${randomUUID()}.tmp`;
  *
  * @param name a regular expression fragment that matches the name of the target file
  */
-export const temporaryNamesOf = (name: string): RegExp =>
+export const temporaryNamePattern = (name: string): RegExp =>
   new RegExp(`^\\.${name}\\.[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\\.tmp$`);
 
 /** Syncs a directory, so that created, renamed and removed entries survive a power failure. */

@@ -12,8 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { processIdentity } from "./process-identity.ts";
-import { makeRunDirectory, makeShortDirectory } from "./run-directory.ts";
+import { readProcessIdentity } from "./process-identity.ts";
+import { makeRunDirectory, makeShortRunDirectory } from "./run-directory.ts";
 
 let parent: string;
 beforeEach(() => {
@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(parent, { recursive: true, force: true }));
 
-const left = (name: string, owner?: object): string => {
+const createLeftover = (name: string, owner?: object): string => {
   const directory = join(parent, name);
   mkdirSync(directory);
   writeFileSync(join(directory, "plan"), "secret");
@@ -38,15 +38,15 @@ test("creates a private directory that can safely be removed twice", async () =>
 });
 
 test("removes the directories of exited processes and keeps all others", async () => {
-  const here = await processIdentity(process.pid);
+  const here = await readProcessIdentity(process.pid);
   const { pid } = spawnSync("true");
-  const killed = left("conn3x-run-killed", { ...here, pid });
-  const later = left("conn3x-run-later", { ...here, started: "1" });
+  const killed = createLeftover("conn3x-run-killed", { ...here, pid });
+  const later = createLeftover("conn3x-run-later", { ...here, started: "1" });
   const others = [
-    left("conn3x-run-running", here),
-    left("conn3x-run-elsewhere", { ...here, pid, namespace: "pid:[1]" }),
-    left("conn3x-run-nobodys"),
-    left("conn3x-runs", { ...here, pid }),
+    createLeftover("conn3x-run-running", here),
+    createLeftover("conn3x-run-elsewhere", { ...here, pid, namespace: "pid:[1]" }),
+    createLeftover("conn3x-run-nobodys"),
+    createLeftover("conn3x-runs", { ...here, pid }),
   ];
   const running = await makeRunDirectory([parent]);
   await makeRunDirectory([parent]);
@@ -56,7 +56,7 @@ test("removes the directories of exited processes and keeps all others", async (
 
 test("removes a directory without an owner file only after an hour", async () => {
   const now = Date.now() / 1000;
-  const [making, old] = [left("conn3x-run-making"), left("conn3x-run-old")];
+  const [making, old] = [createLeftover("conn3x-run-making"), createLeftover("conn3x-run-old")];
   utimesSync(making, now, now - 60);
   utimesSync(old, now, now - 7200);
   await makeRunDirectory([parent]);
@@ -76,32 +76,32 @@ test.skipIf(process.getuid?.() !== 0)(
   "keeps another user's directory even if its owner file names an exited process",
   async () => {
     const { pid } = spawnSync("true");
-    const theirs = left("conn3x-run-theirs", { ...(await processIdentity(process.pid)), pid });
-    chownSync(theirs, 65534, 65534);
+    const foreign = createLeftover("conn3x-run-theirs", { ...(await readProcessIdentity(process.pid)), pid });
+    chownSync(foreign, 65534, 65534);
     await makeRunDirectory([parent]);
-    expect(existsSync(theirs)).toBe(true);
+    expect(existsSync(foreign)).toBe(true);
   },
 );
 
-const made: string[] = [];
+const createdPaths: string[] = [];
 afterEach(() => {
   vi.unstubAllEnvs();
-  for (const path of made.splice(0)) rmSync(path, { recursive: true, force: true });
+  for (const path of createdPaths.splice(0)) rmSync(path, { recursive: true, force: true });
 });
 
-const parentWith = async (runtimeDirectory: string): Promise<string> => {
+const findChosenParent = async (runtimeDirectory: string): Promise<string> => {
   vi.stubEnv("XDG_RUNTIME_DIR", runtimeDirectory);
   vi.stubEnv("TMPDIR", "/tmp");
-  const { path } = await makeShortDirectory();
-  made.push(path);
+  const { path } = await makeShortRunDirectory();
+  createdPaths.push(path);
   return dirname(path);
 };
 
 test("uses XDG_RUNTIME_DIR if it exists and its path is short enough", async () => {
   const runtime = mkdtempSync("/tmp/c-");
-  made.push(runtime);
-  expect(await parentWith(runtime)).toBe(runtime);
-  expect(await parentWith(join(runtime, "missing"))).toBe("/tmp");
-  expect(await parentWith(`/${"é".repeat(31)}`)).toBe("/tmp");
-  expect(await parentWith("")).toBe("/tmp");
+  createdPaths.push(runtime);
+  expect(await findChosenParent(runtime)).toBe(runtime);
+  expect(await findChosenParent(join(runtime, "missing"))).toBe("/tmp");
+  expect(await findChosenParent(`/${"é".repeat(31)}`)).toBe("/tmp");
+  expect(await findChosenParent("")).toBe("/tmp");
 });

@@ -7,7 +7,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { grantAccess } from "./boundary.ts";
-import { type ProcessIdentity, processIdentity, processIsGone } from "./process-identity.ts";
+import { hasProcessExited, type ProcessIdentity, readProcessIdentity } from "./process-identity.ts";
 import { mkdtempSync, rmSync, writeFileSync } from "./write.ts";
 
 export interface RunDirectory {
@@ -16,14 +16,14 @@ export interface RunDirectory {
   remove(): void;
 }
 
-const beginning = "conn3x-run-";
+const namePrefix = "conn3x-run-";
 /** The name of the file that records the owning process as a {@link ProcessIdentity} in JSON. */
 const ownerFile = "owner.json";
 /** The age in milliseconds after which a directory without an owner file is considered abandoned. */
-const longestMaking = 3_600_000;
+const maxCreationMs = 3_600_000;
 
 /** Returns a placeholder path that has the same length as the path of a run directory in `parent`. */
-export const runDirectoryLike = (parent: string): string => join(parent, `${beginning}XXXXXX`);
+export const sampleRunDirectoryPath = (parent: string): string => join(parent, `${namePrefix}XXXXXX`);
 
 /**
  * Creates a private run directory, after removing abandoned run directories from the same parent.
@@ -34,12 +34,12 @@ export const runDirectoryLike = (parent: string): string => join(parent, `${begi
 export async function makeRunDirectory(
   parents: readonly string[] = temporaryDirectories(),
 ): Promise<RunDirectory> {
-  const owner = JSON.stringify(await processIdentity(process.pid));
+  const owner = JSON.stringify(await readProcessIdentity(process.pid));
   let failure: unknown;
   for (const parent of new Set(parents)) {
     await removeAbandoned(parent);
     try {
-      return makeIn(parent, owner);
+      return createRunDirectoryIn(parent, owner);
     } catch (error) {
       failure ??= error;
     }
@@ -53,9 +53,9 @@ export async function makeRunDirectory(
  */
 export const temporaryDirectories = (): readonly string[] => [resolve(tmpdir()), "/tmp", "/dev/shm"];
 
-function makeIn(parent: string, owner: string): RunDirectory {
+function createRunDirectoryIn(parent: string, owner: string): RunDirectory {
   // mkdtemp creates the directory with mode 0700.
-  const path = mkdtempSync(join(parent, beginning));
+  const path = mkdtempSync(join(parent, namePrefix));
   const remove = (): void => rmSync(path, { recursive: true, force: true });
   try {
     writeFileSync(join(path, ownerFile), owner);
@@ -68,7 +68,7 @@ function makeIn(parent: string, owner: string): RunDirectory {
 
 async function removeAbandoned(parent: string): Promise<void> {
   const names = await readdir(parent).catch(() => []);
-  const directories = names.filter((name) => name.startsWith(beginning)).map((name) => join(parent, name));
+  const directories = names.filter((name) => name.startsWith(namePrefix)).map((name) => join(parent, name));
   for (const directory of directories) {
     try {
       if (!(await isAbandoned(directory))) continue;
@@ -91,8 +91,8 @@ async function isAbandoned(directory: string): Promise<boolean> {
   if (!status.isDirectory() || status.uid !== process.getuid?.()) return false;
   const owner = await readOwner(directory);
   // The process was killed before it wrote the owner file, or the file is corrupt.
-  if (owner === undefined) return Date.now() - status.mtimeMs > longestMaking;
-  return processIsGone(owner);
+  if (owner === undefined) return Date.now() - status.mtimeMs > maxCreationMs;
+  return hasProcessExited(owner);
 }
 
 async function readOwner(directory: string): Promise<ProcessIdentity | undefined> {
@@ -111,15 +111,15 @@ const isIdentity = (value: unknown): value is ProcessIdentity =>
  * The maximum length of the parent directory in bytes. Socket paths are limited to 104 bytes on macOS (108 on Linux),
  * and `ssh` adds 17 while binding.
  */
-const longestSocketDirectory = 60;
+const maxSocketParentLength = 60;
 
 /**
  * Creates a run directory whose path is short enough for OpenSSH's control sockets.
  *
  * @throws the file system's error if the directory cannot be created in any location
  */
-export function makeShortDirectory(): Promise<RunDirectory> {
+export function makeShortRunDirectory(): Promise<RunDirectory> {
   const { XDG_RUNTIME_DIR: ofUser } = process.env;
   const candidates = [...(ofUser ? [ofUser] : []), ...temporaryDirectories()];
-  return makeRunDirectory(candidates.filter((path) => Buffer.byteLength(path) <= longestSocketDirectory));
+  return makeRunDirectory(candidates.filter((path) => Buffer.byteLength(path) <= maxSocketParentLength));
 }

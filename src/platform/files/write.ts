@@ -14,7 +14,7 @@ import { checkAccess, grantAccess } from "./boundary.ts";
 type Subjects = readonly ("entry" | "target")[];
 type Operation = (...args: never[]) => unknown;
 
-function checked<F extends Operation>(operation: F, ...subjects: Subjects): F {
+function withBoundaryCheck<F extends Operation>(operation: F, ...subjects: Subjects): F {
   return ((...args: never[]) => {
     for (const [index, subject] of subjects.entries()) {
       // A file descriptor was checked when it was opened.
@@ -24,26 +24,26 @@ function checked<F extends Operation>(operation: F, ...subjects: Subjects): F {
   }) as F;
 }
 
-function checkedAsync<F extends Operation>(operation: F, ...subjects: Subjects): F {
-  const run = checked(operation, ...subjects);
+function withBoundaryCheckAsync<F extends Operation>(operation: F, ...subjects: Subjects): F {
+  const run = withBoundaryCheck(operation, ...subjects);
   return (async (...args: never[]) => run(...args)) as F;
 }
 
-export const appendFile = checkedAsync(fs.promises.appendFile, "target");
-export const link = checkedAsync(fs.promises.link, "target", "entry");
-export const open = checkedAsync(fs.promises.open, "target");
-export const rename = checkedAsync(fs.promises.rename, "entry", "entry");
-export const rm = checkedAsync(fs.promises.rm, "entry");
-export const truncate = checkedAsync(fs.promises.truncate, "target");
-export const writeFile = checkedAsync(fs.promises.writeFile, "target");
+export const appendFile = withBoundaryCheckAsync(fs.promises.appendFile, "target");
+export const link = withBoundaryCheckAsync(fs.promises.link, "target", "entry");
+export const open = withBoundaryCheckAsync(fs.promises.open, "target");
+export const rename = withBoundaryCheckAsync(fs.promises.rename, "entry", "entry");
+export const rm = withBoundaryCheckAsync(fs.promises.rm, "entry");
+export const truncate = withBoundaryCheckAsync(fs.promises.truncate, "target");
+export const writeFile = withBoundaryCheckAsync(fs.promises.writeFile, "target");
 
-export const appendFileSync = checked(fs.appendFileSync, "target");
-export const chmodSync = checked(fs.chmodSync, "target");
-export const mkdirSync = checked(fs.mkdirSync, "entry");
-export const openSync = checked(fs.openSync, "target");
-export const renameSync = checked(fs.renameSync, "entry", "entry");
-export const rmSync = checked(fs.rmSync, "entry");
-export const writeFileSync = checked(fs.writeFileSync, "target");
+export const appendFileSync = withBoundaryCheck(fs.appendFileSync, "target");
+export const chmodSync = withBoundaryCheck(fs.chmodSync, "target");
+export const mkdirSync = withBoundaryCheck(fs.mkdirSync, "entry");
+export const openSync = withBoundaryCheck(fs.openSync, "target");
+export const renameSync = withBoundaryCheck(fs.renameSync, "entry", "entry");
+export const rmSync = withBoundaryCheck(fs.rmSync, "entry");
+export const writeFileSync = withBoundaryCheck(fs.writeFileSync, "target");
 
 /** Opens a directory read-only so that it can be synced. This modifies no file, so the boundary is not checked. */
 export const openDirectory = (path: string): Promise<fs.promises.FileHandle> =>

@@ -4,15 +4,15 @@ import { describe, expect, it } from "vitest";
 import { selfSignedCertificate } from "./certificate.ts";
 
 describe("the certificate of a provider process", () => {
-  const made = selfSignedCertificate(new Date("2030-06-15T12:00:00Z"));
-  const parsed = new X509Certificate(made.der);
+  const certificate = selfSignedCertificate(new Date("2030-06-15T12:00:00Z"));
+  const parsed = new X509Certificate(certificate.der);
 
   it("is issued for localhost and signed with its own key", () => {
     expect(parsed.subject).toBe("O=Conn3x\nCN=localhost");
     expect(parsed.issuer).toBe(parsed.subject);
     expect(parsed.subjectAltName).toBe("DNS:localhost");
     expect(parsed.verify(parsed.publicKey)).toBe(true);
-    expect(parsed.checkPrivateKey(createPrivateKey(made.privateKeyPem))).toBe(true);
+    expect(parsed.checkPrivateKey(createPrivateKey(certificate.privateKeyPem))).toBe(true);
   });
 
   it("is a CA certificate that is valid for both servers and clients", () => {
@@ -37,17 +37,23 @@ describe("the certificate of a provider process", () => {
   });
 
   it("allows mutual TLS with the trusted peer and rejects other clients", async () => {
-    const ours = selfSignedCertificate();
-    const theirs = selfSignedCertificate();
-    expect(await handshake(ours, theirs, theirs)).toBe("authorized");
-    expect(await handshake(ours, theirs, selfSignedCertificate())).not.toBe("authorized");
+    const serverCertificate = selfSignedCertificate();
+    const clientCertificate = selfSignedCertificate();
+    expect(await handshake(serverCertificate, clientCertificate, clientCertificate)).toBe("authorized");
+    expect(await handshake(serverCertificate, clientCertificate, selfSignedCertificate())).not.toBe(
+      "authorized",
+    );
   });
 });
 
-type Made = ReturnType<typeof selfSignedCertificate>;
+type TestCertificate = ReturnType<typeof selfSignedCertificate>;
 
 /** Connects `client` to a server that trusts only `trusted`, and returns `authorized` if the server accepts it. */
-async function handshake(server: Made, client: Made, trusted: Made): Promise<string> {
+async function handshake(
+  server: TestCertificate,
+  client: TestCertificate,
+  trusted: TestCertificate,
+): Promise<string> {
   const listener = createServer({
     cert: server.certificatePem,
     key: server.privateKeyPem,

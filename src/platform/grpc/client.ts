@@ -30,7 +30,7 @@ const statusNames =
 const prefixLength = 5;
 
 /** Starts an HTTP/2 session on an existing socket. Connection errors are reported through the results of its calls. */
-export const connectOver = (socket: Duplex): ClientHttp2Session =>
+export const connectOverSocket = (socket: Duplex): ClientHttp2Session =>
   // Node resets streams if the pending data exceeds maxSessionMemory, which is in megabytes and defaults to 10.
   connect("http://localhost", { createConnection: () => socket, maxSessionMemory: 4096 }).on(
     "error",
@@ -47,7 +47,7 @@ export function unaryCall(
   session: ClientHttp2Session,
   path: string,
   request: Uint8Array,
-  most: number,
+  maxResponseBytes: number,
 ): Promise<CallResult> {
   return new Promise((resolve) => {
     if (session.closed || session.destroyed) return resolve({ is: "broken" });
@@ -70,19 +70,19 @@ export function unaryCall(
       received += chunk.length;
       if (received < prefixLength) return;
       announced ??= Buffer.concat(chunks, prefixLength).readUInt32BE(1);
-      if (announced > most) cancel({ is: "too_large", bytes: announced });
+      if (announced > maxResponseBytes) cancel({ is: "too_large", bytes: announced });
       else if (received > prefixLength + announced) cancel({ is: "malformed" });
     });
     for (const event of ["response", "trailers"]) stream.on(event, (more) => Object.assign(headers, more));
     for (const event of ["end", "error", "close"])
-      stream.on(event, () => resolve(resultOf(headers, Buffer.concat(chunks.splice(0)))));
+      stream.on(event, () => resolve(toCallResult(headers, Buffer.concat(chunks.splice(0)))));
     const prefix = Buffer.alloc(prefixLength);
     prefix.writeUInt32BE(request.length, 1);
     stream.end(Buffer.concat([prefix, request]));
   });
 }
 
-function resultOf(headers: IncomingHttpHeaders, body: Buffer): CallResult {
+function toCallResult(headers: IncomingHttpHeaders, body: Buffer): CallResult {
   const { "grpc-status": code, "grpc-message": details = "" } = headers;
   if (code === undefined) return { is: "broken" };
   if (code !== "0")

@@ -1,6 +1,6 @@
 /** @module Creates a private directory for the Unix socket of a provider or plug-in. */
 import { join } from "node:path";
-import { makeRunDirectory, runDirectoryLike, temporaryDirectories } from "../files/run-directory.ts";
+import { makeRunDirectory, sampleRunDirectoryPath, temporaryDirectories } from "../files/run-directory.ts";
 
 export interface SocketDirectory {
   readonly path: string;
@@ -11,9 +11,9 @@ export interface SocketDirectory {
 /**
  * The maximum length of a socket path in bytes, without the final NUL. It is 103 on macOS and 107 on Linux (unix(7)).
  */
-const longestPath = 103;
+const maxSocketPathLength = 103;
 
-const socketIn = (directory: string): string => join(directory, "provider.sock");
+const getSocketPath = (directory: string): string => join(directory, "provider.sock");
 
 /**
  * Creates a private directory and returns the path for a socket inside it.
@@ -24,7 +24,8 @@ const socketIn = (directory: string): string => join(directory, "provider.sock")
  */
 export async function createSocketDirectory(preferred?: string): Promise<SocketDirectory> {
   const parents = [...(preferred === undefined ? [] : [preferred]), ...temporaryDirectories()];
-  const fits = (parent: string) => Buffer.byteLength(socketIn(runDirectoryLike(parent))) <= longestPath;
+  const fits = (parent: string) =>
+    Buffer.byteLength(getSocketPath(sampleRunDirectoryPath(parent))) <= maxSocketPathLength;
   const { path, remove } = await makeRunDirectory(parents.filter(fits));
-  return { path: socketIn(path), remove };
+  return { path: getSocketPath(path), remove };
 }

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { isNowhere } from "./start.ts";
+import { isProgramMissing } from "./start.ts";
 
 let directory: string;
 const before = process.env.PATH;
@@ -18,10 +18,10 @@ afterEach(() => {
 const failure = (code: string) => Object.assign(new Error(code), { code });
 
 test("distinguishes a missing program from one that exists but is not executable", () => {
-  expect(isNowhere("tofu", failure("ENOENT"))).toBe(true);
-  expect(isNowhere("tofu", failure("EACCES"))).toBe(true);
+  expect(isProgramMissing("tofu", failure("ENOENT"))).toBe(true);
+  expect(isProgramMissing("tofu", failure("EACCES"))).toBe(true);
   writeFileSync(join(directory, "tofu"), "");
   chmodSync(join(directory, "tofu"), 0o600);
-  expect(isNowhere("tofu", failure("EACCES"))).toBe(false);
-  expect(isNowhere("/x/tofu", failure("EACCES"))).toBe(false);
+  expect(isProgramMissing("tofu", failure("EACCES"))).toBe(false);
+  expect(isProgramMissing("/x/tofu", failure("EACCES"))).toBe(false);
 });

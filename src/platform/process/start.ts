@@ -7,15 +7,15 @@ import { accessSync, constants } from "node:fs";
 import { join } from "node:path";
 import { PlainError } from "../../diagnostics/defect.ts";
 
-let isClosed = false;
+let isDisabled = false;
 
 /** Prevents this process from starting programs for the rest of its lifetime. */
-export function startNoPrograms(): void {
-  isClosed = true;
+export function disableProgramExecution(): void {
+  isDisabled = true;
 }
 
 /** Checks whether programs may be started, for callers that want to report a more specific error. */
-export const mayStartPrograms = (): boolean => !isClosed;
+export const mayStartPrograms = (): boolean => !isDisabled;
 
 /** The error that is thrown when a program is started while execution is disabled. */
 class ProgramRefused extends PlainError {
@@ -26,13 +26,13 @@ class ProgramRefused extends PlainError {
   }
 }
 
-function open(program: string): void {
-  if (isClosed) throw new ProgramRefused(program);
+function assertExecutionAllowed(program: string): void {
+  if (isDisabled) throw new ProgramRefused(program);
 }
 
 /** Starts a program like Node's `spawn`, but throws {@link ProgramRefused} if execution is disabled. */
 export const startProgram = ((program: string, ...rest: []) => {
-  open(program);
+  assertExecutionAllowed(program);
   return spawn(program, ...rest);
 }) as typeof spawn;
 
@@ -43,8 +43,8 @@ export const startProgram = ((program: string, ...rest: []) => {
 export const startPermittedPlugin = spawn;
 
 /** Runs a program like Node's `spawnSync`, but throws {@link ProgramRefused} if execution is disabled. */
-export const askProgram = ((program: string, ...rest: []) => {
-  open(program);
+export const runProgramSync = ((program: string, ...rest: []) => {
+  assertExecutionAllowed(program);
   return spawnSync(program, ...rest);
 }) as typeof spawnSync;
 
@@ -54,14 +54,16 @@ export const askProgram = ((program: string, ...rest: []) => {
  * An inaccessible directory on the PATH turns "not found" into "permission denied". This is common after root switches
  * to an ordinary user and keeps its own PATH.
  */
-export function isNowhere(program: string, { code }: NodeJS.ErrnoException): boolean {
+export function isProgramMissing(program: string, { code }: NodeJS.ErrnoException): boolean {
   if (code === "ENOENT") return true;
   if (code !== "EACCES" || program.includes("/")) return false;
-  return !(process.env.PATH ?? "").split(":").some((directory) => isThere(join(directory || ".", program)));
+  return !(process.env.PATH ?? "")
+    .split(":")
+    .some((directory) => fileExists(join(directory || ".", program)));
 }
 
 /** Checks whether a file exists, even if it is not executable. */
-function isThere(path: string): boolean {
+function fileExists(path: string): boolean {
   try {
     accessSync(path, constants.F_OK);
     return true;

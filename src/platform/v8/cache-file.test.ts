@@ -2,14 +2,14 @@ import { chmodSync, mkdtempSync, readdirSync, rmSync, utimesSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
-import { cacheOfUser } from "./cache-file.ts";
+import { createUserCache } from "./cache-file.ts";
 
 let home: string;
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), "conn3x-cache-"));
   return () => rmSync(home, { recursive: true });
 });
-const cache = (identity: string) => cacheOfUser(identity, { HOME: home })!;
+const cache = (identity: string) => createUserCache(identity, { HOME: home })!;
 const path = (name = "") => join(home, ".cache/conn3x/code", name);
 const content = () => Buffer.from("bytecode");
 
@@ -30,9 +30,9 @@ test("keeps only the eight newest caches", () => {
 });
 
 test("writes no cache if the home directory is shared or missing", () => {
-  cacheOfUser("a", { HOME: join(home, "missing") })!.write(content);
+  createUserCache("a", { HOME: join(home, "missing") })!.write(content);
   chmodSync(home, 0o1777);
   cache("a").write(content);
   expect(readdirSync(home)).toEqual([]);
-  expect(cacheOfUser("a", {})).toBeUndefined();
+  expect(createUserCache("a", {})).toBeUndefined();
 });

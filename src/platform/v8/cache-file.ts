@@ -25,7 +25,7 @@ export interface CacheFile {
 }
 
 /** The maximum number of caches per user. Each takes a few megabytes, and older ones belong to previous versions. */
-const keptCaches = 8;
+const maxCaches = 8;
 
 /**
  * Returns the cache file that is stored next to a bundle.
@@ -33,14 +33,14 @@ const keptCaches = 8;
  * @param identity a string that changes whenever the bundle changes. V8 itself checks only its version, its flags and
  *   the source length.
  */
-export const cacheBeside = (bundle: string, identity: string): CacheFile =>
+export const createBundleCache = (bundle: string, identity: string): CacheFile =>
   cacheFile(`${bundle}.cache`, identity, () => true);
 
 /**
  * Returns a cache file in `$XDG_CACHE_HOME/conn3x/code` (by default in `~/.cache`), or undefined if the user has no
  * such directory.
  */
-export function cacheOfUser(identity: string, environment = process.env): CacheFile | undefined {
+export function createUserCache(identity: string, environment = process.env): CacheFile | undefined {
   const base = environment.XDG_CACHE_HOME || join(environment.HOME ?? "", ".cache");
   if (!isAbsolute(base)) return undefined;
   const directory = join(base, "conn3x", "code");
@@ -60,7 +60,7 @@ function removeOldest(directory: string): void {
     .filter((name) => /\.cache(?:\.\d+)?$/.test(name))
     .map((name) => join(directory, name))
     .sort((one, other) => lstatSync(other).mtimeMs - lstatSync(one).mtimeMs);
-  for (const path of newestFirst.slice(keptCaches - 1)) rmSync(path, { force: true });
+  for (const path of newestFirst.slice(maxCaches - 1)) rmSync(path, { force: true });
 }
 
 /** Creates the accessor for a cache file. `prepare` runs before each write and returns whether writing is allowed. */

@@ -10,7 +10,7 @@ import { readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
 import { Script } from "node:vm";
-import { type CacheFile, cacheBeside, cacheOfUser } from "./cache-file.ts";
+import { type CacheFile, createBundleCache, createUserCache } from "./cache-file.ts";
 import { keepBytecode, restoreFlags } from "./flags.ts";
 
 export interface CachedModule<Exports> {
@@ -42,7 +42,7 @@ const contributingRuns = 4;
 export function requireCached<Exports>(file: string): CachedModule<Exports> {
   const { ino, size, ctimeMs, uid } = statSync(file);
   const identity = `${ino}-${size}-${ctimeMs}`;
-  const cache = uid === process.getuid?.() ? cacheBeside(file, identity) : cacheOfUser(identity);
+  const cache = uid === process.getuid?.() ? createBundleCache(file, identity) : createUserCache(identity);
   const bytes = readFileSync(file);
   // ASCII is decoded as Latin-1, which is ten times faster than UTF-8.
   return runCached(file, bytes.toString(isAscii(bytes) ? "latin1" : "utf8"), cache);

@@ -13,7 +13,7 @@ const hasInterruptBudget = process.versions.v8.startsWith("11.3.");
  * Delays V8's optimizing compiler. By default, it uses a quarter of the CPU time of an eight-host plan, which is too
  * short to benefit.
  */
-export function optimizeLater(): void {
+export function delayOptimization(): void {
   if (hasInterruptBudget) setFlagsFromString("--interrupt-budget=1000000");
 }
 
@@ -30,13 +30,13 @@ export const keepBytecode = (): void => setFlagsFromString("--no-flush-bytecode"
  * collection takes about 30 ms, mostly on another thread. This is the largest value that meets the budget of 10 KB per
  * instance (`npm run bench`).
  */
-const growth = 50;
+const heapGrowthPercent = 50;
 
 /** Limits heap growth by making V8 collect garbage more often. Call it once, when the process starts. */
-export const keepHeapSmall = (): void => setFlagsFromString(`--heap-growing-percent=${growth}`);
+export const keepHeapSmall = (): void => setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent}`);
 
 /** The equivalent of {@link heapGrowthPercent} for a process that mostly waits for another program. */
-const growthWhileWaiting = 30;
+const idleHeapGrowthPercent = 30;
 
 /**
  * Limits heap growth further, for a process that mostly waits for another program.
@@ -46,7 +46,7 @@ const growthWhileWaiting = 30;
  * and the second from 154 to 126 MB, without slowing the plan.
  */
 export function keepHeapSmallWhileWaiting(): void {
-  setFlagsFromString(`--heap-growing-percent=${growthWhileWaiting}`);
+  setFlagsFromString(`--heap-growing-percent=${idleHeapGrowthPercent}`);
   setFlagsFromString("--semi-space-growth-factor=1");
 }
 

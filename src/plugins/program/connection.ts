@@ -6,7 +6,7 @@ import type { ClientHttp2Session } from "node:http2";
 import { connect } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
 import type { PemCertificate } from "../../platform/grpc/certificate.ts";
-import { connectOver } from "../../platform/grpc/client.ts";
+import { connectOverSocket } from "../../platform/grpc/client.ts";
 import type { Address } from "./handshake.ts";
 import { protocolError } from "./plugin-error.ts";
 
@@ -17,7 +17,7 @@ export async function connectTo(
   certificate: PemCertificate,
 ): Promise<ClientHttp2Session> {
   if ("path" in address) {
-    const session = connectOver(connect(address));
+    const session = connectOverSocket(connect(address));
     if (await isServed(session)) return session;
     throw protocolError(
       name,
@@ -38,7 +38,7 @@ export async function connectTo(
       name,
       "The plug-in accepts connections without a client certificate, so any local user could call it. It must require mutual TLS.",
     );
-  const session = connectOver(connectTls({ ...server, cert, key }));
+  const session = connectOverSocket(connectTls({ ...server, cert, key }));
   if (await isServed(session)) return session;
   throw protocolError(
     name,

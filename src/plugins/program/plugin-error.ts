@@ -1,10 +1,10 @@
 /**
  * @module Errors about a plug-in that is a program. Each names it.
  */
-import { ForeignFault } from "../../diagnostics/defect.ts";
+import { ExternalCodeError } from "../../diagnostics/defect.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 
-export class PluginError extends ForeignFault {
+export class PluginError extends ExternalCodeError {
   /** @param status of gRPC, if the plug-in answered a call with one: `UNIMPLEMENTED` */
   constructor(
     diagnostic: Diagnostic,

@@ -2,7 +2,7 @@
  * @module Watches a plug-in while something is expected of it. Its first fault ends it, and fails all that waits or comes later:
  * it is never started again within a run.
  */
-import { visible } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/visible.ts";
 import type { Child } from "./child.ts";
 import type { Launch } from "./launch.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
@@ -68,7 +68,7 @@ export class Supervisor {
     if (text.trim() === "") return "";
     if (this.knowsValues && !this.#launch.showsOutput)
       return " The plug-in's output is hidden because it may contain secrets. Set CONN3X_PLUGIN_OUTPUT=show to display it.";
-    return ` Plug-in output:\n${visible(text.trimEnd()).replace(/^/gm, "  ")}`;
+    return ` Plug-in output:\n${sanitizeText(text.trimEnd()).replace(/^/gm, "  ")}`;
   }
 
   #when(): string {

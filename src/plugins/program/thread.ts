@@ -2,7 +2,7 @@
  * @module The worker thread that runs one plug-in for `blocking-plugin.ts`. A bundle of its own (`scripts/bundle.mjs`).
  */
 import { workerData } from "node:worker_threads";
-import { defect } from "../../diagnostics/defect.ts";
+import { internalErrorDiagnostic } from "../../diagnostics/defect.ts";
 import type { Reply, ThreadData, ThreadRequest } from "./blocking-plugin.ts";
 import { PluginError } from "./plugin-error.ts";
 import { startPluginWith } from "./plugin-process.ts";
@@ -14,7 +14,7 @@ async function reply<T>(work: Promise<T>): Promise<void> {
   const message: Reply<T> = await work.then(
     (value) => ({ value }),
     (error: unknown) => ({
-      fault: defect(error),
+      fault: internalErrorDiagnostic(error),
       status: error instanceof PluginError ? error.status : undefined,
     }),
   );

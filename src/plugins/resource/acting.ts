@@ -3,7 +3,7 @@
  */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
-import { visibleLine } from "../../diagnostics/visible.ts";
+import { sanitizeLine } from "../../diagnostics/visible.ts";
 import type { Operation, PutOperation, Refusal } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { shellText } from "./answers.ts";
@@ -94,10 +94,10 @@ function scriptOf({ script, purpose, timeout }: WireScript) {
     throw new BadAnswer("contains an operation without a script or a purpose");
   if (timeout > secondsOfWeek) throw new BadAnswer("contains a timeout that is longer than one week");
   // The plug-in may have encoded a secret into the script, where no log would recognise it.
-  const written = `(plug-in script: ${visibleLine(purpose)})`;
+  const written = `(plug-in script: ${sanitizeLine(purpose)})`;
   return {
     script: shellText(script),
-    purpose: visibleLine(purpose),
+    purpose: sanitizeLine(purpose),
     written,
     ...(timeout > 0 && { timeout }),
   };

@@ -3,7 +3,7 @@
  */
 import { type DescMessage, isMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { visible, visibleLine } from "../../diagnostics/visible.ts";
+import { sanitizeLine, sanitizeText } from "../../diagnostics/visible.ts";
 import type { Method } from "../../platform/grpc/protobuf.ts";
 import { decodeAnswer, type Send } from "../program/method.ts";
 import { PluginError, protocolError } from "../program/plugin-error.ts";
@@ -45,8 +45,8 @@ function reported(plugin: string, { summary, detail, hostUnsafe }: WireError): P
   return new ReportedError(
     errorDiagnostic(
       "plugin-error",
-      `Plug-in ${plugin}: ${visibleLine(summary)}`,
-      `${visible(detail)}${warning}`.trim(),
+      `Plug-in ${plugin}: ${sanitizeLine(summary)}`,
+      `${sanitizeText(detail)}${warning}`.trim(),
     ),
   );
 }

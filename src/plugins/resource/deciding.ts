@@ -3,7 +3,7 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import { visible, visibleLine } from "../../diagnostics/visible.ts";
+import { sanitizeLine, sanitizeText } from "../../diagnostics/visible.ts";
 import type { ChangeQuestion } from "../../revision/decide.ts";
 import type { ChangeAnswer } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
@@ -56,8 +56,8 @@ function diagnosticOf(
   return {
     severity: warning ? "warning" : "error",
     code: "plugin-diagnostic",
-    summary: visibleLine(summary),
-    detail: visible(detail),
+    summary: sanitizeLine(summary),
+    detail: sanitizeText(detail),
     ...(attribute !== "" && { attribute: at(attribute) }),
   };
 }

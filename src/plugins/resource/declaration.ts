@@ -2,7 +2,7 @@
  * @module A plug-in's answer to GetSchema, checked: one invalid schema would make an engine refuse the whole provider.
  */
 import { quoted } from "../../diagnostics/quoted.ts";
-import { visible } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/visible.ts";
 import type { Identifier } from "../../resources/framework/kind.ts";
 import {
   buildHostResourceSchema,
@@ -42,7 +42,7 @@ export function declarationOf(answer: GetSchemaResponse): Declaration {
   const identities = namesOf(({ identity }) => identity);
   checkNames(answer, own, identities);
   const schema: ResourceSchema = {
-    ...buildHostResourceSchema(visible(answer.description), {
+    ...buildHostResourceSchema(sanitizeText(answer.description), {
       ...Object.fromEntries(own),
       ...intactAttributes(answer.attributes),
       on_remove: onRemove,
@@ -95,7 +95,7 @@ function attributeOf(attribute: WireAttribute): AttributeSchema {
     identity,
     observed,
     type,
-    description: visible(description),
+    description: sanitizeText(description),
     ...(writeOnly && { writeOnly: intactName(name), sensitive: true, observed: false }),
     ...(follows.length > 0 && { follows }),
     ...(defaultJson !== "" && { default: typedValue(name, tryParseJson(defaultJson), type) }),

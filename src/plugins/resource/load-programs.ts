@@ -2,7 +2,7 @@
  * @module Starts the programs that provide kinds, side by side, and adds their kinds.
  */
 import { createHash } from "node:crypto";
-import { defect } from "../../diagnostics/defect.ts";
+import { internalErrorDiagnostic } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PluginContext } from "../permission.ts";
 import type { PluginSet } from "../plugin-set.ts";
@@ -29,7 +29,7 @@ export async function loadPrograms(
     }
     return [];
   } catch (error) {
-    return [defect(error)];
+    return [internalErrorDiagnostic(error)];
   }
 }
 

@@ -4,7 +4,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { quoted } from "../../diagnostics/quoted.ts";
-import { visibleLine } from "../../diagnostics/visible.ts";
+import { sanitizeLine } from "../../diagnostics/visible.ts";
 import { script } from "../../host/shell/script.ts";
 import { type FactQuery, type ReadResult, ResponseError } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -71,7 +71,7 @@ const factsOf = (call: Call, { schema, queried }: Declaration): FactQuery<string
 });
 
 function foundOf({ state }: WireFound): ReadResult<string> {
-  if (state.case === "unreadable") return { state: "unreadable", why: visibleLine(state.value) };
+  if (state.case === "unreadable") return { state: "unreadable", why: sanitizeLine(state.value) };
   if (state.case === "factsJson") return { state: "present", facts: state.value };
   if (state.case === "absent" && state.value) return { state: "absent" };
   throw new BadAnswer("contains a result that does not set facts, absent or unreadable");

@@ -186,7 +186,7 @@ export {
   errorDiagnostic,
   warningDiagnostic,
 } from "../../diagnostics/diagnostic.ts";
-export { didYouMean, nearest, suggestion, suggestName } from "../../diagnostics/nearest.ts";
+export { didYouMean, findClosestName, suggestOrListChoices, suggestName } from "../../diagnostics/nearest.ts";
 export { quoted } from "../../diagnostics/quoted.ts";
 export {
   asRefusal,

@@ -4,8 +4,8 @@
  */
 
 // Paths, directories and their protection against other users.
-export { exitOnRefusal, goTo, walk } from "../../host/shell/walk/go.ts";
-export { held } from "../../host/shell/walk/held.ts";
+export { exitOnRefusal, goTo, walkFunctions } from "../../host/shell/walk/go.ts";
+export { safetyCheckFunctions } from "../../host/shell/walk/held.ts";
 export {
   requireNoSquattedParent,
   squattedReason,
@@ -240,17 +240,21 @@ export { renameOver } from "../../host/shell/rename-over.ts";
 export { fingerprint, hashHostName, isHashOf } from "../../host/shell/ssh-keys.ts";
 export {
   sweep,
-  sweepBeside,
+  sweepParentDirectories,
   sweepFunction,
-  sweepIn,
+  sweepDirectory,
   temporaryFamily,
   temporaryName,
 } from "../../host/shell/temporary-files.ts";
-export { trialDirectory } from "../../host/shell/trial.ts";
+export { rollbackDirectory } from "../../host/shell/trial.ts";
 
 // Parsing, matching and displaying values.
-export { createHiddenTexts, type HiddenTexts, shortestHidden } from "../../diagnostics/hidden-texts.ts";
-export { secretForms } from "../../diagnostics/secret-forms.ts";
+export {
+  createStringMasker,
+  type StringMasker,
+  defaultMinMaskLength,
+} from "../../diagnostics/hidden-texts.ts";
+export { listSecretEncodings } from "../../diagnostics/secret-forms.ts";
 export { isBinary } from "../../diagnostics/visible.ts";
 export { wildcardRegExp } from "../../lang/regexp/glob.ts";
 export { type Difference, describeEach, excerpt } from "./differences.ts";

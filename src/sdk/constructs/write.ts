@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { IConstruct } from "constructs";
 import { formatLocation } from "../../diagnostics/render.ts";
 import { mkdirSync, writeFileSync } from "../../platform/files/write.ts";
-import { askProgram } from "../../platform/process/start.ts";
+import { runProgramSync } from "../../platform/process/start.ts";
 import { synthesize } from "./synthesize.ts";
 import { SynthesisError, targetOf } from "./target.ts";
 
@@ -18,11 +18,15 @@ export function writeAndCompile(root: IConstruct): string {
   for (const [name, content] of Object.entries(files))
     writeFileSync(join(directory, name), `${JSON.stringify(content, undefined, 2)}\n`);
   // In a process of its own: a CDK's synthesis is synchronous, and a process has the plug-ins of one directory only.
-  const { status, stderr, error } = askProgram(process.execPath, [join(__dirname, "conn3x.cjs"), "compile"], {
-    cwd: directory,
-    encoding: "utf8",
-    maxBuffer: Infinity,
-  });
+  const { status, stderr, error } = runProgramSync(
+    process.execPath,
+    [join(__dirname, "conn3x.cjs"), "compile"],
+    {
+      cwd: directory,
+      encoding: "utf8",
+      maxBuffer: Infinity,
+    },
+  );
   if (error !== undefined) throw error;
   if (status !== 0)
     throw new SynthesisError(

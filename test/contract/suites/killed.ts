@@ -4,7 +4,7 @@
  */
 import { expect } from "vitest";
 import type { Provider } from "../../../src/core/provider.ts";
-import { abortLeftTrial } from "../../../src/host/shell/trial.ts";
+import { rollBackAbandonedChange } from "../../../src/host/shell/trial.ts";
 import { createDriver, type Stored } from "../../../src/sdk/testing/harness.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";
@@ -43,7 +43,7 @@ async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
   };
   const expectClean = async (after: string) => {
     // As the host's timer does, after the next run, with a change of sshd or a firewall that nobody has confirmed.
-    await stage.shell(abortLeftTrial.text);
+    await stage.shell(rollBackAbandonedChange.text);
     expect(
       await stage.shell(`${inventory(subject)} | diff '${root}.clean' -`),
       `${after}, write ${limit}`,

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
-import { beginTrial, confirmTrial } from "../../../src/host/shell/trial.ts";
+import { beginUnconfirmedChange, confirmChange } from "../../../src/host/shell/trial.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
@@ -165,7 +165,7 @@ sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_co
 
   const leaveTrial = (seconds: number) =>
     sh(
-      beginTrial({
+      beginUnconfirmedChange({
         id: `0${seconds}`,
         seconds,
         change: script`: >/run/changed`,
@@ -176,7 +176,7 @@ sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_co
   test("the host undoes a trial that nobody confirms, and then nobody can", async () => {
     await leaveTrial(1);
     await sh("while [ -e /run/conn3x-trial ]; do sleep 0.2; done; [ ! -e /run/changed ]");
-    expect((await host().exec(confirmTrial("01").text)).status).not.toBe(0);
+    expect((await host().exec(confirmChange("01").text)).status).not.toBe(0);
   });
 
   test("the next apply undoes the trial of a killed run, and a plan does not", async () => {

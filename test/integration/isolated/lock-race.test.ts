@@ -8,7 +8,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { type Lock, lockPath, lockState } from "../../../src/engine/state/lock.ts";
-import { processIdentity } from "../../../src/platform/files/process-identity.ts";
+import { readProcessIdentity } from "../../../src/platform/files/process-identity.ts";
 
 /** Called before each operation on files. */
 const turn = vi.hoisted(() => ({ wait: async (): Promise<void> => undefined }));
@@ -42,7 +42,7 @@ const request = () => ({ statePath, operation: "OperationTypePlan", timeout: 0 }
 
 async function heldByGone(path: string): Promise<void> {
   const { pid } = spawnSync("true");
-  const identity = { ...(await processIdentity(process.pid)), pid };
+  const identity = { ...(await readProcessIdentity(process.pid)), pid };
   writeFileSync(path, JSON.stringify({ ID: "gone", Operation: "apply", Process: identity }));
 }
 

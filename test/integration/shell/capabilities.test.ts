@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { keepingCapabilities } from "../../../src/host/shell/capabilities.ts";
+import { preserveCapabilities } from "../../../src/host/shell/capabilities.ts";
 import { script } from "../../../src/host/shell/script.ts";
 
 let root: string;
@@ -26,7 +26,7 @@ describe.runIf(canTry).each(shells)("with %s", (program, ...args) => {
     const file = join(root, "a program");
     copyFileSync("/bin/true", file);
     execFileSync("setcap", ["cap_net_raw=ep", file], tools);
-    const { text } = keepingCapabilities(file, script`chown 65534 ${file}`);
+    const { text } = preserveCapabilities(file, script`chown 65534 ${file}`);
     const { status, stderr } = spawnSync(program!, args, {
       input: text,
       env: { PATH: path },

@@ -26,7 +26,7 @@ import { scriptedSession } from "../../../src/core/testing/session.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { extractFailureCause } from "../../../src/diagnostics/failure-cause.ts";
 import { lines, type Script } from "../../../src/host/shell/script.ts";
-import { walk } from "../../../src/host/shell/walk/go.ts";
+import { walkFunctions } from "../../../src/host/shell/walk/go.ts";
 import { createPutJob, putError } from "../../../src/host/ssh/files/put-file.ts";
 import type { Session } from "../../../src/host/ssh/index.ts";
 import { enterDirectory } from "../../../src/resources/framework/directories/enter.ts";
@@ -279,7 +279,7 @@ describe.each([
       "creating a hard link",
       (path) => makeLink({ path: `${root}/open/hard`, target: path, kind: "hard" }, "new"),
     ],
-    ["checking a location", (path) => run(lines([walk, requireTrustedLocation(path, "is shared")]))],
+    ["checking a location", (path) => run(lines([walkFunctions, requireTrustedLocation(path, "is shared")]))],
     ["checking a tree", (path) => run(requireTrustedTrees([path]))],
   ])("%s advises become only if a directory cannot be searched", async (_, operation) => {
     expect(await detailOfFailure([operation(`${locked}/a/b`)])).toContain(advice);

@@ -13,8 +13,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { lines, type Script, script } from "../../../src/host/shell/script.ts";
-import { walk } from "../../../src/host/shell/walk/go.ts";
-import { held } from "../../../src/host/shell/walk/held.ts";
+import { walkFunctions } from "../../../src/host/shell/walk/go.ts";
+import { safetyCheckFunctions } from "../../../src/host/shell/walk/held.ts";
 
 const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter(
   ([program]) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0,
@@ -37,8 +37,8 @@ const fifo = (mode: number, uid: number) => `${(0o10000 + mode).toString(16)} ${
 describe.each(shells)("with %s", (program, ...args) => {
   const run = (text: Script) => {
     const { status, stdout, stderr } = spawnSync(program!, args, {
-      input: script`${walk}
-${held}
+      input: script`${walkFunctions}
+${safetyCheckFunctions}
 ${text}`.text,
       encoding: "utf8",
       timeout: 20_000,
@@ -169,8 +169,8 @@ c3x_with_open_file c3x_print 2>/dev/null || echo no`);
     expect(print("link")).toBe("no\n");
     // The shell that was killed is named on standard error by some shells.
     const { stdout, error } = spawnSync(program!, args, {
-      input: script`${walk}
-${held}
+      input: script`${walkFunctions}
+${safetyCheckFunctions}
 cd ${root}; c3x_name=fifo; c3x_check_ancestors "$PWD"; { c3x_with_open_file echo opened; } 2>/dev/null || echo no`
         .text,
       encoding: "utf8",

@@ -13,7 +13,12 @@ import { plainObject } from "../../../src/core/objects.ts";
 import { putNewScript } from "../../../src/host/shell/put-new-script.ts";
 import { putScript } from "../../../src/host/shell/put-script.ts";
 import { raw, Script } from "../../../src/host/shell/script.ts";
-import { abortLeftTrial, abortTrial, beginTrial, confirmTrial } from "../../../src/host/shell/trial.ts";
+import {
+  beginUnconfirmedChange,
+  confirmChange,
+  rollBackAbandonedChange,
+  rollBackChange,
+} from "../../../src/host/shell/trial.ts";
 import { createBecomeDialogue } from "../../../src/host/ssh/auth/become-dialogue.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session } from "../../../src/host/ssh/session.ts";
@@ -192,8 +197,10 @@ test("ShellCheck accepts the scripts that write files", () => {
 });
 
 test("ShellCheck accepts the scripts of an automatic rollback", () => {
-  const begin = beginTrial({ id: "0", change: raw("true"), undo: raw("true"), seconds: 1 });
-  expect(findProblems(findScripts([begin, confirmTrial("0"), abortTrial("0"), abortLeftTrial]))).toEqual([]);
+  const begin = beginUnconfirmedChange({ id: "0", change: raw("true"), undo: raw("true"), seconds: 1 });
+  expect(
+    findProblems(findScripts([begin, confirmChange("0"), rollBackChange("0"), rollBackAbandonedChange])),
+  ).toEqual([]);
 });
 
 test("ShellCheck accepts the shell code of a session", () => {

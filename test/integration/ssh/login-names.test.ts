@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { badHostName, badUserName } from "../../../src/host/shell/login-names.ts";
+import { validateHostName, validateUserName } from "../../../src/host/shell/login-names.ts";
 
 const refusedBySsh = (...args: string[]): boolean =>
   /contains invalid characters/.test(
@@ -11,14 +11,14 @@ const punctuation = "!\"#$%&'()*+,-./:;<=>?[\\]^_`{|}~";
 describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("as ssh refuses them", () => {
   it.each(["a?b", "?b", "a?"])("names of hosts of the form %s", (form) => {
     const names = [...punctuation, "é"].map((sign) => form.replace("?", () => sign));
-    const refused = names.filter((name) => badHostName(name) !== undefined);
+    const refused = names.filter((name) => validateHostName(name) !== undefined);
     // A comma is refused by OpenSSH since 10.1; an "@" is not in the list, since it would be a user's.
     expect(refused).toEqual(names.filter((name) => name.includes(",") || refusedBySsh("--", name)));
   });
 
   it.each(["a?b", "?b", "a?"])("names of users of the form %s", (form) => {
     const names = [...punctuation, "é"].map((sign) => form.replace("?", () => sign));
-    const refused = names.filter((name) => badUserName(name) !== undefined);
+    const refused = names.filter((name) => validateUserName(name) !== undefined);
     expect(refused).toEqual(names.filter((name) => refusedBySsh("-l", name, "--", "host")));
   });
 });
@@ -34,18 +34,18 @@ it("what every host and user may be called is accepted", () => {
     "a_b",
     "xn--a",
   ]) {
-    expect(badHostName(host)).toBeUndefined();
+    expect(validateHostName(host)).toBeUndefined();
   }
   for (const user of ["root", "first.last", "DOMAIN\\user", "user@realm", "machine$", "a b", "www-data"]) {
-    expect(badUserName(user)).toBeUndefined();
+    expect(validateUserName(user)).toBeUndefined();
   }
 });
 
 it("control characters and what would be an option are refused", () => {
   for (const name of ["", "-oProxyCommand=x", "a\nb", "a\0b", "a\u001b[m", "a\u0085b", "a\u007f"]) {
-    expect(badHostName(name)).toMatch(/^must /);
-    expect(badUserName(name)).toMatch(/^must /);
+    expect(validateHostName(name)).toMatch(/^must /);
+    expect(validateUserName(name)).toMatch(/^must /);
   }
-  expect(badHostName("a b")).toMatch(/^must /);
-  expect(badUserName("a -b")).toMatch(/^must /);
+  expect(validateHostName("a b")).toMatch(/^must /);
+  expect(validateUserName("a -b")).toMatch(/^must /);
 });

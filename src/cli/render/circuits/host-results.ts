@@ -1,7 +1,7 @@
 /**
  * @module What an apply did on each host: shown after a rollout, and whenever some hosts got further than others.
  */
-import { displayWidth, visible, wrap } from "../../../diagnostics/visible.ts";
+import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/visible.ts";
 import type { Plan } from "../../../engine/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { compareText } from "../../../values/set-order.ts";
@@ -33,7 +33,7 @@ export function hostResults({ rollouts = [] }: Plan, results: readonly Result[],
   );
   const rows = [
     { hosts: "HOSTS", text: "RESULT" },
-    ...[...byText].map(([text, names]) => ({ hosts: visible(listed(names)), text })),
+    ...[...byText].map(([text, names]) => ({ hosts: sanitizeText(listed(names)), text })),
   ];
   const column = Math.max(...rows.map((row) => displayWidth(row.hosts)));
   const fits = rows.every(({ text }) => 2 + column + 2 + text.length <= width);

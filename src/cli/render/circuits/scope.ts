@@ -1,7 +1,7 @@
 /**
  * @module The lines of a plan about the whole run: which part is selected, and the order of hosts.
  */
-import { visible, wrap } from "../../../diagnostics/visible.ts";
+import { sanitizeText, wrap } from "../../../diagnostics/visible.ts";
 import type { Coverage, Plan } from "../../../engine/index.ts";
 import { listed } from "../reason.ts";
 import { hostCount } from "../unread-hosts.ts";
@@ -36,7 +36,7 @@ export function rolloutsText({ rollouts = [] }: Plan, width: number): string {
     const shown = batches.length > mostBatches ? batches.slice(0, mostBatches - 1) : batches;
     const more = batches.length - shown.length;
     const parts = [...shown.map((hosts) => listed(hosts)), ...(more === 0 ? [] : [`${more} more batches`])];
-    return wrap(visible(`Rollout order for ${circuit}: ${parts.join(", then ")}.`), width);
+    return wrap(sanitizeText(`Rollout order for ${circuit}: ${parts.join(", then ")}.`), width);
   });
   return lines.map((line) => `${line}\n`).join("");
 }

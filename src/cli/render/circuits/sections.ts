@@ -16,7 +16,7 @@
  * ```
  */
 import type { Colors } from "picocolors/types";
-import { displayWidth, visible, wrap } from "../../../diagnostics/visible.ts";
+import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/visible.ts";
 import type { Line } from "../line.ts";
 import { hostCount, hostsOf } from "../unread-hosts.ts";
 import { type Form, type Listing, type Row, type Section, sectionsOf } from "./group.ts";
@@ -55,7 +55,7 @@ export function renderSections(listing: Listing, options: SectionOptions): strin
 const markWidth = 4;
 
 function renderSection(section: Section, layout: Layout, options: SectionOptions): string {
-  const circuit = visible(section.circuit);
+  const circuit = sanitizeText(section.circuit);
   const title = `${circuit}${section.tally && `    ${section.tally}`}`;
   const heading = displayWidth(title) <= options.width ? title : `${circuit}\n${section.tally}`.trimEnd();
   const text = section.rows.map((row) => renderRow(row, section, layout, options)).join("");
@@ -80,11 +80,11 @@ function columnsOf(section: Section, width: number): Columns {
   const { rows } = section;
   return {
     name: widest(
-      rows.map(({ name }) => visible(name)),
+      rows.map(({ name }) => sanitizeText(name)),
       Math.min(width / 4, 50),
     ),
     subject: widest(
-      rows.map(({ subject }) => visible(subject)),
+      rows.map(({ subject }) => sanitizeText(subject)),
       Math.min(width / 2, 100),
     ),
     hosts: widest(
@@ -98,7 +98,7 @@ function renderRow(row: Row, section: Section, layout: Layout, options: SectionO
   const { colors, width } = options;
   const appearance = appearances[row.state];
   const color = appearance.color === "plain" ? String : colors[appearance.color];
-  const name = visible(row.name);
+  const name = sanitizeText(row.name);
   const [first = "", ...rest] = layout.isTable
     ? [tableLine(row, section, layout)]
     : stackedLines(row, section, layout, width);
@@ -110,8 +110,8 @@ function renderRow(row: Row, section: Section, layout: Layout, options: SectionO
 }
 
 function nameAndSubject(row: Row, columns: Columns): string {
-  const name = visible(row.name);
-  return `${name}${pad(name, columns.name)}  ${visible(row.subject)}`;
+  const name = sanitizeText(row.name);
+  return `${name}${pad(name, columns.name)}  ${sanitizeText(row.subject)}`;
 }
 
 /** Returns a row as one line of the table, without its mark. */
@@ -119,13 +119,13 @@ function tableLine(row: Row, section: Section, columns: Columns): string {
   const start = nameAndSubject(row, columns);
   const room = columns.name + 2 + columns.subject;
   const withHosts = `${start}${pad(start, room)}  ${hostsCell(row, section)}`;
-  return `${withHosts}${pad(withHosts, room + 2 + columns.hosts)}  ${visible(row.why)}`.trimEnd();
+  return `${withHosts}${pad(withHosts, room + 2 + columns.hosts)}  ${sanitizeText(row.why)}`.trimEnd();
 }
 
 /** Returns the name and the object of a row, followed by its hosts and its reason on a new line. */
 function stackedLines(row: Row, section: Section, columns: Columns, width: number): readonly string[] {
   const hosts = hostsCell(row, section);
-  const second = [hosts && `on ${hosts}`, visible(row.why)].filter((part) => part !== "").join(": ");
+  const second = [hosts && `on ${hosts}`, sanitizeText(row.why)].filter((part) => part !== "").join(": ");
   return [nameAndSubject(row, columns), second].flatMap((text) =>
     text === "" ? [] : hanging(text, 6, width),
   );
@@ -142,10 +142,10 @@ const hanging = (text: string, indent: number, width: number): readonly string[]
  */
 function hostNames({ changes }: Row, { hosts }: Section): string | undefined {
   const names = hostsOf(changes);
-  const text = [...names].map(visible).join(" ");
+  const text = [...names].map(sanitizeText).join(" ");
   if (displayWidth(text) <= hostColumns) return text;
   if (names.size === hosts.size) return `all ${hosts.size} hosts`;
-  const others = [...hosts].filter((host) => !names.has(host)).map(visible);
+  const others = [...hosts].filter((host) => !names.has(host)).map(sanitizeText);
   const allExcept = `all except ${others.join(" ")}`;
   return displayWidth(allExcept) <= hostColumns ? allExcept : undefined;
 }
@@ -165,7 +165,7 @@ function hostLines(row: Row, section: Section, { colors, width, expand }: Sectio
 function namesOf(names: readonly string[], all: boolean): string {
   const shown = all ? names : names.slice(0, mostHosts);
   const more = names.length - shown.length;
-  return `${shown.map(visible).join(" ")}${more === 0 ? "" : ` and ${more} more (use -expand to list them)`}`;
+  return `${shown.map(sanitizeText).join(" ")}${more === 0 ? "" : ` and ${more} more (use -expand to list them)`}`;
 }
 
 function formLines(row: Row, options: SectionOptions): readonly string[] {
@@ -190,7 +190,7 @@ function bodyText({ body, besides }: Form, options: SectionOptions): readonly st
   const shown = options.expand ? besides : besides.slice(0, mostBesides);
   const more = besides.length - shown.length;
   return [
-    ...shown.flatMap((text) => broken("      also ", visible(text), "        ", options.width)),
+    ...shown.flatMap((text) => broken("      also ", sanitizeText(text), "        ", options.width)),
     ...(more > 0 ? [`      and ${more} more (use -expand to show all side effects)`] : []),
     ...body.flatMap((line) => bodyLines(line, options)),
   ];
@@ -201,10 +201,10 @@ function bodyLines({ mark, depth, text, note }: Line, { colors, width }: Section
   const indent = `      ${"  ".repeat(depth)}`;
   const color =
     mark === "+" ? colors.green : mark === "-" ? colors.red : mark === "~" ? colors.yellow : colors.dim;
-  const plain = broken(`${indent}${mark} `, visible(text), `${indent}    `, width);
+  const plain = broken(`${indent}${mark} `, sanitizeText(text), `${indent}    `, width);
   const lines = plain.map((line) => color(line.trimEnd()));
   if (note === undefined) return lines;
-  const noted = colors.dim(visible(note.text));
+  const noted = colors.dim(sanitizeText(note.text));
   if (text === "") return [color(`${indent}${mark} `) + noted];
   const fits = displayWidth(plain.at(-1)!) + 2 + displayWidth(note.text) <= width;
   return fits ? [...lines.slice(0, -1), `${lines.at(-1)}  ${noted}`] : [...lines, `${indent}    ${noted}`];

@@ -2,7 +2,7 @@
  * @module The data of the HTML page: rendered text only, never values. Most text repeats from host to host, so each text and
  * body is stored once and referred to by its index.
  */
-import { visible } from "../../../diagnostics/visible.ts";
+import { sanitizeText } from "../../../diagnostics/visible.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { circuitOf, type Description, formKey, type Listing, rowNames, tallyOf } from "../circuits/group.ts";
 import { type Appearance, appearances, plannedLabel, type State } from "../circuits/marks.ts";
@@ -64,7 +64,7 @@ class Pool extends Map<string, number> {
 export function pageData({ changes: all, describe, verb, isApplied }: Listing): PageData {
   const [texts, bodies, forms] = [new Pool(), new Pool(), new Pool()];
   const stateNames = Object.keys(appearances);
-  const text = (shown: string): number => texts.indexOf(visible(shown));
+  const text = (shown: string): number => texts.indexOf(sanitizeText(shown));
   let omitted = 0;
   const body = (description: Description): number => {
     const lines = linesOf(description);
@@ -89,7 +89,7 @@ export function pageData({ changes: all, describe, verb, isApplied }: Listing): 
         forms.indexOf(formKey(one)),
       ],
     );
-    return { name: visible(name), tally: tallyOf(described, verb), cells };
+    return { name: sanitizeText(name), tally: tallyOf(described, verb), cells };
   });
   return {
     states: Object.entries(appearances).map(([name, appearance]) => ({
@@ -105,4 +105,4 @@ export function pageData({ changes: all, describe, verb, isApplied }: Listing): 
 }
 
 const linesOf = ({ besides, body }: Description): readonly string[] =>
-  [...besides.map((text) => `~ also ${text}`), ...body.map(lineText)].map(visible);
+  [...besides.map((text) => `~ also ${text}`), ...body.map(lineText)].map(sanitizeText);

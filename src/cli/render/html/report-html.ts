@@ -5,7 +5,11 @@
  */
 import { createHash } from "node:crypto";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { escapeCiCommandsInHtml, escapeCiCommandsInJson, visible } from "../../../diagnostics/visible.ts";
+import {
+  escapeCiCommandsInHtml,
+  escapeCiCommandsInJson,
+  sanitizeText,
+} from "../../../diagnostics/visible.ts";
 import { renderSections } from "../circuits/sections.ts";
 import { type Appendix, diagnosticAppendices, plainStyle, type RunReport } from "../report.ts";
 import circuitStyle from "./page/circuit.css?raw" with { type: "text" };
@@ -92,4 +96,6 @@ function preformatted(text: string): string {
 }
 
 const escaped = (text: string): string =>
-  escapeCiCommandsInHtml(visible(text).replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`));
+  escapeCiCommandsInHtml(
+    sanitizeText(text).replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`),
+  );

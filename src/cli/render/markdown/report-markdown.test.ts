@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { visible } from "../../../diagnostics/visible.ts";
+import { sanitizeText } from "../../../diagnostics/visible.ts";
 import type { Plan } from "../../../engine/plan.ts";
 import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
@@ -29,7 +29,7 @@ describe("texts mean themselves", () => {
         const written = plainText(text);
         expect(written).toMatch(/^(?:[\p{L}\p{N} ,;'"%/=()]|&#\d+;)*$/u);
         const read = written.replace(/&#(\d+);/g, (_, code: string) => String.fromCodePoint(Number(code)));
-        expect(read).toBe(visible(text).replace(/\s+/g, " "));
+        expect(read).toBe(sanitizeText(text).replace(/\s+/g, " "));
       }),
     );
   });

@@ -5,7 +5,7 @@
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { visible } from "../../../diagnostics/visible.ts";
+import { sanitizeText } from "../../../diagnostics/visible.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { type Form, type Row, type Section, sectionsOf } from "../circuits/group.ts";
 import { appearances } from "../circuits/marks.ts";
@@ -129,13 +129,13 @@ const appendixPart = ({ title, text }: Appendix): Part => ({
  * The result is also safe in a table cell. Source: GitHub Flavored Markdown, "Entity and numeric character references".
  */
 export const plainText = (text: string): string =>
-  visible(text)
+  sanitizeText(text)
     .replace(/\s+/g, " ")
     .replace(/[^\p{L}\p{N} ,;'"%/=()]/gu, (character) => `&#${character.codePointAt(0)};`);
 
 /** Lines as they are, in a block that no line of them ends. */
 export function fenced(lines: readonly string[], language: string): string {
-  const shown = lines.map((line) => visible(line).replace(/\n/g, " "));
+  const shown = lines.map((line) => sanitizeText(line).replace(/\n/g, " "));
   const longest = Math.max(
     2,
     ...shown.flatMap((line) => (line.match(/`+/g) ?? []).map(({ length }) => length)),

@@ -3,7 +3,7 @@
  * is still journaled, saved and reported individually.
  */
 import type { SeriesListener } from "../../../core/index.ts";
-import { defect } from "../../../diagnostics/defect.ts";
+import { internalErrorDiagnostic } from "../../../diagnostics/defect.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import {
   type ApplyContext,
@@ -112,7 +112,7 @@ async function sendBatch(context: ApplyContext, instances: readonly PlannedInsta
   } catch (error) {
     // The journal entries of these instances stay open, as if the process had been killed.
     for (const one of instances.slice(responseCount, withdrawals.length || 1))
-      failInstance(context, one, [defect(error)]);
+      failInstance(context, one, [internalErrorDiagnostic(error)]);
   }
   return { sent: withdrawals.length, left };
 }

@@ -5,17 +5,17 @@
 
 import type { NamedExpression } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest, suggestName } from "../../../diagnostics/nearest.ts";
+import { findClosestName, suggestName } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import {
-  badHostName,
   checkHost,
-  type Given,
-  givenValue,
+  type HostProblemReporter,
   hostSettings,
+  invalidHostNameError,
   isHostName,
-  type ReportOfHost,
-  sensitiveHosts,
+  type LoginInput,
+  loginInputFromValue,
+  sensitiveHostsError,
 } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
@@ -59,7 +59,11 @@ export function checkHosts({ hosts, locals, scope, given, ssh }: HostsToCheck): 
   const { value, diagnostics } = evaluate(hosts, scope);
   // The compiler only inspects the source text, so it cannot detect a value that a function marks as sensitive.
   if (isMarked(value, "sensitive"))
-    return { unevaluated: diagnostics, problems: [sensitiveHosts({ range: hosts })], unusable: new Map() };
+    return {
+      unevaluated: diagnostics,
+      problems: [sensitiveHostsError({ range: hosts })],
+      unusable: new Map(),
+    };
   const reader = new HostReader(hostRanges(hosts, locals), ssh);
   const entries = entriesOf(value);
   const asGiven = entriesOf(evaluate(hosts, given).value);
@@ -92,10 +96,10 @@ class HostReader {
   }
 
   read(name: string, given: Value): void {
-    if (!isHostName(name)) this.problems.push(badHostName(name, { range: this.#ranges.name(name) }));
+    if (!isHostName(name)) this.problems.push(invalidHostNameError(name, { range: this.#ranges.name(name) }));
     const host = unmark(given);
     const found: Diagnostic[] = [];
-    const report: ReportOfHost = (problem, setting) => {
+    const report: HostProblemReporter = (problem, setting) => {
       const { range } = problem;
       found.push({ ...problem, ...this.#location(name, setting), ...(range && { range }) });
     };
@@ -106,13 +110,13 @@ class HostReader {
   }
 
   /** Combines a host's value with the source ranges of its settings. */
-  #given(name: string, host: Value): Given {
-    const whole = givenValue(host, this.#ranges.value(name));
+  #given(name: string, host: Value): LoginInput {
+    const whole = loginInputFromValue(host, this.#ranges.value(name));
     if (!isEntries(host.data)) return whole;
     const entries = [...host.data].map(([setting, value]) => ({
       name: setting,
       nameRange: this.#ranges.settingName(name, setting),
-      value: givenValue(value, this.#ranges.setting(name, setting)),
+      value: loginInputFromValue(value, this.#ranges.setting(name, setting)),
     }));
     return { ...whole, entries };
   }
@@ -125,7 +129,7 @@ class HostReader {
     if (kept === undefined || given === undefined) return;
     for (const setting of given.keys()) {
       if (kept.has(setting) || isNull(given.get(setting)!)) continue;
-      const near = nearest(setting, hostSettings);
+      const near = findClosestName(setting, hostSettings);
       const known = hostSettings.includes(setting);
       if (!known && near === undefined) continue;
       this.problems.push(

@@ -1,7 +1,7 @@
 /** @module Checks that a computed `run_on` value names one of the circuit's hosts. */
 import { hostsLocalName, inheritedHostsLocalName } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
+import { findClosestName, suggestText } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
@@ -29,7 +29,7 @@ export function unknownRunOn(
   const { data } = hosts.value;
   if (!isEntries(data) || data.has(value.data)) return [];
   const isSecret = containsHidden(value);
-  const near = isSecret ? undefined : nearest(value.data, data.keys());
+  const near = isSecret ? undefined : findClosestName(value.data, data.keys());
   const advice = near === undefined ? "" : ` ${suggestText(quoted(near))}`;
   return [
     errorDiagnostic(

@@ -4,7 +4,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
+import { findClosestName, suggestText } from "../../../diagnostics/nearest.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { isOfHost, namesIn, patternAdvice } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";
@@ -56,7 +56,7 @@ export const unknownGroups = (name: string, { incomplete }: Inventory): Diagnost
  */
 export function nothingNamed(what: string, name: string, known: Iterable<string>, advice = ""): Diagnostic {
   const all = [...new Set(known)].sort(compareText);
-  const near = advice === "" ? nearest(name, all) : undefined;
+  const near = advice === "" ? findClosestName(name, all) : undefined;
   const listed = `${all.length > 0 && all.length <= 10 ? ` Valid names: ${all.join(", ")}.` : ""}${advice}`;
   return errorDiagnostic(
     "undeclared-reference",

@@ -1,6 +1,6 @@
 /** @module Builds the errors for references that cannot be resolved. */
 
-import { nearest, suggestName } from "../../../diagnostics/nearest.ts";
+import { findClosestName, suggestName } from "../../../diagnostics/nearest.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 
@@ -19,7 +19,7 @@ export const incomplete = (root: string): Resolution => ({
 
 /** Returns the error for a reference to an undeclared object, and suggests the most similar of `names`. */
 export function missing(what: string, name: string, names: Iterable<string>): Resolution {
-  const near = nearest(name, names);
+  const near = findClosestName(name, names);
   return {
     code: "undeclared-reference",
     summary: `Reference to undeclared ${what} "${name}"`,
@@ -29,7 +29,7 @@ export function missing(what: string, name: string, names: Iterable<string>): Re
 
 /** Returns the error for an unsupported attribute of a built-in object. `names` lists the supported attributes. */
 export function noAttribute(root: string, name: string, names: readonly string[]): Resolution {
-  const near = nearest(name, names);
+  const near = findClosestName(name, names);
   const all = names.map((one) => `${root}.${one}`).join(", ");
   return {
     code: "unsupported-attribute",

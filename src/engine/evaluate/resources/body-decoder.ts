@@ -5,7 +5,7 @@
 
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest, suggestName } from "../../../diagnostics/nearest.ts";
+import { findClosestName, suggestName } from "../../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
@@ -259,7 +259,7 @@ function unexpectedBlock({ type, header }: Block, schema: BlockSchema): Diagnost
 }
 
 function meant(name: string, names: readonly string[]): string {
-  const near = nearest(name, names);
+  const near = findClosestName(name, names);
   if (near !== undefined) return suggestName(near);
   return names.length === 0 ? "It is not expected here. Remove it." : `Valid names: ${names.join(", ")}.`;
 }

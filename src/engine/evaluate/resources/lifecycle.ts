@@ -6,7 +6,7 @@
 import type { Condition } from "../../../compiler/index.ts";
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
+import { findClosestName, suggestText } from "../../../diagnostics/nearest.ts";
 import type { Attribute, Block, Body, Expression } from "../../../lang/hcl/tree.ts";
 import { formatPath, type Path } from "../../../values/path.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
@@ -149,7 +149,7 @@ function notThere(schema: BlockSchema, path: Path): string | undefined {
   const { attribute: name } = first;
   if (Object.hasOwn(schema.attributes, name)) return undefined;
   if (!Object.hasOwn(schema.blocks, name)) {
-    const near = nearest(name, [...Object.keys(schema.attributes), ...Object.keys(schema.blocks)]);
+    const near = findClosestName(name, [...Object.keys(schema.attributes), ...Object.keys(schema.blocks)]);
     return `The argument "${name}" does not exist.${near === undefined ? "" : ` ${suggestText(near)}`}`;
   }
   const block = schema.blocks[name]!;

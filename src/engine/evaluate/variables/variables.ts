@@ -5,7 +5,7 @@
 
 import type { Variable } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest, suggestName } from "../../../diagnostics/nearest.ts";
+import { findClosestName, suggestName } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
@@ -101,7 +101,7 @@ const marked = (value: Value, { sensitive, ephemeral }: Variable): Value =>
 function reportUndeclared(input: VariableInput, names: Iterable<string>, problems: Problems): void {
   const { name, source, range } = input;
   if (source.startsWith("TF_VAR_")) return;
-  const near = nearest(name, names);
+  const near = findClosestName(name, names);
   const hint = near === undefined ? "Declare the variable, or remove the value." : suggestName(near);
   const summary = `Value for undeclared variable ${quoted(name)}`;
   // The value may be a secret for another configuration, so the message includes only its location.

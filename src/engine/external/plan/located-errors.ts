@@ -7,7 +7,7 @@ import { type Configuration, failedWhenPlaceholder } from "../../../compiler/ind
 import { createProvider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { touching } from "../../../diagnostics/touching.ts";
+import { createOverlapTest } from "../../../diagnostics/touching.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import { validateConfiguration } from "../../validate.ts";
 import type { ExternalRunOptions } from "../run/plan-run.ts";
@@ -77,7 +77,7 @@ function moduleConditions(
  * validation finds nothing, and the result is a generic error at the innermost condition.
  */
 function whenErrors(ranges: readonly SourceRange[], own: readonly Diagnostic[]): readonly Diagnostic[] {
-  const isInside = touching(ranges);
+  const isInside = createOverlapTest(ranges);
   const found = own.filter(({ range }) => isInside(range!));
   if (found.length > 0) return found;
   const which = ranges.length === 1 ? "this module" : "this module, or of an enclosing module,";

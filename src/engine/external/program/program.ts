@@ -4,7 +4,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
-import { askProgram, isNowhere } from "../../../platform/process/start.ts";
+import { isProgramMissing, runProgramSync } from "../../../platform/process/start.ts";
 
 export interface EngineProgram {
   /** The name or path that is used to start the program. */
@@ -32,7 +32,7 @@ export function findProgram(
 ): { readonly program: EngineProgram } | { readonly problem: Diagnostic } {
   // Terraform would otherwise wait for its online update check. Attached providers are irrelevant to this command.
   const env = { ...questionEnvironment(), TF_REATTACH_PROVIDERS: undefined, CHECKPOINT_DISABLE: "1" };
-  const ask = () => askProgram(engine, ["version"], { env, encoding: "utf8", timeout: longestAnswer });
+  const ask = () => runProgramSync(engine, ["version"], { env, encoding: "utf8", timeout: longestAnswer });
   const first = ask();
   // Ctrl-C on a terminal also kills this child process. Retry, and leave it to the calling command to handle the
   // interrupt.
@@ -56,7 +56,7 @@ export function findProgram(
 const longestAnswer = 30_000;
 
 function cannotStart(engine: string, error: NodeJS.ErrnoException): Diagnostic {
-  const missing = isNowhere(engine, error);
+  const missing = isProgramMissing(engine, error);
   const where = engine.includes("/") ? "" : " on the PATH";
   const why = missing
     ? `The program ${engine} was not found${where}.`

@@ -3,7 +3,7 @@
  * machine once per name.
  */
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { endpointOf, endpointText, jumpPathOf } from "../../../host/login/index.ts";
+import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../../host/login/index.ts";
 import { at } from "../../../values/path.ts";
 import { getPath } from "../../../values/walk.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
@@ -21,9 +21,9 @@ export function namesOfOneHost(instances: readonly PlannedInstance[]): readonly 
     if (loaded?.resource.origin?.runOn !== undefined) continue;
     const { circuit, host } = subject;
     const ssh = getPath(planned, at("ssh"));
-    const endpoint = endpointOf(ssh);
+    const endpoint = getEndpoint(ssh);
     if (circuit === undefined || host === undefined || endpoint === undefined) continue;
-    const key = JSON.stringify([circuit, endpoint, jumpPathOf(ssh)]);
+    const key = JSON.stringify([circuit, endpoint, getJumpPathKey(ssh)]);
     const found = endpoints.get(key) ?? { endpoint: endpoint, circuit, names: new Set() };
     found.names.add(host);
     endpoints.set(key, found);
@@ -44,7 +44,7 @@ function twice({
   return warningDiagnostic(
     "duplicate-machine",
     "Two hosts are the same machine",
-    `The hosts ${[...names].join(" and ")} in circuit ${circuit} have the same address, ${endpointText(endpoint)}. Every step and handler will run on that machine once per host name. List the machine under only one name.`,
+    `The hosts ${[...names].join(" and ")} in circuit ${circuit} have the same address, ${formatEndpoint(endpoint)}. Every step and handler will run on that machine once per host name. List the machine under only one name.`,
     { host: host! },
   );
 }

@@ -12,7 +12,7 @@ import {
   warningDiagnostic,
 } from "../../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { endpointOf } from "../../../host/login/index.ts";
+import { getEndpoint } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import {
@@ -205,7 +205,7 @@ export function importLogin({ resource, key, id }: ImportTarget, logins: Logins)
   if (named === undefined) return own;
   const host = logins.ofHost(named.circuit, named.host);
   // The target's own login is preferred, because its step may log in as a different user than the circuit's first step.
-  return own !== undefined && host !== undefined && endpointOf(own) === endpointOf(host) ? own : host;
+  return own !== undefined && host !== undefined && getEndpoint(own) === getEndpoint(host) ? own : host;
 }
 
 /** Returns a warning if the imported object is on a different host than the target instance is configured for. */

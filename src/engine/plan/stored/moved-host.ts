@@ -1,7 +1,7 @@
 /** @module Detects hosts whose address has changed since their instances were created. */
 
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type Endpoint, endpointOf, endpointText } from "../../../host/login/index.ts";
+import { type Endpoint, formatEndpoint, getEndpoint } from "../../../host/login/index.ts";
 import { at } from "../../../values/path.ts";
 import { secretParts } from "../../../values/secrets/secret-registry.ts";
 import type { Value } from "../../../values/value.ts";
@@ -10,7 +10,7 @@ import type { Subject } from "../../evaluate/resources/subject.ts";
 
 /** Returns the endpoint of a stored object if it differs from the configured endpoint, and undefined otherwise. */
 export function movedFrom(stored: Value, configured: Value | undefined): Endpoint | undefined {
-  const [old, now] = [endpointOf(getPath(stored, at("ssh"))), endpointOf(configured)];
+  const [old, now] = [getEndpoint(getPath(stored, at("ssh"))), getEndpoint(configured)];
   return old !== undefined && now !== undefined && old !== now ? old : undefined;
 }
 
@@ -29,13 +29,13 @@ interface MovedInstance {
 export function leftBehind({ subject, login, movedFrom }: MovedInstance): Diagnostic | undefined {
   if (movedFrom === undefined || subject.role === "handler") return undefined;
   const { host } = subject;
-  const now = endpointOf(login) ?? "";
+  const now = getEndpoint(login) ?? "";
   // The old value of a sensitive address is not registered if the instance was not refreshed.
-  const before = secretParts([now]).length > 0 ? "another address" : endpointText(movedFrom);
+  const before = secretParts([now]).length > 0 ? "another address" : formatEndpoint(movedFrom);
   return warningDiagnostic(
     "host-address-changed",
     "Host address changed",
-    `The address of ${host ?? subject.address} changed from ${before} to ${endpointText(now)}. If this is a different machine, the objects at ${before} stay there and are no longer managed. To remove them, restore the old address, destroy them, and then change the address.`,
+    `The address of ${host ?? subject.address} changed from ${before} to ${formatEndpoint(now)}. If this is a different machine, the objects at ${before} stay there and are no longer managed. To remove them, restore the old address, destroy them, and then change the address.`,
     host === undefined ? { address: subject.address } : { host },
   );
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { capturedInventories, inventoriesFolder } from "../testing/captured.ts";
-import { ansibleHosts, type HostOptions } from "./hosts.ts";
+import { type HostOptions, readAnsibleHosts } from "./hosts.ts";
 
 const root = mkdtempSync(join(tmpdir(), "conn3x-inventory-"));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -15,13 +15,13 @@ function read(files: Readonly<Record<string, string>>, options?: HostOptions) {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), text);
   }
-  return ansibleHosts(Object.keys(files)[0]!, directory, options);
+  return readAnsibleHosts(Object.keys(files)[0]!, directory, options);
 }
 
 test.each(capturedInventories())(
   "reads $name in the same way as ansible-inventory",
   ({ path, playbookDirectory, hosts }) => {
-    expect(ansibleHosts(path, root, { playbookDirectory, vaultPassword: "fixture\n" })).toEqual(hosts);
+    expect(readAnsibleHosts(path, root, { playbookDirectory, vaultPassword: "fixture\n" })).toEqual(hosts);
   },
 );
 

@@ -3,9 +3,9 @@
 import type { Plain, PlainObject } from "../../../values/plain.ts";
 import { isHostName } from "../../login/index.ts";
 import { matchesPatterns } from "../../ssh/index.ts";
-import { errorAt, InventoryError } from "../inventory-error.ts";
+import { InventoryError, inventoryErrorAt } from "../inventory-error.ts";
 import { connectionVariables } from "./connection.ts";
-import type { Member, Variables } from "./inventory.ts";
+import type { HostOrGroup, Variables } from "./inventory.ts";
 import { type FileOptions, InventoryFiles } from "./inventory-files.ts";
 import { vaultedProblem } from "./vault.ts";
 
@@ -20,7 +20,7 @@ export interface HostOptions extends FileOptions {
  */
 type Problems = Set<string>;
 
-const mostProblems = 20;
+const maxListedProblems = 20;
 
 /**
  * Reads the hosts of an Ansible inventory.
@@ -31,24 +31,24 @@ const mostProblems = 20;
  * @throws InventoryError if the inventory is invalid or empty. An empty inventory is rejected so that a wrong path does
  *   not plan the removal of everything.
  */
-export function ansibleHosts(path: string, directory: string, options: HostOptions = {}): PlainObject {
+export function readAnsibleHosts(path: string, directory: string, options: HostOptions = {}): PlainObject {
   const files = new InventoryFiles(path, directory, options);
   const { inventory } = files;
-  if (inventory.hosts.size === 0) throw errorAt(path, "the inventory has no hosts");
+  if (inventory.hosts.size === 0) throw inventoryErrorAt(path, "the inventory has no hosts");
   for (const { name, location } of [...inventory.hosts.values(), ...inventory.groups.values()])
     if (!isHostName(name))
-      throw errorAt(
+      throw inventoryErrorAt(
         location,
         'host and group names may contain only letters, digits, ".", "_" and "-". To use an IPv6 address, set it in ansible_host',
       );
   const problems: Problems = new Set();
   const hosts = [...inventory.hosts.values()].map((host) => {
-    const groups = inventory.groupsOf(host);
-    const variables = usable(merged(files, host, groups), options, problems);
+    const groups = inventory.listGroups(host);
+    const variables = filterUsableVariables(mergeVariables(files, host, groups), options, problems);
     const others = [...variables].filter(([name]) => !connectionVariables.has(name));
     const value = {
       address: host.name,
-      ...loginSettings(variables, problems),
+      ...convertLoginSettings(variables, problems),
       groups: groups
         .map(({ name }) => name)
         .filter((name) => name !== "all")
@@ -57,7 +57,7 @@ export function ansibleHosts(path: string, directory: string, options: HostOptio
     };
     return [host.name, value] as const;
   });
-  if (problems.size > 0) throw notTakenOver(problems);
+  if (problems.size > 0) throw unconvertibleVariablesError(problems);
   return Object.fromEntries(hosts);
 }
 
@@ -65,7 +65,7 @@ export function ansibleHosts(path: string, directory: string, options: HostOptio
  * Merges the variables of a host in Ansible's order of increasing precedence: inventory groups, `group_vars`, the
  * inventory host and `host_vars`. Values are replaced, not deep-merged.
  */
-function merged(files: InventoryFiles, host: Member, groups: readonly Member[]): Variables {
+function mergeVariables(files: InventoryFiles, host: HostOrGroup, groups: readonly HostOrGroup[]): Variables {
   return new Map([
     ...groups
       .flatMap(({ variables }) => [...variables])
@@ -78,26 +78,26 @@ function merged(files: InventoryFiles, host: Member, groups: readonly Member[]):
   ]);
 }
 
-function usable(
+function filterUsableVariables(
   variables: Variables,
   { ignore = [], skipVaulted }: HostOptions,
   problems: Problems,
 ): Variables {
-  const kept: Variables = new Map();
+  const usableVariables: Variables = new Map();
   for (const [name, variable] of variables) {
     const { unresolved, location } = variable;
     if (matchesPatterns(ignore, name)) continue;
-    if (unresolved === undefined) kept.set(name, variable);
+    if (unresolved === undefined) usableVariables.set(name, variable);
     else if (unresolved === "jinja")
       problems.add(
         `${location}: ${name} contains a Jinja template, which Conn3x does not evaluate. Compute the value in HCL instead`,
       );
     else if (!skipVaulted) problems.add(`${location}: ${name} ${vaultedProblem}`);
   }
-  return kept;
+  return usableVariables;
 }
 
-function loginSettings(variables: Variables, problems: Problems): PlainObject {
+function convertLoginSettings(variables: Variables, problems: Problems): PlainObject {
   const settings: Record<string, Plain> = {};
   for (const [name, translate] of connectionVariables) {
     const variable = variables.get(name);
@@ -109,9 +109,9 @@ function loginSettings(variables: Variables, problems: Problems): PlainObject {
   return settings;
 }
 
-function notTakenOver(problems: Problems): InventoryError {
-  const lines = [...problems].slice(0, mostProblems);
-  if (problems.size > mostProblems) lines.push(`and ${problems.size - mostProblems} more`);
+function unconvertibleVariablesError(problems: Problems): InventoryError {
+  const lines = [...problems].slice(0, maxListedProblems);
+  if (problems.size > maxListedProblems) lines.push(`and ${problems.size - maxListedProblems} more`);
   return new InventoryError(
     `some inventory variables cannot be converted:\n${lines.map((line) => `  ${line}\n`).join("")}To skip variables, list them in the second argument: { ignore = ["NAME", "PREFIX_*"] }`,
   );

@@ -1,7 +1,7 @@
 /** @module Parses inventories in the format of Ansible's `ini` plug-in. */
-import { errorAt } from "../inventory-error.ts";
+import { inventoryErrorAt } from "../inventory-error.ts";
 import { hasJinja, type Inventory, type Variable } from "./inventory.ts";
-import { pythonLiteral } from "./python-literal.ts";
+import { parsePythonLiteral } from "./python-literal.ts";
 
 /**
  * Parses an INI inventory file and adds its hosts and groups to `inventory`.
@@ -12,8 +12,8 @@ export function addIniInventory(inventory: Inventory, text: string, file: string
   const declared = new Set(inventory.groups.keys());
   let group = inventory.group("ungrouped", file);
   let section = "hosts";
-  for (const [index, written] of text.split(/\r?\n/).entries()) {
-    const line = written.trim();
+  for (const [index, rawLine] of text.split(/\r?\n/).entries()) {
+    const line = rawLine.trim();
     const location = `${file}:${index + 1}`;
     if (/^($|[#;])/.test(line)) continue;
     const header = /^\[([^:\]\s]+)(?::(hosts|vars|children))?\]\s*(?:#.*)?$/.exec(line);
@@ -22,31 +22,36 @@ export function addIniInventory(inventory: Inventory, text: string, file: string
       section = header[2] ?? "hosts";
       if (section !== "vars") declared.add(group.name);
     } else if (/^\[.*\]$/.test(line)) {
-      throw errorAt(location, "a section header must be [GROUP], [GROUP:vars] or [GROUP:children]");
+      throw inventoryErrorAt(location, "a section header must be [GROUP], [GROUP:vars] or [GROUP:children]");
     } else if (section === "vars") {
-      group.variables.set(...assignment(line.replace(/\s*=\s*/, "="), location));
+      group.variables.set(...parseAssignment(line.replace(/\s*=\s*/, "="), location));
     } else if (section === "children") {
       inventory.addChild(group, inventory.group(line.replace(/\s*#.*/, ""), location), location);
     } else {
-      const [pattern = "", ...words] = shellWords(line, location);
-      inventory.addHosts(pattern, group, new Map(words.map((word) => assignment(word, location))), location);
+      const [pattern = "", ...words] = splitShellWords(line, location);
+      inventory.addHosts(
+        pattern,
+        group,
+        new Map(words.map((word) => parseAssignment(word, location))),
+        location,
+      );
     }
   }
   const missing = [...inventory.groups.values()].find(({ name }) => !declared.has(name));
   if (missing !== undefined)
-    throw errorAt(
+    throw inventoryErrorAt(
       missing.location,
       `the group "${missing.name}" is not declared. Add a [${missing.name}] section`,
     );
 }
 
-function assignment(text: string, location: string): [string, Variable] {
+function parseAssignment(text: string, location: string): [string, Variable] {
   const at = text.indexOf("=");
-  if (at < 1) throw errorAt(location, "a variable must be written as NAME=VALUE");
+  if (at < 1) throw inventoryErrorAt(location, "a variable must be written as NAME=VALUE");
   const value = text.slice(at + 1);
   return [
     text.slice(0, at),
-    { value: pythonLiteral(value), location, unresolved: hasJinja(value) ? "jinja" : undefined },
+    { value: parsePythonLiteral(value), location, unresolved: hasJinja(value) ? "jinja" : undefined },
   ];
 }
 
@@ -56,7 +61,7 @@ function assignment(text: string, location: string): [string, Variable] {
  *
  * @throws InventoryError if a quote is not closed
  */
-export function shellWords(line: string, location: string): readonly string[] {
+export function splitShellWords(line: string, location: string): readonly string[] {
   const words: string[] = [];
   let inWord = false;
   for (const [token, single, double, escaped, bare] of line.matchAll(
@@ -65,7 +70,7 @@ export function shellWords(line: string, location: string): readonly string[] {
     if (token === "#") break;
     const text = single ?? double?.replace(/\\(["\\])/g, "$1") ?? escaped ?? bare;
     if (text !== undefined) words.push(inWord ? words.pop() + text : text);
-    else if (token.trim() !== "") throw errorAt(location, "a closing quote is missing");
+    else if (token.trim() !== "") throw inventoryErrorAt(location, "a closing quote is missing");
     inWord = text !== undefined;
   }
   return words;

@@ -7,9 +7,9 @@ import { dirname, extname, join, resolve } from "node:path";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../../platform/files/boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
-import { errorAt } from "../inventory-error.ts";
+import { inventoryErrorAt } from "../inventory-error.ts";
 import { addIniInventory } from "./ini.ts";
-import { Inventory, type Member, type Variable, type Variables } from "./inventory.ts";
+import { type HostOrGroup, Inventory, type Variable, type Variables } from "./inventory.ts";
 import { decryptVault, isVaulted, type VaultOptions, vaultedProblem } from "./vault.ts";
 import { addYamlInventory, exportAdvice } from "./yaml.ts";
 import { YamlFile } from "./yaml-file.ts";
@@ -47,7 +47,7 @@ export class InventoryFiles {
     this.#directory = directory;
     this.#vault = vault;
     if (!this.#stat(playbookDirectory)?.isDirectory())
-      throw errorAt(playbookDirectory, "playbook_dir must be a directory");
+      throw inventoryErrorAt(playbookDirectory, "playbook_dir must be a directory");
     const base = this.#stat(path)?.isDirectory() ? path : dirname(path);
     const isSame = resolve(directory, base) === resolve(directory, playbookDirectory);
     this.#bases = isSame ? [base] : [base, playbookDirectory];
@@ -58,7 +58,10 @@ export class InventoryFiles {
    * Returns the variables of hosts or groups in order of increasing precedence. The playbook directory overrides the
    * inventory's.
    */
-  variables(folder: "group_vars" | "host_vars", members: readonly Member[]): readonly [string, Variable][] {
+  variables(
+    folder: "group_vars" | "host_vars",
+    members: readonly HostOrGroup[],
+  ): readonly [string, Variable][] {
     const stems = this.#bases.flatMap((base) => members.map(({ name }) => join(base, folder, name)));
     return stems.flatMap((stem) => {
       const variables = this.#variables.get(stem) ?? this.#readVariables(stem);
@@ -71,8 +74,9 @@ export class InventoryFiles {
     const text = this.#text(file);
     const extension = extname(file);
     if (text.startsWith("#!"))
-      throw errorAt(`${file}:1`, `inventory scripts are not supported. ${exportAdvice}`);
-    if (extension === ".toml") throw errorAt(file, `TOML inventories are not supported. ${exportAdvice}`);
+      throw inventoryErrorAt(`${file}:1`, `inventory scripts are not supported. ${exportAdvice}`);
+    if (extension === ".toml")
+      throw inventoryErrorAt(file, `TOML inventories are not supported. ${exportAdvice}`);
     const yaml = yamlExtensions.includes(extension)
       ? new YamlFile(text, file, this.#vault.vaultPassword)
       : undefined;
@@ -117,7 +121,7 @@ export class InventoryFiles {
     const { vaultPassword, skipVaulted } = this.#vault;
     if (vaultPassword !== undefined) return decryptVault(text, vaultPassword, file);
     if (skipVaulted) return "";
-    throw errorAt(`${file}:1`, `the file ${vaultedProblem}`);
+    throw inventoryErrorAt(`${file}:1`, `the file ${vaultedProblem}`);
   }
 
   #stat(path: string) {
@@ -130,7 +134,7 @@ export class InventoryFiles {
       checkConfiguredPath(absolute, "read");
       return use(absolute);
     } catch (error) {
-      throw errorAt(path, `cannot be read: ${systemReason(error)}`);
+      throw inventoryErrorAt(path, `cannot be read: ${systemReason(error)}`);
     }
   }
 }

@@ -1,6 +1,6 @@
 /** @module Models the hosts and groups of an Ansible inventory. The parsers add each file to a shared `Inventory`. */
 import type { Plain } from "../../../values/plain.ts";
-import { errorAt } from "../inventory-error.ts";
+import { inventoryErrorAt } from "../inventory-error.ts";
 import { expandHostPattern } from "./host-pattern.ts";
 
 export interface Variable {
@@ -17,26 +17,26 @@ export interface Variable {
 export type Variables = Map<string, Variable>;
 
 /** A host or group in an Ansible inventory. */
-export interface Member {
+export interface HostOrGroup {
   readonly name: string;
   /** The location where the name first appears, as `FILE:LINE`. */
   readonly location: string;
   readonly variables: Variables;
   /** The groups that directly contain this host or group. */
-  readonly parents: Set<Member>;
+  readonly parents: Set<HostOrGroup>;
 }
 
 export const hasJinja = (text: string): boolean => /\{\{|\{%/.test(text);
 
 export class Inventory {
-  readonly hosts = new Map<string, Member>();
-  readonly groups = new Map<string, Member>();
+  readonly hosts = new Map<string, HostOrGroup>();
+  readonly groups = new Map<string, HostOrGroup>();
   readonly #all = this.group("all", "");
   readonly #ungrouped = this.group("ungrouped", "");
   readonly #depths = new Map([[this.#all, 0]]);
 
   /** Returns the group with this name, creating it if necessary. */
-  group(name: string, location: string): Member {
+  group(name: string, location: string): HostOrGroup {
     return this.groups.get(name) ?? declare(this.groups, name, location);
   }
 
@@ -45,14 +45,14 @@ export class Inventory {
    *
    * @throws InventoryError if a group would contain itself
    */
-  addChild(parent: Member, child: Member, location: string): void {
+  addChild(parent: HostOrGroup, child: HostOrGroup, location: string): void {
     if (child === parent || child === this.#all || ancestors(parent).has(child))
-      throw errorAt(location, `the group "${child.name}" would contain itself`);
+      throw inventoryErrorAt(location, `the group "${child.name}" would contain itself`);
     child.parents.add(parent);
   }
 
   /** Adds hosts to a group. `pattern` is a host name with optional ranges and a port, such as `web[01:20]:2222`. */
-  addHosts(pattern: string, group: Member, variables: Variables, location: string): void {
+  addHosts(pattern: string, group: HostOrGroup, variables: Variables, location: string): void {
     const { names, port } = expandHostPattern(pattern, location);
     for (const name of names) {
       const known = this.hosts.get(name);
@@ -69,7 +69,7 @@ export class Inventory {
    * Returns all groups of a host in order of increasing precedence: by depth, then `ansible_group_priority`, then name.
    * Call it only after all files have been read.
    */
-  groupsOf(host: Member): readonly Member[] {
+  listGroups(host: HostOrGroup): readonly HostOrGroup[] {
     const groups = ancestors(host).add(this.#all);
     if (groups.size === 1) groups.add(this.#ungrouped);
     return [...groups].sort(
@@ -78,7 +78,7 @@ export class Inventory {
   }
 
   /** Returns the length of the longest path from the group `all` to this group. */
-  #depth(group: Member): number {
+  #depth(group: HostOrGroup): number {
     const depth =
       this.#depths.get(group) ?? 1 + Math.max(0, ...[...group.parents].map((parent) => this.#depth(parent)));
     this.#depths.set(group, depth);
@@ -86,16 +86,16 @@ export class Inventory {
   }
 }
 
-const priority = ({ variables }: Member): number =>
+const priority = ({ variables }: HostOrGroup): number =>
   Number(variables.get("ansible_group_priority")?.value ?? 1);
 
-function declare(members: Map<string, Member>, name: string, location: string): Member {
-  const member: Member = { name, location, variables: new Map(), parents: new Set() };
+function declare(members: Map<string, HostOrGroup>, name: string, location: string): HostOrGroup {
+  const member: HostOrGroup = { name, location, variables: new Map(), parents: new Set() };
   members.set(name, member);
   return member;
 }
 
-function ancestors({ parents }: Member): Set<Member> {
+function ancestors({ parents }: HostOrGroup): Set<HostOrGroup> {
   const found = new Set(parents);
   for (const group of found) for (const parent of group.parents) found.add(parent);
   return found;

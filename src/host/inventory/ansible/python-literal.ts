@@ -5,7 +5,7 @@
 import type { Plain } from "../../../values/plain.ts";
 import { hasRedundantZeros } from "../../../values/strings.ts";
 
-class NoLiteral extends Error {}
+class InvalidLiteralError extends Error {}
 
 const constants: ReadonlyMap<string, Plain> = new Map([
   ["True", true],
@@ -27,7 +27,7 @@ const escapes: Readonly<Record<string, string>> = {
  * For example, `8080` is a number, `True` is a boolean and `['a', 1]` is a list, while `true`, `0644` and `1.2.3` are
  * strings. Unlike in Ansible, `1.10` and `000` also remain strings, so that their digits are preserved.
  */
-export function pythonLiteral(text: string): Plain {
+export function parsePythonLiteral(text: string): Plain {
   const tokens = (text.match(/'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|#.*|[\w.+-]+|\S/g) ?? []).filter(
     (token) => !token.startsWith("#"),
   );
@@ -35,60 +35,61 @@ export function pythonLiteral(text: string): Plain {
   try {
     // The input is wrapped in parentheses because a top-level comma creates a tuple in Python.
     const stack = [")", ...tokens.reverse(), "("];
-    const value = literal(stack);
+    const value = parseLiteral(stack);
     return stack.length === 0 ? value : text;
   } catch (error) {
-    if (error instanceof NoLiteral) return text;
+    if (error instanceof InvalidLiteralError) return text;
     throw error;
   }
 }
 
 /** Parses one literal from `stack`, which holds the remaining tokens in reverse order. */
-function literal(stack: string[]): Plain {
+function parseLiteral(stack: string[]): Plain {
   const token = stack.pop() ?? "";
-  if (token === "[") return sequence(stack, "]", literal).items;
-  if (token === "{") return Object.fromEntries(sequence(stack, "}", entry).items);
-  if (token !== "(") return scalar(token);
-  const { items, hasComma } = sequence(stack, ")", literal);
+  if (token === "[") return parseSequence(stack, "]", parseLiteral).items;
+  if (token === "{") return Object.fromEntries(parseSequence(stack, "}", parseEntry).items);
+  if (token !== "(") return parseScalar(token);
+  const { items, hasComma } = parseSequence(stack, ")", parseLiteral);
   return items.length === 1 && !hasComma ? items[0]! : items;
 }
 
-function sequence<T>(stack: string[], end: string, item: (stack: string[]) => T) {
+function parseSequence<T>(stack: string[], end: string, item: (stack: string[]) => T) {
   const items: T[] = [];
   let hasComma = false;
   while (stack.at(-1) !== end) {
     items.push(item(stack));
     if (stack.at(-1) === end) break;
-    if (stack.pop() !== ",") throw new NoLiteral();
+    if (stack.pop() !== ",") throw new InvalidLiteralError();
     hasComma = true;
   }
   stack.pop();
   return { items, hasComma };
 }
 
-function entry(stack: string[]): [string, Plain] {
-  const key = literal(stack);
-  if (stack.pop() !== ":") throw new NoLiteral();
-  return [String(key), literal(stack)];
+function parseEntry(stack: string[]): [string, Plain] {
+  const key = parseLiteral(stack);
+  if (stack.pop() !== ":") throw new InvalidLiteralError();
+  return [String(key), parseLiteral(stack)];
 }
 
-function scalar(token: string): Plain {
+function parseScalar(token: string): Plain {
   const constant = constants.get(token);
   if (constant !== undefined) return constant;
   if (/^['"]./.test(token))
-    return token.slice(1, -1).replace(/\\(x[\da-fA-F]{2}|u[\da-fA-F]{4}|.)/g, unescaped);
+    return token.slice(1, -1).replace(/\\(x[\da-fA-F]{2}|u[\da-fA-F]{4}|.)/g, decodeEscape);
   if (/^0+$|\./.test(token) && hasRedundantZeros(token)) return token;
-  if (/^[-+]?(0+|[1-9](_?\d)*|0x(_?[\da-f])+|0o(_?[0-7])+|0b(_?[01])+)$/i.test(token)) return integer(token);
+  if (/^[-+]?(0+|[1-9](_?\d)*|0x(_?[\da-f])+|0o(_?[0-7])+|0b(_?[01])+)$/i.test(token))
+    return parseInteger(token);
   if (/^[-+]?((\d+\.\d*|\.\d+)(e[-+]?\d+)?|\d+e[-+]?\d+)$/i.test(token) && Number.isFinite(Number(token)))
     return Number(token);
-  throw new NoLiteral();
+  throw new InvalidLiteralError();
 }
 
-const unescaped = (whole: string, code: string): string =>
+const decodeEscape = (whole: string, code: string): string =>
   code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (escapes[code] ?? whole);
 
 /** Parses an integer of any size, with an optional sign, underscores and a `0x`, `0o` or `0b` prefix. */
-export function integer(text: string): number | bigint {
+export function parseInteger(text: string): number | bigint {
   const value = BigInt(text.replace(/[-+_]/g, "")) * (text.startsWith("-") ? -1n : 1n);
   return Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }

@@ -3,7 +3,7 @@
  * with Ansible Vault".
  */
 import { createDecipheriv, createHmac, pbkdf2Sync } from "node:crypto";
-import { errorAt } from "../inventory-error.ts";
+import { inventoryErrorAt } from "../inventory-error.ts";
 
 export interface VaultOptions {
   readonly vaultPassword?: string | undefined;
@@ -24,13 +24,16 @@ export const isVaulted = (text: string): boolean => text.startsWith("$ANSIBLE_VA
 export function decryptVault(text: string, password: string, location: string): string {
   const [header = "", ...lines] = text.trim().split(/\s*\n\s*/);
   if (!/^\$ANSIBLE_VAULT;1\.[12];AES256(;|$)/.test(header))
-    throw errorAt(location, "unsupported Ansible Vault format. Only formats 1.1 and 1.2 can be decrypted");
+    throw inventoryErrorAt(
+      location,
+      "unsupported Ansible Vault format. Only formats 1.1 and 1.2 can be decrypted",
+    );
   const [salt = "", mac, payload = ""] = Buffer.from(lines.join(""), "hex").toString().split("\n");
   // Ansible trims the password, so that a password file may end with a newline.
   const keys = pbkdf2Sync(password.trim(), Buffer.from(salt, "hex"), 10_000, 80, "sha256");
   const encrypted = Buffer.from(payload, "hex");
   if (createHmac("sha256", keys.subarray(32, 64)).update(encrypted).digest("hex") !== mac)
-    throw errorAt(
+    throw inventoryErrorAt(
       location,
       "decryption failed. Either vault_password is wrong or the encrypted data is corrupt",
     );

@@ -8,9 +8,9 @@
 import type { Document, LineCounter, Scalar } from "yaml";
 import type { Plain } from "../../../values/plain.ts";
 import { hasRedundantZeros } from "../../../values/strings.ts";
-import { errorAt, type InventoryError } from "../inventory-error.ts";
+import { type InventoryError, inventoryErrorAt } from "../inventory-error.ts";
 import { hasJinja, type Variable, type Variables } from "./inventory.ts";
-import { integer } from "./python-literal.ts";
+import { parseInteger } from "./python-literal.ts";
 import { decryptVault } from "./vault.ts";
 
 /** Loads the `yaml` library lazily, so that plans without YAML files do not pay for loading it. */
@@ -63,7 +63,10 @@ export class YamlFile {
     const [error] = this.#document.errors;
     return (
       error &&
-      errorAt(this.#location(error.pos[0]), `invalid YAML (${error.code.toLowerCase().replaceAll("_", " ")})`)
+      inventoryErrorAt(
+        this.#location(error.pos[0]),
+        `invalid YAML (${error.code.toLowerCase().replaceAll("_", " ")})`,
+      )
     );
   }
 
@@ -76,12 +79,12 @@ export class YamlFile {
     const node = this.#resolve(entry);
     if (!yaml().isMap(node)) {
       if (this.variable(entry).value === null) return new Map();
-      throw errorAt(entry.location, "expected a mapping (NAME: VALUE)");
+      throw inventoryErrorAt(entry.location, "expected a mapping (NAME: VALUE)");
     }
     const entries = new Map<string, YamlEntry>();
     for (const { key, value } of node.items) {
       if (!yaml().isScalar(key))
-        throw errorAt(
+        throw inventoryErrorAt(
           entry.location,
           "a mapping key must be a string. If a value starts with a Jinja expression, put it in quotes",
         );
@@ -136,11 +139,11 @@ export class YamlFile {
 
   #resolve({ node, location, depth }: YamlEntry): unknown {
     if (depth > limits.depth || ++this.#nodes > limits.nodes)
-      throw errorAt(location, "YAML aliases are recursive or expand to too many values");
+      throw inventoryErrorAt(location, "YAML aliases are recursive or expand to too many values");
     if (!yaml().isAlias(node)) return node;
     const target = this.#targets.get(node);
     if (target === undefined)
-      throw errorAt(
+      throw inventoryErrorAt(
         location,
         "a YAML alias refers to an undefined anchor. If a value starts with *, put it in quotes",
       );
@@ -164,8 +167,8 @@ function scalarValue({ value, type, tag }: Scalar): Plain {
   if (/^(yes|Yes|YES|true|True|TRUE|on|On|ON)$/.test(text)) return true;
   if (/^(no|No|NO|false|False|FALSE|off|Off|OFF)$/.test(text)) return false;
   if (tag === undefined && (hasRedundantZeros(text) || text.includes(":"))) return text;
-  if (/^[-+]?0[0-7_]+$/.test(text)) return integer(text.replace("0", "0o0"));
-  if (/^[-+]?(0|[1-9][\d_]*|0x[\da-fA-F][\da-fA-F_]*|0b[01][01_]*)$/.test(text)) return integer(text);
+  if (/^[-+]?0[0-7_]+$/.test(text)) return parseInteger(text.replace("0", "0o0"));
+  if (/^[-+]?(0|[1-9][\d_]*|0x[\da-fA-F][\da-fA-F_]*|0b[01][01_]*)$/.test(text)) return parseInteger(text);
   const digits = text.replaceAll("_", "");
   if (/^([-+]?\d[\d_]*\.[\d_]*|\.\d[\d_]*)([eE][-+]\d{1,2})?$/.test(text)) return Number(digits);
   if (/^[1-9][\d_]*(:[0-5]?\d)+(\.\d*)?$/.test(text))

@@ -1,6 +1,6 @@
 /** @module Parses inventories in the format of Ansible's `yaml` plug-in. */
-import { errorAt } from "../inventory-error.ts";
-import type { Inventory, Member } from "./inventory.ts";
+import { inventoryErrorAt } from "../inventory-error.ts";
+import type { HostOrGroup, Inventory } from "./inventory.ts";
 import type { YamlEntry, YamlFile } from "./yaml-file.ts";
 
 export const exportAdvice =
@@ -15,11 +15,11 @@ export function addYamlInventory(inventory: Inventory, file: YamlFile): void {
   const groups = file.entries(file.root);
   const plugin = groups.get("plugin");
   if (plugin !== undefined)
-    throw errorAt(plugin.location, `inventory plug-ins are not supported. ${exportAdvice}`);
+    throw inventoryErrorAt(plugin.location, `inventory plug-ins are not supported. ${exportAdvice}`);
   for (const [name, entry] of groups) addGroup(inventory, file, name, entry);
 }
 
-function addGroup(inventory: Inventory, file: YamlFile, name: string, entry: YamlEntry): Member {
+function addGroup(inventory: Inventory, file: YamlFile, name: string, entry: YamlEntry): HostOrGroup {
   const group = inventory.group(name, entry.location);
   for (const [key, section] of file.entries(entry)) {
     if (key === "vars") for (const variable of file.variables(section)) group.variables.set(...variable);
@@ -30,7 +30,7 @@ function addGroup(inventory: Inventory, file: YamlFile, name: string, entry: Yam
       for (const [childName, child] of members(file, section))
         inventory.addChild(group, addGroup(inventory, file, childName, child), child.location);
     else
-      throw errorAt(
+      throw inventoryErrorAt(
         section.location,
         `unsupported key "${key}". A group may contain only "hosts", "vars" and "children"`,
       );

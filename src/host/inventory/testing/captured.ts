@@ -9,7 +9,7 @@ export const inventoriesFolder = join(import.meta.dirname, "../../../../test/fix
 /**
  * The variables that Ansible converts to numbers but Conn3x deliberately keeps as strings, keyed by inventory and host.
  */
-const keptAsWritten: Readonly<Record<string, Record<string, object>>> = {
+const expectedStringValues: Readonly<Record<string, Record<string, object>>> = {
   "ini-host-values": { a: { float: "1.50", zero: "00" } },
   "yaml-scalars": {
     a: {
@@ -30,12 +30,12 @@ export const capturedInventories = () =>
         name,
         path: join(folder, source),
         playbookDirectory: existsSync(playbooks) ? playbooks : undefined,
-        hosts: hostsIn(readFileSync(join(folder, "list.json"), "utf8"), keptAsWritten[name]),
+        hosts: parseHostList(readFileSync(join(folder, "list.json"), "utf8"), expectedStringValues[name]),
       };
     });
 
 /** Converts the output of `ansible-inventory --list` to the hosts that Conn3x is expected to return. */
-function hostsIn(list: string, differences: Record<string, object> = {}): Record<string, unknown> {
+function parseHostList(list: string, differences: Record<string, object> = {}): Record<string, unknown> {
   const { _meta, all: _, ...rest } = JSON.parse(list, (_key, value) => value?.__ansible_unsafe ?? value);
   const groups: Record<string, { hosts?: string[]; children?: string[] }> = rest;
   const members = (group: string): string[] => [

@@ -15,9 +15,10 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { plainPath } from "../../../values/host-path.ts";
 import { type Script, script } from "../script.ts";
-import { goTo, walk } from "./go.ts";
+import { goTo, walkFunctions } from "./go.ts";
 
-const goInto = (path: string): Script => script`c3x_cd ${plainPath(path)} || c3x_refuse "$c3x_reason"`;
+const enterDirectory = (path: string): Script =>
+  script`c3x_cd ${plainPath(path)} || c3x_refuse "$c3x_reason"`;
 
 let root: string;
 beforeEach(() => {
@@ -26,7 +27,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 /** Creates a world-writable directory, which simulates a directory that another user controls. */
-const open = (...parts: string[]): string => {
+const sharedDirectory = (...parts: string[]): string => {
   const path = directory(...parts);
   chmodSync(path, 0o777);
   return path;
@@ -47,7 +48,7 @@ const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter
 
 describe.each(shells)("with %s", (program, ...args) => {
   const run = (way: Script) => {
-    const text = script`${walk}
+    const text = script`${walkFunctions}
 c3x_refuse() { printf 'no: %s' "$1"; exit; }
 ${way}
 printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
@@ -59,18 +60,18 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
   test("enters a directory whose path contains special characters", () => {
     const odd = directory("a (1)", "it's\n", "-n");
     expect(run(goTo(`${odd}/x\ny`, false))).toBe(`${odd}|x\ny|`);
-    expect(run(goInto(`${odd}//`))).toBe(`${odd}||`);
+    expect(run(enterDirectory(`${odd}//`))).toBe(`${odd}||`);
     expect(run(goTo("/x", false))).toMatch(/^\/\|x\|y?$/);
   });
 
   test("detects that other users can modify a directory or one of its ancestors", () => {
-    expect(run(goInto(open("open")))).toBe(`${root}/open||y`);
-    expect(run(goInto(directory("open", "in")))).toBe(`${root}/open/in||y`);
-    const sticky = open("sticky");
+    expect(run(enterDirectory(sharedDirectory("open")))).toBe(`${root}/open||y`);
+    expect(run(enterDirectory(directory("open", "in")))).toBe(`${root}/open/in||y`);
+    const sticky = sharedDirectory("sticky");
     chmodSync(sticky, 0o1777);
     expect(run(goTo(`${sticky}/x`, false))).toBe(`${sticky}|x|y`);
     // In a sticky directory, only the owner of a subdirectory can rename it.
-    expect(run(goInto(directory("sticky", "in")))).toBe(`${sticky}/in||`);
+    expect(run(enterDirectory(directory("sticky", "in")))).toBe(`${sticky}/in||`);
   });
 
   test("follows symbolic links only in directories that other users cannot modify", () => {
@@ -79,7 +80,7 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
     expect(run(goTo(`${root}/also/in/x`, false))).toBe(`${real}|x|`);
     link("../real/in/../in", "real", "up");
     expect(run(goTo(`${root}/also/up/x`, false))).toBe(`${real}|x|`);
-    open("open");
+    sharedDirectory("open");
     const inside = link(real, "open", "link");
     expect(run(goTo(`${inside}/x`, true))).toContain(
       `no: resolves through the symbolic link ${inside}, which is not followed`,
@@ -97,7 +98,7 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
     expect(run(goTo(last, true))).toBe(`${real}|file|`);
     expect(run(goTo(link("real/", "dir"), true))).toBe(`${root}|real|`);
     expect(run(goTo(link("real/..", "dots"), true))).toBe(`${root}|.|`);
-    open("open");
+    sharedDirectory("open");
     const inside = link("../real/file", "open", "file");
     expect(run(goTo(inside, false))).toBe(`${root}/open|file|y`);
     expect(run(goTo(inside, true))).toContain("no: resolves through the symbolic link");
@@ -110,9 +111,9 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
       chmodSync(root, 0o755);
       chownSync(home, 65533, 65532);
       expect(run(goTo(`${home}/.config/app/x`, false, true))).toBe(`${home}/.config/app|x|y`);
-      for (const made of [".config", ".config/app"]) {
-        const { uid, gid, mode } = statSync(join(home, made));
-        expect([made, uid, gid, mode & 0o7777]).toEqual([made, 65533, 65532, 0o755]);
+      for (const created of [".config", ".config/app"]) {
+        const { uid, gid, mode } = statSync(join(home, created));
+        expect([created, uid, gid, mode & 0o7777]).toEqual([created, 65533, 65532, 0o755]);
       }
       run(goTo(join(root, "own/in/x"), false, true));
       expect(statSync(join(root, "own/in")).uid).toBe(0);

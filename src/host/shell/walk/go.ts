@@ -2,7 +2,7 @@
  * @module Reaches a path safely on a host where other users own directories. `go.sh` describes the rules.
  */
 import { plainPath } from "../../../values/host-path.ts";
-import { sentOnce } from "../repeated-passages.ts";
+import { registerFragment } from "../repeated-passages.ts";
 import { lines, raw, type Script, script } from "../script.ts";
 import ancestorsLibrary from "./ancestors.sh";
 import goLibrary from "./go.sh";
@@ -14,7 +14,7 @@ import { squattedParentCheck } from "./squatted-test.ts";
  * Defines the functions of `go.sh`, `ancestors.sh`, `new-directory.sh` and `print-error.sh`, and {@link squattedParentCheck}.
  * The main ones are `c3x_cd DIR`, `c3x_cd_create DIR` and `c3x_cd_parent PATH FOLLOW`. They change the working directory.
  */
-export const walk: Script = sentOnce(
+export const walkFunctions: Script = registerFragment(
   lines([
     raw(goLibrary),
     raw(ancestorsLibrary),

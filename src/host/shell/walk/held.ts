@@ -1,11 +1,11 @@
 /**
  * @module Decides which operations are safe on an object that another user may have moved or linked. `held.sh` describes the rules.
  */
-import { sentOnce } from "../repeated-passages.ts";
+import { registerFragment } from "../repeated-passages.ts";
 import { raw, type Script } from "../script.ts";
 import heldLibrary from "./held.sh";
 
 /**
  * Defines `c3x_is_safe_to`, `c3x_with_open_file` and the other functions of `held.sh`. It must follow `walkFunctions`.
  */
-export const held: Script = sentOnce(raw(heldLibrary));
+export const safetyCheckFunctions: Script = registerFragment(raw(heldLibrary));

@@ -2,7 +2,7 @@
  * @module Rejects host and user names that could be interpreted as command-line options or shell syntax. The checks
  * apply to names from any source: the configuration, an `ssh_config` file, or a state.
  */
-import { badHostName, badUserName } from "../../shell/login-names.ts";
+import { validateHostName, validateUserName } from "../../shell/login-names.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "./login.ts";
 
@@ -11,7 +11,7 @@ import type { Login } from "./login.ts";
  * @throws HostError with code `login_settings` if the name is unsafe
  */
 export function checkHostName(login: Login, subject: string, name: string): void {
-  throwIfInvalid(login, subject, badHostName(name));
+  throwIfInvalid(login, subject, validateHostName(name));
 }
 
 /**
@@ -19,7 +19,7 @@ export function checkHostName(login: Login, subject: string, name: string): void
  * @throws HostError with code `login_settings` if the name is unsafe
  */
 export function checkUserName(login: Login, subject: string, name: string): void {
-  throwIfInvalid(login, subject, badUserName(name));
+  throwIfInvalid(login, subject, validateUserName(name));
 }
 
 /**

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
-import { walk } from "../../shell/walk/go.ts";
+import { walkFunctions } from "../../shell/walk/go.ts";
 import { createRequestPipeline } from "./request-pipeline.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";
 
@@ -52,7 +52,7 @@ describe.each(shells)("in %s", (shell) => {
 
   test("sends shared shell functions only once", () => {
     const write = createRequestWriter("T", false);
-    const request = { script: `${walk.text}\nc3x_cd /usr && printf '%s' "$PWD"` };
+    const request = { script: `${walkFunctions.text}\nc3x_cd /usr && printf '%s' "$PWD"` };
     const [first, second] = [write([request], 1), write([request], 2)];
     expect(run(first + second)).toEqual(["/usr:0", "/usr:0"]);
     expect(second.length).toBeLessThan(300);

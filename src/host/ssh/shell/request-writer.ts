@@ -1,5 +1,5 @@
 /** @module Serialises requests for a fact shell, minimising the bytes sent and the processes started. */
-import { repeatedPassages } from "../../shell/repeated-passages.ts";
+import { sharedFragments } from "../../shell/repeated-passages.ts";
 import type { PipelineSlot } from "./request-pipeline.ts";
 import { inSubshell, requestLine, terminalRequestLine, toEvalCommand } from "./shell-lines.ts";
 
@@ -37,6 +37,6 @@ export function createRequestWriter(token: string, terminal: boolean) {
       const end = `exit ${allCompletedStatus} ) </dev/null; [ $? = ${allCompletedStatus} ] || exit\n`;
       return `${follows ? "" : "( "}${line}${isFollowed ? "" : end}`;
     });
-    return repeatedPassages.reduce(abbreviate, lines.join(""));
+    return sharedFragments.reduce(abbreviate, lines.join(""));
   };
 }

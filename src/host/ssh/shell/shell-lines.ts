@@ -5,7 +5,7 @@
  */
 
 import { quote } from "../../shell/script.ts";
-import { slowly } from "../../shell/slowly.ts";
+import { slowReadFunction } from "../../shell/slowly.ts";
 import type { Login } from "../login/login.ts";
 import { markVariable } from "./operation-mark.ts";
 import { guardWithPipeline, type PipelineSlot } from "./request-pipeline.ts";
@@ -59,7 +59,7 @@ export function isPlainUser(name: string): boolean {
 /** Returns the first line for a new shell, which sets up the environment and prints the `-s` mark on both streams. */
 export function prologue(token: string, environment: Environment): string {
   const path = `PATH=\${PATH:-/usr/local/bin:/usr/bin:/bin}:${sbin}; export PATH`;
-  const slow = `${slowly}() { echo ${token}${slowLabel}; }`;
+  const slow = `${slowReadFunction}() { echo ${token}${slowLabel}; }`;
   const facts = `${unsetInterferingVariables}; LC_ALL=C; export LC_ALL; umask 022; cd /; ${slow}`;
   const settings = environment === "facts" ? `${path}; ${facts}` : path;
   return `${shellOptions}; ${settings}; echo ${token}-s; echo ${token}-s >&2\n`;

@@ -1,7 +1,7 @@
 /** @module Masks secrets in text for logs and messages, including their quoted and encoded forms. */
 
-import { createHiddenTexts, shortestHidden } from "../../../diagnostics/hidden-texts.ts";
-import { secretForms } from "../../../diagnostics/secret-forms.ts";
+import { createStringMasker, defaultMinMaskLength } from "../../../diagnostics/hidden-texts.ts";
+import { listSecretEncodings } from "../../../diagnostics/secret-forms.ts";
 import { secretVariants } from "../../../diagnostics/secret-variants.ts";
 
 export interface Redactor {
@@ -20,15 +20,15 @@ const mask = "(secret)";
 
 /** Creates a redactor that replaces secrets with a placeholder, by default `(secret)`. */
 export function createRedactor(placeholder = mask): Redactor {
-  const hidden = createHiddenTexts(placeholder);
+  const hidden = createStringMasker(placeholder);
   let short = false;
   let failed = false;
   return {
     add(secret) {
       if (secret === "") return;
-      short ||= secret.length < shortestHidden;
+      short ||= secret.length < defaultMinMaskLength;
       try {
-        for (const form of secretVariants(secret).flatMap(secretForms)) hidden.add(form);
+        for (const form of secretVariants(secret).flatMap(listSecretEncodings)) hidden.add(form);
       } catch {
         failed = true;
       }

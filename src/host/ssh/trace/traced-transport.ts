@@ -1,7 +1,7 @@
 /**
  * @module A transport that reports its connections and channels as events.
  */
-import { unexpectedLocation } from "../../../diagnostics/defect.ts";
+import { describeErrorLocation } from "../../../diagnostics/defect.ts";
 import { HostError } from "../host-error.ts";
 import { ChannelRefusedError, type Connection, type Transport } from "../transport/transport.ts";
 import { hostLogName, type ReportHostEvent } from "./host-event.ts";
@@ -54,6 +54,6 @@ const tracedConnection = (connection: Connection, host: string, report: ReportHo
 /** Formats an error and its advice for the log. */
 export function describeError(error: unknown): string {
   if (error instanceof ChannelRefusedError) return error.message;
-  if (!(error instanceof HostError)) return unexpectedLocation(error);
+  if (!(error instanceof HostError)) return describeErrorLocation(error);
   return error.advice === "" ? error.message : `${error.message}\n${error.advice}`;
 }

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isShortage, systemReason } from "../../../diagnostics/system-error.ts";
+import { isResourceExhaustion, systemReason } from "../../../diagnostics/system-error.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Connection, Transport } from "./transport.ts";
@@ -89,7 +89,8 @@ export function createConnectionLimiter(transport: Transport, limit: number): Co
       } catch (error) {
         usedDescriptors -= cost;
         const cause = error instanceof HostError ? (error.cause ?? error) : error;
-        if (!isShortage(cause) || signal.aborted || Date.now() > end) throw toHostError(login, error);
+        if (!isResourceExhaustion(cause) || signal.aborted || Date.now() > end)
+          throw toHostError(login, error);
         await closeIdleConnection();
         await sleep(pollIntervalMs, undefined, { signal }).catch(() => {});
       }

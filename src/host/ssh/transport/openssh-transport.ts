@@ -7,8 +7,8 @@ import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { systemReason } from "../../../diagnostics/system-error.ts";
-import { makeShortDirectory } from "../../../platform/files/run-directory.ts";
-import { isNowhere, startProgram } from "../../../platform/process/start.ts";
+import { makeShortRunDirectory } from "../../../platform/files/run-directory.ts";
+import { isProgramMissing, startProgram } from "../../../platform/process/start.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
 import { type EffectiveLogin, loadEffectiveLogin } from "../config/effective-login.ts";
@@ -82,7 +82,7 @@ async function startMaster(
   limit: number,
   signal: AbortSignal,
 ): Promise<Connection | string> {
-  const { path: directory, remove } = await makeShortDirectory();
+  const { path: directory, remove } = await makeShortRunDirectory();
   let leave = async (): Promise<void> => remove();
   try {
     const invocation = await prepareOpensshCommand(login, directory, dependencies);
@@ -283,7 +283,7 @@ function loginTimeoutError(login: Login, effective: EffectiveLogin): HostError {
 }
 
 function sshStartError(login: Login, error: Error): HostError {
-  const message = `The ssh program cannot be started: ${isNowhere("ssh", error) ? "it was not found in PATH" : systemReason(error)}`;
+  const message = `The ssh program cannot be started: ${isProgramMissing("ssh", error) ? "it was not found in PATH" : systemReason(error)}`;
   return new HostError(
     "login_settings",
     login.host,

@@ -6,7 +6,7 @@ import type { ChildProcessByStdio } from "node:child_process";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { systemReason } from "../../../diagnostics/system-error.ts";
-import { makeShortDirectory } from "../../../platform/files/run-directory.ts";
+import { makeShortRunDirectory } from "../../../platform/files/run-directory.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { loadConfiguredKey, normalizeKeyText } from "../auth/private-key.ts";
 import { type RefCounted, retain } from "../concurrency.ts";
@@ -63,7 +63,7 @@ export function createPrivateAgentPool(): PrivateAgentPool {
 }
 
 async function startAgent(login: Login): Promise<RunningAgent> {
-  const { path: directory, remove } = await makeShortDirectory();
+  const { path: directory, remove } = await makeShortRunDirectory();
   const socket = join(directory, "s");
   // The agent exits a few seconds after its command does, so it is cleaned up even if Conn3x is killed.
   const command = startProgram("ssh-agent", ["-a", socket, "sh", "-c", "echo $SSH_AGENT_PID; exec cat"], {

@@ -1,7 +1,7 @@
 /**
  * @module Splits strings into user-perceived characters (grapheme clusters), using little memory even for long strings.
  */
-import { charactersOf } from "../../../diagnostics/characters.ts";
+import { iterateCharacters } from "../../../diagnostics/characters.ts";
 
 /**
  * The number of UTF-16 code units that are segmented at a time. The segmenter needs many times as much memory as its
@@ -46,7 +46,7 @@ function* iterateClusters(value: string): Generator<string> {
   for (let start = 0; start < value.length; ) {
     const cut = start + size;
     const end = isHighSurrogate(value.charCodeAt(cut - 1)) ? cut + 1 : cut;
-    const found = [...charactersOf(value.slice(start, end))];
+    const found = [...iterateCharacters(value.slice(start, end))];
     // The last character in the window may continue beyond it, so it is left for the next window.
     if (end < value.length) found.pop();
     if (found.length === 0) {

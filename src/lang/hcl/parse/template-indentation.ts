@@ -1,5 +1,5 @@
 /** @module Removes the common indentation from the lines of a `<<-` heredoc. */
-import { charactersOf, countCharacters } from "../../../diagnostics/characters.ts";
+import { countCharacters, iterateCharacters } from "../../../diagnostics/characters.ts";
 import { leadingWhiteSpace } from "../scan/characters.ts";
 import type { TemplatePiece } from "./template-tree.ts";
 
@@ -46,7 +46,7 @@ function lengthOfCharacters(text: string, count: number): number {
   if (asciiOnly.test(start) && !start.includes("\r")) return start.length;
   let length = 0;
   let characters = 0;
-  for (const character of charactersOf(text)) {
+  for (const character of iterateCharacters(text)) {
     if (characters++ === count) break;
     length += character.length;
   }

@@ -4,8 +4,8 @@
 import {
   absolutePath,
   each,
+  findClosestName,
   isSameSet,
-  nearest,
   onRemove,
   type Show,
   string,
@@ -17,7 +17,7 @@ function badCapability(name: string, show: Show): string | undefined {
   if (capabilityNames.includes(fullName(name))) return undefined;
   if (/[=+]/.test(name))
     return 'must be a capability name without flags. Put flags such as "ep" in the setting "flags"';
-  const near = nearest(fullName(name), capabilityNames);
+  const near = findClosestName(fullName(name), capabilityNames);
   return `must be a known capability${show(`, not ${JSON.stringify(name)}${near ? ` (did you mean "${near}"?)` : ""}`)}`;
 }
 

@@ -2,7 +2,7 @@
  * @module Rules in a zone of firewalld: ports, and rich rules with priorities (firewalld.richlanguage(5)). The running and the
  * permanent configuration are each changed, since a reload would drop what others have added at run time.
  */
-import { lines, type Script, script, suggestion } from "../../framework/index.ts";
+import { lines, type Script, script, suggestOrListChoices } from "../../framework/index.ts";
 import type { Backend, Change, Edit } from "./firewall.ts";
 import {
   actionOf,
@@ -46,7 +46,7 @@ fi`,
     if (status !== undefined)
       return `requires firewalld, but "firewall-cmd --list-all" exited with status ${status}`;
     if (zones !== undefined)
-      return `refers to the zone ${zone}, which does not exist in firewalld. ${suggestion(zone, zones.split(" "))}`;
+      return `refers to the zone ${zone}, which does not exist in firewalld. ${suggestOrListChoices(zone, zones.split(" "))}`;
     if (listing.length === 0) return undefined;
     const [running, stored] = [itemsOf(listing), itemsOf(part("stored"))];
     return {

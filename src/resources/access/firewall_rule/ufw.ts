@@ -3,7 +3,7 @@
  * disabled and starts no Python. The rule for everything else is its default policy, and turns it on.
  */
 
-import { lines, raw, type Script, script, trialDirectory } from "../../framework/index.ts";
+import { lines, raw, rollbackDirectory, type Script, script } from "../../framework/index.ts";
 import type { Backend, Change, Edit } from "./firewall.ts";
 import {
   type Action,
@@ -176,9 +176,9 @@ function change(
     ...(add !== undefined && isCatchAll(add) && !isActive ? [enable] : []),
   ]);
   return {
-    save: script`cp -p /etc/ufw/user.rules /etc/ufw/user6.rules /etc/default/ufw ${trialDirectory}`,
+    save: script`cp -p /etc/ufw/user.rules /etc/ufw/user6.rules /etc/default/ufw ${rollbackDirectory}`,
     apply,
-    undo: script`cd ${trialDirectory} && [ -s ufw ] && cp -p user.rules user6.rules /etc/ufw && cp -p ufw /etc/default && ufw ${isActive ? "reload" : "disable"}`,
+    undo: script`cd ${rollbackDirectory} && [ -s ufw ] && cp -p user.rules user6.rules /etc/ufw && cp -p ufw /etc/default && ufw ${isActive ? "reload" : "disable"}`,
     store: [],
   };
 }

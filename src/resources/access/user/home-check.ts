@@ -2,7 +2,7 @@
  * @module Refuses a home directory that another user may have prepared. Files such as `.profile` and `.ssh/authorized_keys` in
  * it decide who can act as the account. Also refuses to move or delete a home that another account uses.
  */
-import { normalizeSlashes, type Script, script, type User, walk } from "../../framework/index.ts";
+import { normalizeSlashes, type Script, script, type User, walkFunctions } from "../../framework/index.ts";
 
 const reason =
   "is not safe as a home directory, because other users can create or replace it, or add files such as .profile to it. Choose a path in a directory that only root can write to. If you trust those users, create the directory in an earlier step and set allow_shared_home = true.";
@@ -15,7 +15,7 @@ const reason =
  * @param uid of the account, if it is known
  */
 export const requirePrivateHome = (home: string | Script, uid: number | undefined): Script => script`( set +e
-${walk}
+${walkFunctions}
 c3x_home=${typeof home === "string" ? normalizeSlashes(home) : home}
 c3x_refuse() { c3x_print_error "$c3x_home" "$1"; exit 1; }
 c3x_is_private() { [ -z "$c3x_writer_uid" ] || [ "$c3x_writer_uid" = ${String(uid ?? "")} ]; }

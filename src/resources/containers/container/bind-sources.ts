@@ -14,7 +14,7 @@ import {
   type Operation,
   requireTrustedLocation,
   script,
-  walk,
+  walkFunctions,
 } from "../../framework/index.ts";
 import { engineOperation } from "./engine.ts";
 import type { ContainerSettings } from "./schema.ts";
@@ -77,7 +77,7 @@ export function checkBindSources(
   return [
     engineOperation(
       purpose,
-      lines([asRoot, walk, ...paths.map((path) => requireTrustedLocation(path, reason))]),
+      lines([asRoot, walkFunctions, ...paths.map((path) => requireTrustedLocation(path, reason))]),
       "Use a path whose parent directories only root can write to, or set allow_replaceable_paths = true if you trust those users.",
     ),
   ];

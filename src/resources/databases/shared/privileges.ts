@@ -9,7 +9,7 @@ import {
   knownStrings,
   type MaybeUnknown,
   stringList,
-  suggestion,
+  suggestOrListChoices,
 } from "../../framework/index.ts";
 
 const spelled = (privilege: string): string => privilege.toUpperCase().replace(/^ALL PRIVILEGES$/, "ALL");
@@ -61,9 +61,9 @@ export const unknownPrivileges = (wanted: readonly string[], all: readonly strin
       "privileges",
       "unknown-privilege",
       "Unknown privilege",
-      `The privilege ${name} cannot be granted on this type of object. ${suggestion(name, all)}`,
+      `The privilege ${name} cannot be granted on this type of object. ${suggestOrListChoices(name, all)}`,
     ),
-    withoutValues: `One of the privileges cannot be granted on this type of object. ${suggestion("", all)}`,
+    withoutValues: `One of the privileges cannot be granted on this type of object. ${suggestOrListChoices("", all)}`,
   }));
 
 export const without = (names: readonly string[], others: readonly string[]): readonly string[] =>

@@ -9,7 +9,7 @@ import {
   type Show,
   string,
   stringMap,
-  suggestion,
+  suggestOrListChoices,
 } from "../../framework/index.ts";
 
 export const limitsPath = (name: string): string => `/etc/security/limits.d/${name}.conf`;
@@ -23,7 +23,7 @@ const items =
 
 function badLimit(item: string, value: string, show: Show): string | undefined {
   if (!items.includes(item))
-    return `must use item names from limits.conf(5) as keys${show(`, not "${item}". ${suggestion(item, items).replace(/\.$/, "")}`)}`;
+    return `must use item names from limits.conf(5) as keys${show(`, not "${item}". ${suggestOrListChoices(item, items).replace(/\.$/, "")}`)}`;
   const found = show(`, not ${item} = "${value}"`);
   if (item === "nice" || item === "priority")
     return /^(-?1?\d|-20)$/.test(value)

@@ -51,7 +51,7 @@ import {
   requireOwnerAndGroup,
   type Script,
   type SideEffects,
-  sweepIn,
+  sweepDirectory,
   useSharedQuery,
   type ValidateRequest,
 } from "../../framework/index.ts";
@@ -268,7 +268,7 @@ function removeDirectory({
 /** Leaves a directory that somebody else put something into, without failing, and says so. */
 export const onlyWhenEmpty = (path: string): Script =>
   lines([
-    sweepIn(path),
+    sweepDirectory(path),
     enterParentDirectory(path, false),
     raw(
       `rmdir -- "./$c3x_name" 2>/dev/null || { [ -d "./$c3x_name" ] && [ -n "$(ls -A -- "./$c3x_name")" ] && printf ${keptResponse}; } || rmdir -- "./$c3x_name"`,

@@ -9,7 +9,6 @@ import {
   enterDirectory,
   enterEntryFunction,
   enterParentDirectory,
-  held,
   lines,
   type MetadataChange,
   type MetadataSettings,
@@ -18,6 +17,7 @@ import {
   requireNoSquattedParent,
   type Script,
   type ScriptOperation,
+  safetyCheckFunctions,
   script,
   shouldFollowLink,
 } from "../../framework/index.ts";
@@ -69,7 +69,7 @@ export const setDirectory = (settings: PathSettings, change: MetadataChange): Sc
   do: "script",
   script: script`(
 ${enterDirectory(settings.path, shouldFollowLink(settings))}
-${held}
+${safetyCheckFunctions}
 [ -z "$c3x_shared" ] || c3x_is_cwd_safe_to ${change.operation} || c3x_refuse "$c3x_reason. Set its owner and mode manually, or remove it"
 ${change.at(".")}
 )`,

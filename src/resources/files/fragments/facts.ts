@@ -25,7 +25,7 @@ import {
   raw,
   script,
   type TextFile,
-  walk,
+  walkFunctions,
 } from "../../framework/index.ts";
 import listLibrary from "./facts.sh";
 import type { FragmentsSettings } from "./schema.ts";
@@ -60,7 +60,7 @@ export const fragmentFacts = defineTextQuery<
   extraQuery: {
     buildScript: (subjects) =>
       lines([
-        walk,
+        walkFunctions,
         raw(listLibrary),
         ...subjects.map(([, directory]) =>
           directory === null ? script`printf '/\0'` : script`c3x_list ${normalizeSlashes(directory)}`,

@@ -17,11 +17,11 @@ import {
   raw,
   script,
   squattedTest,
-  sweepBeside,
+  sweepParentDirectories,
   tidy,
   toRealNames,
   unreadable,
-  walk,
+  walkFunctions,
   withRealNames,
 } from "../../framework/index.ts";
 import linksLibrary from "./facts.sh";
@@ -76,8 +76,8 @@ export const linkFacts: FactQuery<
   buildScript: (links, acts) =>
     tidy(
       lines([
-        ...(acts ? [sweepBeside(links.map(([path]) => path))] : []),
-        walk,
+        ...(acts ? [sweepParentDirectories(links.map(([path]) => path))] : []),
+        walkFunctions,
         squattedTest,
         raw(linksLibrary),
         ...groups(links).map(

@@ -14,7 +14,6 @@ import {
   type FactQuery,
   type FollowUpHooks,
   hasUnknown,
-  held,
   lines,
   normalizeSlashes,
   type PathFacts,
@@ -31,10 +30,11 @@ import {
   type Script,
   type Sections,
   type Stored,
+  safetyCheckFunctions,
   script,
   shouldFollowLink,
   unreadable,
-  walk,
+  walkFunctions,
 } from "../../framework/index.ts";
 import { findExtra } from "../directory/purge.ts";
 import treeLibrary from "./facts.sh";
@@ -66,7 +66,10 @@ export const treeFacts: FactQuery<TreeFacts, TreeSubject, Planned<TreeSettings>>
   hidesResponse: true,
   maxResponseBytes: (trees) => trees * 64 * 1024 * 1024,
   buildScript: (subjects) =>
-    buildRecordsScript(subjects.map(askTree), lines([walk, held, enterEntryFunction, functions])),
+    buildRecordsScript(
+      subjects.map(askTree),
+      lines([walkFunctions, safetyCheckFunctions, enterEntryFunction, functions]),
+    ),
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseTree),
 };
 

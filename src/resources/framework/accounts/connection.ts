@@ -5,7 +5,7 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { abortLeftTrial, isOnTrial, trialDirectory } from "../../../host/shell/trial.ts";
+import { isOnTrial, rollBackAbandonedChange, rollbackDirectory } from "../../../host/shell/trial.ts";
 import type { Sections } from "../sections.ts";
 import { warningAt } from "../setting-diagnostics.ts";
 import connectionQuery from "./connection.sh";
@@ -34,13 +34,13 @@ export function parseConnection(sections: Sections): SshConnection | undefined {
  * @param isApplying whether the query runs immediately before a change
  */
 export const buildUnconfirmedChangeScript = (isApplying = false): Script =>
-  isApplying ? abortLeftTrial : script`if ${isOnTrial}; then c3x_section trial; fi`;
+  isApplying ? rollBackAbandonedChange : script`if ${isOnTrial}; then c3x_section trial; fi`;
 
 /** Returns whether {@link buildUnconfirmedChangeScript} found an unconfirmed change. */
 export const hasUnconfirmedChange = (sections: Sections): boolean => sections.has("trial");
 
 /** Returns the lock key that serialises unconfirmed changes, because a host can only have one at a time. */
-export const unconfirmedChangeLock = (): string => trialDirectory;
+export const unconfirmedChangeLock = (): string => rollbackDirectory;
 
 /** Returns a warning that a setting would lock the current login out of the host. */
 export const lockoutWarning = (setting: string, detail: string): Diagnostic =>

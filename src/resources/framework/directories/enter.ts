@@ -1,7 +1,7 @@
 /** @module Builds scripts that safely enter a managed directory, so that later commands can use relative names. */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
+import { exitOnRefusal, goTo, walkFunctions } from "../../../host/shell/walk/go.ts";
 import enterLibrary from "./enter.sh";
 
 /**
@@ -12,7 +12,11 @@ export const enterDirectory = (path: string, follow: boolean): Script =>
   lines([enterParentDirectory(path, follow), enterEntryFunction, raw("c3x_cd_entry")]);
 
 /** Returns a script that changes into the parent directory of `path`. The entry is then available as `./$c3x_name`. */
-export const enterParentDirectory = (path: string, follow: boolean, parents = false): Script => script`${walk}
+export const enterParentDirectory = (
+  path: string,
+  follow: boolean,
+  parents = false,
+): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}
 ${goTo(path, follow, parents)}`;
 

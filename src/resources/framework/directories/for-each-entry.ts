@@ -5,8 +5,8 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { temporaryName } from "../../../host/shell/temporary-files.ts";
-import { walk } from "../../../host/shell/walk/go.ts";
-import { held } from "../../../host/shell/walk/held.ts";
+import { walkFunctions } from "../../../host/shell/walk/go.ts";
+import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
 import visitLibrary from "./one-by-one.sh";
 import heldEntriesLibrary from "./one-by-one-held.sh";
 
@@ -24,7 +24,7 @@ export const temporaryNamePattern = ".conn3x-????????????-????????-????????-*";
  *   links, and must be safe for any object that it finds under those names.
  */
 export const forEachEntry = (action: Script): Script =>
-  buildVisitScript([walk, action, raw(visitLibrary), visitByName]);
+  buildVisitScript([walkFunctions, action, raw(visitLibrary), visitByName]);
 
 /**
  * Like {@link forEachEntry}, but also prevents other users from swapping an entry while the action runs. If other users can
@@ -33,7 +33,13 @@ export const forEachEntry = (action: Script): Script =>
  * @param operation the effect of the action, as an OPERATION argument of `c3x_is_safe_to`
  */
 export const forEachPinnedEntry = (tree: string, action: Script, operation: string): Script =>
-  buildVisitScript([walk, held, action, raw(visitLibrary), visitPinned(tree, operation)]);
+  buildVisitScript([
+    walkFunctions,
+    safetyCheckFunctions,
+    action,
+    raw(visitLibrary),
+    visitPinned(tree, operation),
+  ]);
 
 const buildVisitScript = (parts: readonly Script[]): Script =>
   script`xargs -0 -n 200 sh -c ${lines([...parts, raw('c3x_visit_all "$@"')]).text} sh`;

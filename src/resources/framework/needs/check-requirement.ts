@@ -3,7 +3,7 @@
  * change is made (P4).
  */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { nearest, suggestText } from "../../../diagnostics/nearest.ts";
+import { findClosestName, suggestText } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { at } from "../../../values/path.ts";
 import type { ReadResult } from "../fact-query.ts";
@@ -48,7 +48,7 @@ export function reportUnmetRequirement<F>(
   const plannedNames = types.map((type) => provided?.(type) ?? new Set<string>());
   if (plannedNames.some((names) => names.has(need.name))) return [];
   const suggestedName =
-    nearest(
+    findClosestName(
       need.name,
       plannedNames.flatMap((names) => [...names]),
     ) ?? facts.nearest;

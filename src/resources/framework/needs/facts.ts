@@ -1,6 +1,6 @@
 /** @module Checks in a single query whether users and groups exist on a host and how much disk space is free. */
 
-import { nearest } from "../../../diagnostics/nearest.ts";
+import { findClosestName } from "../../../diagnostics/nearest.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { type FactQuery, type ReadResult, ResponseError } from "../fact-query.ts";
 import needsLibrary from "./facts.sh";
@@ -55,7 +55,7 @@ function parseRequirements(
   for (const [i, subject] of named.entries()) {
     const kind = subject.what === "user" ? "user" : "group";
     const [verdict, ...names] = responseLines[i]!.split(" ");
-    const near = verdict === "number" ? names[0] : nearest(subject.name, names);
+    const near = verdict === "number" ? names[0] : findClosestName(subject.name, names);
     const facts = { what: kind, exists: verdict === "y", ...(near && { nearest: near }) } as const;
     found.set(subject, { state: "present", facts });
   }

@@ -3,7 +3,7 @@
  * concurrently.
  */
 import { type Script, script } from "../../../host/shell/script.ts";
-import { held } from "../../../host/shell/walk/held.ts";
+import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
 import { enterEntryFunction, enterParentDirectory } from "../directories/enter.ts";
 
 /**
@@ -19,7 +19,7 @@ export const changePinnedPath = (
   action: Script,
   operation = "give",
 ): Script => script`${enterParentDirectory(path, true)}
-${held}
+${safetyCheckFunctions}
 ${enterEntryFunction}
 ${action}
 # shellcheck disable=SC2046 # Each field of the output is an argument.

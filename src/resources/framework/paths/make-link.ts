@@ -2,7 +2,7 @@
 import { renameOver } from "../../../host/shell/rename-over.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { temporaryName } from "../../../host/shell/temporary-files.ts";
-import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
+import { exitOnRefusal, goTo, walkFunctions } from "../../../host/shell/walk/go.ts";
 import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
 import type { ScriptOperation } from "../operation.ts";
 
@@ -48,7 +48,7 @@ trap - EXIT`,
   };
 }
 
-const scriptPrologue = (path: string): Script => script`${walk}
+const scriptPrologue = (path: string): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}`;
 
 /**

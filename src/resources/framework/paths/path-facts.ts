@@ -9,8 +9,8 @@
 
 import { parseFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
-import { walk } from "../../../host/shell/walk/go.ts";
-import { held } from "../../../host/shell/walk/held.ts";
+import { walkFunctions } from "../../../host/shell/walk/go.ts";
+import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
 import { plainPath } from "../../../values/host-path.ts";
 import {
   type Query,
@@ -88,8 +88,8 @@ export const pathsQuery: Query<PathFacts | DanglingLink, PathSubject> = {
 export function buildPathsScript(subjects: readonly PathSubject[], hash: boolean): Script {
   return tidy(
     lines([
-      walk,
-      held,
+      walkFunctions,
+      safetyCheckFunctions,
       raw(pathFactsLibrary),
       inspectPathFunction,
       buildSurveyScript(subjects.map(getSubjectPath)),

@@ -7,7 +7,7 @@
  * use the safe walk in `go.sh`.
  */
 
-import { sentOnce } from "../../../host/shell/repeated-passages.ts";
+import { registerFragment } from "../../../host/shell/repeated-passages.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { squattedTest } from "../../../host/shell/walk/squatted-test.ts";
 import { plainPath } from "../../../values/host-path.ts";
@@ -40,7 +40,7 @@ function listAncestors(paths: readonly string[]): readonly string[] {
 }
 
 /** Defines `c3x_inspect_path PATH`, whose output `inspect-path.sh` describes. It must follow `walk` and `held`. */
-export const inspectPathFunction: Script = sentOnce(lines([squattedTest, raw(inspectPathLibrary)]));
+export const inspectPathFunction: Script = registerFragment(lines([squattedTest, raw(inspectPathLibrary)]));
 
 /** The maximum number of paths per process, which keeps the argument list well below the kernel's limit. */
 export const maxPathsPerProcess = 100;

@@ -3,8 +3,8 @@
  * descriptor.
  */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
-import { held } from "../../../host/shell/walk/held.ts";
+import { exitOnRefusal, goTo, walkFunctions } from "../../../host/shell/walk/go.ts";
+import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
 
 /**
  * Returns a script that prints a marker followed by the content of a file, and fails if the file is not safe to read.
@@ -20,8 +20,8 @@ export const printPinnedFile = (
   filter: Script = raw("cat"),
   check: Script = raw(""),
 ): Script => script`(
-${walk}
-${held}
+${walkFunctions}
+${safetyCheckFunctions}
 ${exitOnRefusal(path)}
 ${goTo(path, follow)}
 ${check}

@@ -1,6 +1,6 @@
 /** @module Removes a file safely, by using a relative name from inside its parent directory. */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { exitOnRefusal, goTo, walk } from "../../../host/shell/walk/go.ts";
+import { exitOnRefusal, goTo, walkFunctions } from "../../../host/shell/walk/go.ts";
 
 export interface RemoveFileOptions {
   /**
@@ -13,7 +13,10 @@ export interface RemoveFileOptions {
 }
 
 /** Returns a script that removes the file at `path`. */
-export const removeFileAt = (path: string, { follow, size }: RemoveFileOptions): Script => script`${walk}
+export const removeFileAt = (
+  path: string,
+  { follow, size }: RemoveFileOptions,
+): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}
 ${goTo(path, follow)}
 ${follow ? requireRegularFile : raw("")}

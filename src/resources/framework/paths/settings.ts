@@ -3,7 +3,7 @@
  * that apply them.
  */
 
-import { keepingCapabilities } from "../../../host/shell/capabilities.ts";
+import { preserveCapabilities } from "../../../host/shell/capabilities.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { isAmbiguousMode, isOctalMode, setIdBits } from "../../../values/file-mode.ts";
 import { type Occupies, type Show, string } from "../../../values/schema/schema.ts";
@@ -255,7 +255,7 @@ export function planMetadataChange(
       ...(nextMode === undefined ? [] : [changeMode(path, nextMode).text]),
     ];
     const change = raw(steps.join(" && "));
-    return changesOwnership && facts.kind === "file" ? keepingCapabilities(path, change) : change;
+    return changesOwnership && facts.kind === "file" ? preserveCapabilities(path, change) : change;
   };
   return { operation: classifyOperation(newOwner, newGroup, nextMode), at };
 }

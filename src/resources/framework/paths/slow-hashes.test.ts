@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { slowly } from "../../../host/shell/slowly.ts";
+import { slowReadFunction } from "../../../host/shell/slowly.ts";
 import { buildPathsScript, parsePaths } from "./path-facts.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-slow-"));
@@ -29,7 +29,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       truncateSync(file, size);
       const runQuery = (defined: string) =>
         spawnSync(program!, args, { input: `${defined}\n${buildPathsScript([[file, false]], hash).text}\n` });
-      const { stdout, stderr } = runQuery(`exec 9>&2; ${slowly}() { echo slow >&9; }`);
+      const { stdout, stderr } = runQuery(`exec 9>&2; ${slowReadFunction}() { echo slow >&9; }`);
       expect(stderr.toString()).toBe("slow\n".repeat(times));
       const [found] = parsePaths(stdout, [[file, false]], hash);
       expect(found).toMatchObject({ state: "present", facts: { size } });

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { FailureCause } from "../../../diagnostics/failure-cause.ts";
 import { lines } from "../../../host/shell/script.ts";
-import { sweepBeside } from "../../../host/shell/temporary-files.ts";
+import { sweepParentDirectories } from "../../../host/shell/temporary-files.ts";
 import type { MaybeUnknown } from "../../../values/plain.ts";
 import { Unknown } from "../../../values/value.ts";
 import { findKeyPathLockout } from "../accounts/key-path-lockout.ts";
@@ -67,7 +67,10 @@ const fileFacts: FactQuery<FileFacts, PathSubject, PathSettings> = {
   subject: pathSubject,
   split: useSharedQuery(pathsQuery),
   buildScript: (subjects, acts) =>
-    lines([...(acts ? [sweepBeside(subjects.map(getSubjectPath))] : []), buildPathsScript(subjects, true)]),
+    lines([
+      ...(acts ? [sweepParentDirectories(subjects.map(getSubjectPath))] : []),
+      buildPathsScript(subjects, true),
+    ]),
   parse: (stdout, subjects) => parsePaths(stdout, subjects, true),
 };
 

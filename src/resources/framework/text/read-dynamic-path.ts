@@ -7,8 +7,8 @@
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { walk } from "../../../host/shell/walk/go.ts";
-import { held } from "../../../host/shell/walk/held.ts";
+import { walkFunctions } from "../../../host/shell/walk/go.ts";
+import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
 import { type ReadResult, ResponseError } from "../fact-query.ts";
 import { maxContentBytes } from "../paths/file-contents.ts";
 import { takePaths } from "../paths/path-facts.ts";
@@ -22,8 +22,8 @@ import { asTextFile, type TextFile } from "./text-file.ts";
  * absolute. FOLLOW is `y` to follow a symbolic link at PATH, and `n` otherwise.
  */
 export const printTextFileFunction: Script = lines([
-  walk,
-  held,
+  walkFunctions,
+  safetyCheckFunctions,
   inspectPathFunction,
   script`c3x_text_limit=${maxContentBytes}`,
   raw(printTextFileLibrary),

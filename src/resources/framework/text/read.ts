@@ -14,7 +14,7 @@
  */
 
 import { lines, raw, type Script } from "../../../host/shell/script.ts";
-import { sweepBeside } from "../../../host/shell/temporary-files.ts";
+import { sweepParentDirectories } from "../../../host/shell/temporary-files.ts";
 import type { Plain } from "../../../values/plain.ts";
 import {
   type FactQuery,
@@ -43,7 +43,7 @@ export const defineTextFileQuery = <O>(
 
 const buildFilesScript = (files: readonly PathSubject[], isApplying?: boolean): Script =>
   isApplying
-    ? lines([sweepBeside(files.map(getSubjectPath)), buildContentsScript(files)])
+    ? lines([sweepParentDirectories(files.map(getSubjectPath)), buildContentsScript(files)])
     : buildContentsScript(files);
 
 const parseFiles = (stdout: Buffer, files: readonly PathSubject[]): readonly ReadResult<TextFile>[] =>

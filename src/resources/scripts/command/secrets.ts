@@ -1,7 +1,12 @@
 /**
  * @module Keeps secrets out of what a command printed.
  */
-import { createHiddenTexts, type HiddenTexts, secretForms, shortestHidden } from "../../framework/index.ts";
+import {
+  createStringMasker,
+  defaultMinMaskLength,
+  listSecretEncodings,
+  type StringMasker,
+} from "../../framework/index.ts";
 
 export const mask = "(secret)";
 
@@ -16,10 +21,10 @@ export interface Secrets {
 export function masker(settings: Secrets): (output: string) => string {
   if (settings.sensitive === true) return (output) => (output === "" ? "" : "(not shown: it is sensitive)");
   const secrets = secretsOf(settings);
-  if (secrets.some((secret) => secret.length < shortestHidden)) {
+  if (secrets.some((secret) => secret.length < defaultMinMaskLength)) {
     return (output) => (output === "" ? "" : "(not shown: a secret is too short to be masked)");
   }
-  let hidden: HiddenTexts | undefined;
+  let hidden: StringMasker | undefined;
   return (output) => {
     if (output === "") return "";
     hidden ??= hiding(secrets);
@@ -27,15 +32,17 @@ export function masker(settings: Secrets): (output: string) => string {
   };
 }
 
-function hiding(secrets: readonly string[]): HiddenTexts {
-  const hidden = createHiddenTexts(mask);
-  for (const form of secrets.flatMap(secretForms)) hidden.add(form);
+function hiding(secrets: readonly string[]): StringMasker {
+  const hidden = createStringMasker(mask);
+  for (const form of secrets.flatMap(listSecretEncodings)) hidden.add(form);
   return hidden;
 }
 
 function secretsOf({ secret_environment: variables, stdin }: Secrets): readonly string[] {
   const values = Object.values(variables ?? {});
   const lines =
-    typeof stdin === "string" ? stdin.split(/\r?\n/).filter(({ length }) => length >= shortestHidden) : [];
+    typeof stdin === "string"
+      ? stdin.split(/\r?\n/).filter(({ length }) => length >= defaultMinMaskLength)
+      : [];
   return [...values, ...lines].filter((value): value is string => value !== null && value !== "");
 }

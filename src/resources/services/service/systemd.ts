@@ -2,8 +2,8 @@
  * @module Services of systemd: `systemctl show`, systemd.unit(5), org.freedesktop.systemd1(5).
  */
 import {
+  findClosestName,
   lines,
-  nearest,
   parseUnitProperties,
   ResponseError,
   raw,
@@ -31,7 +31,7 @@ done`;
 function similarUnit(unit: string, text: string): string | undefined {
   const short = (name: string) => name.replace(/\.service$/, "");
   const files = [...text.matchAll(/^unit .*\/([\w:.-]+)$/gm)].map(([, name = ""]) => name);
-  const near = nearest(short(unit), files.map(short));
+  const near = findClosestName(short(unit), files.map(short));
   return unit.endsWith(".service") ? files.find((name) => short(name) === near) : near;
 }
 

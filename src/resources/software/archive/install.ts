@@ -8,13 +8,13 @@ import { posix } from "node:path";
 import {
   type Desired,
   enterDirectory,
-  held,
   printPinnedFile,
   programCheckFunctions,
   raw,
   renameOver,
   requireTrustedContent,
   type Script,
+  safetyCheckFunctions,
   script,
   squattedReason,
   squattedTest,
@@ -124,7 +124,7 @@ export function installArchive(
 trap ${script`rm -f -- ${uploadPath(manifest)}`.text} EXIT
 (
 ${enterOrCreate(path, owner)}
-${held}
+${safetyCheckFunctions}
 ${statListed}
 ${removeListed}
 ${staging(manifest)}

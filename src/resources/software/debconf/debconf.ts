@@ -27,7 +27,7 @@ import {
   type Script,
   type Stored,
   script,
-  suggestion,
+  suggestOrListChoices,
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
@@ -156,7 +156,7 @@ function warnOfMisspellings(
     warningDiagnostic(
       "unknown-debconf-choice",
       "Unknown debconf choice",
-      `The value is not one of the choices for the question ${name}. ${suggestion(wrong, choices).trim()}`,
+      `The value is not one of the choices for the question ${name}. ${suggestOrListChoices(wrong, choices).trim()}`,
       { attribute: at("value") },
     ),
   ];

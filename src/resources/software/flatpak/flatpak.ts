@@ -24,7 +24,7 @@ import {
   requireTrustedContent,
   type Script,
   script,
-  walk,
+  walkFunctions,
 } from "../../framework/index.ts";
 import { onlyRoot } from "../package/with-lock.ts";
 import { timeoutOf } from "../shared/settings.ts";
@@ -128,7 +128,7 @@ const requireTrustedRemote = (url: string): Script =>
   lines(
     url.startsWith("/")
       ? [
-          walk,
+          walkFunctions,
           requireTrustedContent(
             url,
             "can be modified by other users, who could then control which software is installed. Move it to a directory that only root can write to",

@@ -21,7 +21,7 @@ import {
   script,
   string,
   unreadable,
-  walk,
+  walkFunctions,
   warningAt,
 } from "../../framework/index.ts";
 import findOwnerLibrary from "./find-owner.sh";
@@ -136,7 +136,7 @@ if [ "$uid" != "$c3x_owner" ]; then
 fi`;
 
 /** Defines `walk` and `c3x_report_location DIR`, whose output {@link unsafeLocation} parses. */
-export const reportLocation: Script = lines([walk, raw(reportLocationLibrary)]);
+export const reportLocation: Script = lines([walkFunctions, raw(reportLocationLibrary)]);
 
 /** Returns a failed read if the path is unsafe, and undefined if it is safe or was not checked. */
 export function unsafeLocation(record: Sections): ReadResult<never> | undefined {

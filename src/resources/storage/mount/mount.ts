@@ -13,10 +13,10 @@ import {
   driftedValues,
   errorAt,
   excerpt,
+  findClosestName,
   fstabPath,
   isRequiredAtBoot,
   knownStrings,
-  nearest,
   type PartialValues,
   type Problems,
   pathImport,
@@ -215,7 +215,7 @@ function findWarnings(request: MountRequest & { readonly desired: Settings<Mount
   const error = mustBeMountable(request) ? undefined : findEntryError(plannedEntry(request), facts);
   if (error !== undefined) found.push({ ...error, severity: "warning" });
   const known = [...types, ...commonTypes];
-  const near = known.includes(type) ? undefined : nearest(type, known);
+  const near = known.includes(type) ? undefined : findClosestName(type, known);
   if (near !== undefined)
     found.push(
       warningAt(

@@ -1,7 +1,7 @@
 /**
  * @module Mount options: what they mean, and which of them the kernel reports back. See mount(8).
  */
-import { nearest, splitWords } from "../../framework/index.ts";
+import { findClosestName, splitWords } from "../../framework/index.ts";
 import { parseSize } from "../shared/block-devices.ts";
 import type { LiveMount } from "./fstab.ts";
 
@@ -130,7 +130,7 @@ export function misspelledOptions(
   const known = new Set([...flagOptions, ...common, ...mounts.flatMap((mount) => mount.options.map(nameOf))]);
   return options.map(nameOf).flatMap((name) => {
     const isKnown = known.has(name) || known.has(name.replace(/^no/, "")) || lookalikes.test(name);
-    const near = isKnown ? undefined : nearest(name, known);
+    const near = isKnown ? undefined : findClosestName(name, known);
     return near === undefined ? [] : [[name, near] as const];
   });
 }

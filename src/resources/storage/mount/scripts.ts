@@ -14,7 +14,7 @@ import {
   requireTrustedTrees,
   type Script,
   script,
-  walk,
+  walkFunctions,
 } from "../../framework/index.ts";
 import { effectiveOptions, flagIn, isBind } from "./options.ts";
 
@@ -58,7 +58,11 @@ export function refuseReplaceablePaths(configured: FstabEntry): Script {
   ];
   const reason =
     "is in a directory that other users can change. They could gain root access by replacing it with a symbolic link that is followed at the next boot.";
-  return lines([walk, ...paths.map((path) => requireTrustedLocation(path, reason)), refuseUsersImage(entry)]);
+  return lines([
+    walkFunctions,
+    ...paths.map((path) => requireTrustedLocation(path, reason)),
+    refuseUsersImage(entry),
+  ]);
 }
 
 /** Fails if a user can modify an image file, and so add set-id programs or devices that the options do not disable. */
@@ -80,7 +84,7 @@ export function mountScript(entry: FstabEntry): Script {
   const isSplit = bind.length > 0 && rest.length > 0;
   const isTag = /^[A-Z]+=/.test(source);
   return lines([
-    walk,
+    walkFunctions,
     script`exact=`,
     hasLocalSource(entry) ? pin(source, "source", 6) : script`source=${source}`,
     exitOnRefusal(path),
@@ -107,7 +111,7 @@ mount $exact -t ${type} -o "$options" "$source" "$target" || {
 export const remountScript = (
   { path, source }: FstabEntry,
   options: readonly string[],
-): Script => script`${walk}
+): Script => script`${walkFunctions}
 exact=
 ${pin(path, "target", 7)}
 # shellcheck disable=SC2086 # The variable holds options, or is empty.
@@ -119,7 +123,7 @@ mount $exact -o ${options.join(",")} ${source} "$target"`;
  *
  * @param recursive for `rbind`. The copies become slaves first, or their originals would be unmounted with them.
  */
-export const unmountScript = (path: string, recursive: boolean): Script => script`${walk}
+export const unmountScript = (path: string, recursive: boolean): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}
 ${goTo(path, true)}
 if [ -n "$c3x_shared" ]; then

@@ -13,7 +13,7 @@ import {
   type Script,
   type Sections,
   script,
-  walk,
+  walkFunctions,
 } from "../../framework/index.ts";
 import probeLibrary from "./block-devices.sh";
 
@@ -76,7 +76,7 @@ function findBusyBoxUuid(sections: Sections, path: string): string | undefined {
  *
  * @param parents whether missing directories are created
  */
-export const requireTrustedPath = (path: string, parents = false): Script => script`${walk}
+export const requireTrustedPath = (path: string, parents = false): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}
 ${goTo(path, true, parents)}
 [ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that other users can change. Use a directory that only root can write to'`;

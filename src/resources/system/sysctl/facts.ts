@@ -5,9 +5,9 @@
 import { posix } from "node:path";
 import {
   defineSystemQuery,
+  findClosestName,
   groupBy,
   memoizeParser,
-  nearest,
   type Planned,
   type Sections,
   script,
@@ -94,7 +94,7 @@ function corrected(path: string, siblings: readonly string[]): string | undefine
   if (siblings.length === 0) return undefined;
   const parts = path.split("/");
   const wrong = siblings[0]!.split("/").length - 1;
-  const near = nearest(
+  const near = findClosestName(
     parts[wrong]!,
     siblings.map((one) => posix.basename(one)),
   );

@@ -15,11 +15,11 @@ import {
   definiteValue,
   driftedValues,
   errorAt,
+  findClosestName,
   ignored,
   makeLink,
   markPersistentIfMisspelled,
   matching,
-  nearest,
   type Operation,
   type Problems,
   putContent,
@@ -69,7 +69,7 @@ function checkZoneExists(name: string | undefined, { zone, choices }: TimezoneFa
   // A host without any zones is on UTC.
   if (name === undefined || choices === undefined || (name === "UTC" && zone === name)) return undefined;
   const sameCity = choices.find((one) => posix.basename(one) === posix.basename(name));
-  const near = nearest(name, choices) ?? sameCity;
+  const near = findClosestName(name, choices) ?? sameCity;
   const listing =
     choices.length === 0
       ? "Install tzdata in an earlier step."

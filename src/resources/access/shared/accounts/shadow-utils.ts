@@ -8,7 +8,7 @@ import {
   requireTrustedLocation,
   type Script,
   script,
-  walk,
+  walkFunctions,
 } from "../../../framework/index.ts";
 import type { AccountTools, UserFields } from "./tools.ts";
 
@@ -27,7 +27,7 @@ const options = ({ uid, gid, comment, home, shell }: UserFields): readonly strin
 
 /** The tools create, move, give away and delete a home by its name, and follow links above it. */
 const checkHome = (home: string): Script => script`( set +e
-${walk}
+${walkFunctions}
 ${requireTrustedLocation(home, "is in a directory that other users can change, so usermod, useradd and userdel could be redirected to another path. Create, move or delete this home directory manually, and turn off create_home, move_home or remove_home")}
 ) || exit`;
 
