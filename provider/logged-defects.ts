@@ -2,8 +2,8 @@
  * @module A provider whose defects are in the log, with where they happened: the protocol carries no more than their words.
  */
 import type { Provider } from "../src/core/index.ts";
-import { getStackTrace } from "../src/diagnostics/defect.ts";
 import type { Diagnostic } from "../src/diagnostics/diagnostic.ts";
+import { getStackTrace } from "../src/diagnostics/internal-error.ts";
 import type { Log } from "./log.ts";
 
 interface WithDiagnostics {

@@ -3,7 +3,7 @@
  * behind.
  */
 import type { Provider } from "../src/core/index.ts";
-import { formatStackTrace } from "../src/diagnostics/defect.ts";
+import { formatStackTrace } from "../src/diagnostics/internal-error.ts";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import { type Certificate, selfSignedCertificate } from "../src/platform/grpc/certificate.ts";
 import { createSocketDirectory, type SocketDirectory } from "../src/platform/grpc/socket.ts";

@@ -3,9 +3,13 @@
  */
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import type { Provider } from "../../src/core/index.ts";
-import { formatStackTrace, internalErrorDiagnostic, PlainError } from "../../src/diagnostics/defect.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
+import {
+  formatStackTrace,
+  internalErrorDiagnostic,
+  PlainError,
+} from "../../src/diagnostics/internal-error.ts";
 import { createMethod, type Method, type MethodSchema } from "../../src/platform/grpc/protobuf.ts";
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import type { Type } from "../../src/values/type.ts";

@@ -3,7 +3,7 @@
  */
 import { create } from "@bufbuild/protobuf";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
-import { escapeCiCommands } from "../../src/diagnostics/visible.ts";
+import { escapeCiCommands } from "../../src/diagnostics/terminal-text.ts";
 import type { Path, PathStep } from "../../src/values/path.ts";
 import {
   type AttributePath,

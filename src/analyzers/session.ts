@@ -1,5 +1,5 @@
 import { type Diagnostic, errorDiagnostic, hasErrors, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../diagnostics/suggestions.ts";
 import { withoutModuleKeys } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";

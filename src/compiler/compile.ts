@@ -6,8 +6,8 @@
 import type { Report } from "../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors, sortByLocation } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
+import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
-import { createOverlapTest } from "../diagnostics/touching.ts";
 import { checkTopLevelCalls, warnAboutUncalledCircuits } from "./calls/check-calls.ts";
 import { generateModuleInterface } from "./calls/module-interface.ts";
 import { removeCircuitCycles } from "./check/circuit-cycles.ts";

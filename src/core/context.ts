@@ -1,7 +1,8 @@
 /** @module Defines the state that all calls to one provider share, and the errors that those calls throw. */
-import { internalErrorDiagnostic } from "../diagnostics/defect.ts";
+
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import { internalErrorDiagnostic } from "../diagnostics/internal-error.ts";
 import type { LoginProblem } from "../host/login/index.ts";
 import { HostError, type Session, type SessionPool } from "../host/ssh/index.ts";
 import type { Kind } from "../resources/framework/kind.ts";

@@ -1,8 +1,8 @@
 /** @module Creates the provider that the embedded engine and external engines call. */
 
 import { setMaxListeners } from "node:events";
-import { PlainError } from "../diagnostics/defect.ts";
 import { type Diagnostic, withoutFailureCause } from "../diagnostics/diagnostic.ts";
+import { PlainError } from "../diagnostics/internal-error.ts";
 import { providerBlock } from "../host/login/index.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../platform/files/boundary.ts";

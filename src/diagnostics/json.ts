@@ -3,11 +3,11 @@
  * Source: https://opentofu.org/docs/cli/commands/validate/#json-output-format
  */
 
-import { maskSourceSecrets } from "./concealed.ts";
 import type { Diagnostic, Severity } from "./diagnostic.ts";
 import { describeBlockContext } from "./render.ts";
 import { createExcerptReader, startOfLine } from "./snippet.ts";
 import type { Position, SourceRange } from "./source.ts";
+import { maskSourceSecrets } from "./source-masking.ts";
 
 export interface ValidateJson {
   readonly format_version: "1.0";

@@ -1,12 +1,12 @@
 /** @module Renders diagnostics for the terminal in OpenTofu's style, with the affected source range underlined. */
 import type { Colors } from "picocolors/types";
 import { formatPath } from "../values/path.ts";
-import { maskSourceSecrets } from "./concealed.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 import { enclosingBlocks } from "./enclosing-blocks.ts";
 import { snippetLines } from "./snippet.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
-import { sanitizeLine, sanitizeText, shortenLongWords, wrap } from "./visible.ts";
+import { maskSourceSecrets } from "./source-masking.ts";
+import { sanitizeLine, sanitizeText, shortenLongWords, wrap } from "./terminal-text.ts";
 
 export interface RenderOptions {
   readonly colors: Colors;

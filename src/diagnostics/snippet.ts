@@ -1,8 +1,8 @@
 /** @module Renders the source lines of a diagnostic with the affected range highlighted. */
 import type { Colors } from "picocolors/types";
-import { maskExcerpt } from "./concealed.ts";
 import type { SourceRange } from "./source.ts";
-import { displayWidth, graphemes, sanitizeText } from "./visible.ts";
+import { maskExcerpt } from "./source-masking.ts";
+import { displayWidth, graphemes, sanitizeText } from "./terminal-text.ts";
 
 /** The maximum number of source lines that are shown for one range. */
 const maxLines = 4;

@@ -4,7 +4,7 @@
  * Source: errno(3).
  */
 import { getSystemErrorMap } from "node:util";
-import { describeErrorLocation } from "./defect.ts";
+import { describeErrorLocation } from "./internal-error.ts";
 
 const descriptions: Readonly<Record<string, string>> = {
   E2BIG: "the argument list is too long",

@@ -12,7 +12,7 @@ import {
   type ProviderLogins,
 } from "../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { didYouMean } from "../diagnostics/nearest.ts";
+import { didYouMean } from "../diagnostics/suggestions.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import { inModule } from "../values/address.ts";
 import { groupBy } from "../values/group-by.ts";

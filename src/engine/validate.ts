@@ -3,8 +3,8 @@
 import type { Configuration } from "../compiler/index.ts";
 import { contradictions, type Holder, identified, type Provider } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
-import { createOverlapTest } from "../diagnostics/touching.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
 import type { InstanceKey } from "../values/address.ts";
 import { isUnknown } from "../values/value.ts";

@@ -1,8 +1,9 @@
 /**
  * @module Reports an exception from a plug-in's hook as an error of that plug-in, instead of a defect in Conn3x.
  */
-import { describeErrorLocation, ExternalCodeError } from "../diagnostics/defect.ts";
+
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import { describeErrorLocation, ExternalCodeError } from "../diagnostics/internal-error.ts";
 import { quoted } from "../diagnostics/quoted.ts";
 import { isResponseError } from "../resources/framework/fact-query.ts";
 import type { Kind } from "../resources/framework/kind.ts";

@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
-import { sanitizeLine } from "../diagnostics/visible.ts";
+import { sanitizeLine } from "../diagnostics/terminal-text.ts";
 import { kinds } from "../resources/index.ts";
 import { attributeHookErrors } from "./hook-errors.ts";
 import { type Environment, type PluginContext, refusalOf } from "./permission.ts";

@@ -7,7 +7,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { findClosestName, suggestName } from "../diagnostics/nearest.ts";
+import { findClosestName, suggestName } from "../diagnostics/suggestions.ts";
 import { valuesEqual } from "../values/equal.ts";
 import { at } from "../values/path.ts";
 import { isPlainObject, toPlain } from "../values/plain.ts";

@@ -5,7 +5,7 @@
  */
 
 import { providerSchema } from "../../core/index.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { kinds } from "../../resources/index.ts";
 import { asArray, asObject } from "../../values/json/json-tree.ts";
 import type { RuleDescription, Violation } from "../analyzer.ts";

@@ -1,7 +1,7 @@
 /**
  * @module The analyzers that come with Conn3x.
  */
-import { describeErrorLocation } from "../../diagnostics/defect.ts";
+import { describeErrorLocation } from "../../diagnostics/internal-error.ts";
 import { type OpenAnalyzer, runRules } from "../open-analyzer.ts";
 import { cronWithoutMailto } from "../rules/cron-without-mailto.ts";
 import { databaseRestart } from "../rules/database-restart.ts";

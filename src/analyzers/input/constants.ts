@@ -4,7 +4,7 @@
  * Source: https://opentofu.org/docs/internals/json-format/#configuration-representation
  */
 import { providerSchema } from "../../core/index.ts";
-import { isSecretName } from "../../diagnostics/concealed.ts";
+import { isSecretName } from "../../diagnostics/source-masking.ts";
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import type { Json, JsonObject } from "../analyzer.ts";
 import { sensitiveValue } from "./redact.ts";

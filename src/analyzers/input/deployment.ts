@@ -5,10 +5,10 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
-import { maskExcerpt } from "../../diagnostics/concealed.ts";
-import { createStringMasker, type StringMasker } from "../../diagnostics/hidden-texts.ts";
-import { listSecretEncodings } from "../../diagnostics/secret-forms.ts";
+import { listSecretEncodings } from "../../diagnostics/secret-encodings.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { maskExcerpt } from "../../diagnostics/source-masking.ts";
+import { createStringMasker, type StringMasker } from "../../diagnostics/string-masker.ts";
 import {
   createRootEvaluator,
   type EvaluateInRoot,

@@ -1,7 +1,7 @@
 /**
  * @module A plan without its secrets. What an analyzer never gets it cannot put into a finding, in whatever encoding.
  */
-import { isSecretName } from "../../diagnostics/concealed.ts";
+import { isSecretName } from "../../diagnostics/source-masking.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
 import { markPaths, unmarkDeep, withMark } from "../../values/marks.ts";

@@ -5,9 +5,9 @@
  */
 import { createHash } from "node:crypto";
 import { relative, sep } from "node:path";
-import { maskSourceSecrets } from "../../diagnostics/concealed.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { maskSourceSecrets } from "../../diagnostics/source-masking.ts";
 import { formatAddress, parseAddress } from "../../values/address.ts";
 import { type ActiveRule, type Analysis, type Finding, openFindings } from "../finding.ts";
 

@@ -3,7 +3,7 @@
  */
 import type { CommanderError } from "commander";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestName } from "../../diagnostics/nearest.ts";
+import { findClosestName, suggestName } from "../../diagnostics/suggestions.ts";
 import { type Command, type CommandSet, usageOf } from "../command.ts";
 
 /** @param argv as typed; `normal` the same in the parser's spelling */

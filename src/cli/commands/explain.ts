@@ -3,8 +3,8 @@
  */
 import { shippedAnalyzers } from "../../analyzers/forms/shipped.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../diagnostics/nearest.ts";
-import { wrapToString } from "../../diagnostics/visible.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
+import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { diagnosticCodes } from "../explain/diagnostic-codes.generated.ts";
 import { explanationList, explanationText, ruleText } from "../explain/explanation-text.ts";

@@ -2,7 +2,7 @@
  * @module `conn3x kinds`
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../diagnostics/nearest.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { documentedKinds } from "../../resources/index.ts";
 import type { Context, ExitCode } from "../command.ts";

@@ -3,8 +3,8 @@
  */
 
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../diagnostics/nearest.ts";
-import { sanitizeText } from "../../diagnostics/visible.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
+import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import { outputValue, outputValues, type StateOutput } from "../../engine/index.ts";
 import { compactJson, outputsJson } from "../../engine/json/index.ts";
 import { convert, isConversionError } from "../../values/convert.ts";

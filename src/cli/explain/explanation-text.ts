@@ -2,7 +2,7 @@
  * @module Formats explanations for a terminal.
  */
 import type { ShippedRule } from "../../analyzers/rules/rule.ts";
-import { wrap, wrapToString } from "../../diagnostics/visible.ts";
+import { wrap, wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Explanation, Topic } from "./explanation.ts";
 
 /** Formats the explanation of `code`. Examples are not wrapped, so that they can be copied. */

@@ -3,7 +3,7 @@
  */
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
-import { sanitizeText } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type * as Suite from "../../sdk/conformance/conformance.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { parseDuration, type ValueSpec } from "../command-line/option.ts";

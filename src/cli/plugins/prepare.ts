@@ -1,8 +1,9 @@
 /**
  * @module The plug-ins of the current directory, made ready before a command reads the configuration.
  */
-import { internalErrorDiagnostic } from "../../diagnostics/defect.ts";
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { loadPlugins } from "../../plugins/load-plugins.ts";
 import { lockFile } from "../../plugins/program/lock-file.ts";
 import { pinPrograms } from "../../plugins/program/pinned.ts";

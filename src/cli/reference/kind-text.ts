@@ -2,7 +2,7 @@
  * @module The reference of step kinds as text for a terminal, from the same definitions as the pages.
  */
 
-import { displayWidth, wrap } from "../../diagnostics/visible.ts";
+import { displayWidth, wrap } from "../../diagnostics/terminal-text.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { whyNotOwnable } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";

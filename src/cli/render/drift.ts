@@ -3,7 +3,7 @@
  */
 
 import type { Colors } from "picocolors/types";
-import { wrapToString } from "../../diagnostics/visible.ts";
+import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
 import { type DriftMode, ownershipOf } from "../../revision/ownership.ts";

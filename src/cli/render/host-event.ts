@@ -1,7 +1,7 @@
 /**
  * @module Events of a connection as text: in full for `-log`, as one line for `-v`.
  */
-import { sanitizeLine, sanitizeText } from "../../diagnostics/visible.ts";
+import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { HostEvent, RequestEvent, ResponseEvent } from "../../host/ssh/index.ts";
 
 /** Characters that a line of `-v` has of a text. */

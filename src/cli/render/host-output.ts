@@ -4,7 +4,7 @@
 import type { Colors } from "picocolors/types";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson } from "../../diagnostics/json.ts";
-import { sanitizeText } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 
 /** How a command ended on a host. */
 export interface HostOutput {

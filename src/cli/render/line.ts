@@ -2,7 +2,7 @@
  * @module Lines of a plan: a mark in a column of its own, then text, nested four columns a level as OpenTofu does.
  */
 import type { Colors } from "picocolors/types";
-import { labelInvisibleCharacters, sanitizeText } from "../../diagnostics/visible.ts";
+import { labelInvisibleCharacters, sanitizeText } from "../../diagnostics/terminal-text.ts";
 
 /** What happens to what a line shows: nothing (or it is context), or the action. */
 export type LineMark = " " | "+" | "-" | "~" | "-/+" | "+/-";

@@ -2,7 +2,7 @@
  * @module The status lines at the bottom of a terminal during a run: overall progress, and the current step of each host.
  */
 import type { Colors } from "picocolors/types";
-import { displayWidth, graphemes, sanitizeText } from "../../diagnostics/visible.ts";
+import { displayWidth, graphemes, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { Event, EventSubject, Plan } from "../../engine/index.ts";
 import { displayName } from "../../values/step-name.ts";
 import { seconds } from "./progress.ts";

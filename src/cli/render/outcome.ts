@@ -4,7 +4,7 @@
 
 import type { Colors } from "picocolors/types";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { displayWidth, sanitizeText, wrap, wrapToString } from "../../diagnostics/visible.ts";
+import { displayWidth, sanitizeText, wrap, wrapToString } from "../../diagnostics/terminal-text.ts";
 import {
   type ApplyOutcome,
   type FailedInstance,

@@ -3,7 +3,7 @@
  */
 
 import type { Colors } from "picocolors/types";
-import { sanitizeText, wrapToString } from "../../diagnostics/visible.ts";
+import { sanitizeText, wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
 import { changesHost } from "../../engine/json/index.ts";
 import type { Action } from "../../revision/decision.ts";

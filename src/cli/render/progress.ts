@@ -3,7 +3,7 @@
  */
 
 import type { Colors } from "picocolors/types";
-import { sanitizeText } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { Event, EventSubject } from "../../engine/index.ts";
 import type { Effect } from "../../engine/json/index.ts";
 import { parseAddress } from "../../values/address.ts";

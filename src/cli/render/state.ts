@@ -2,7 +2,7 @@
  * @module A state in readable form: every instance as a resource block.
  */
 import type { Colors } from "picocolors/types";
-import { sanitizeText } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import { compareText } from "../../values/set-order.ts";
 import { showValue } from "../../values/show.ts";
 import type { Value } from "../../values/value.ts";

@@ -2,7 +2,7 @@
  * @module What changes between two values, as OpenTofu's plan shows it: `+ ~ -`, texts as a unified diff, what stays
  * the same counted and hidden.
  */
-import { isBinary } from "../../diagnostics/visible.ts";
+import { isBinary } from "../../diagnostics/terminal-text.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { type Path, pathEquals, within } from "../../values/path.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";

@@ -2,7 +2,7 @@
  * @module A value as OpenTofu's plan shows it: HCL over as many lines as it takes, nothing sensitive.
  */
 
-import { isBinary } from "../../diagnostics/visible.ts";
+import { isBinary } from "../../diagnostics/terminal-text.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import type { Path, PathStep } from "../../values/path.ts";
 import { isIdentifier } from "../../values/strings.ts";

@@ -5,7 +5,7 @@ import { accessSync, constants, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { escapeCiCommands } from "../../diagnostics/visible.ts";
+import { escapeCiCommands } from "../../diagnostics/terminal-text.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import type { ExitCode } from "../command.ts";
 import type { FlagSpec, Options, ValueSpec } from "../command-line/option.ts";

@@ -1,7 +1,7 @@
 /**
  * @module ^C: the first one ends a run in order, the second at once. Nobody reading the output any more is like the first.
  */
-import { wrapToString } from "../../diagnostics/visible.ts";
+import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Terminal } from "./terminal.ts";
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;

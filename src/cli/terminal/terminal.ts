@@ -6,10 +6,10 @@ import { createInterface } from "node:readline/promises";
 import { WriteStream } from "node:tty";
 import pico from "picocolors";
 import type { Colors } from "picocolors/types";
-import { getStackTrace } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { getStackTrace } from "../../diagnostics/internal-error.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
-import { escapeCiCommands, escapeCiCommandsInJson, sanitizeText } from "../../diagnostics/visible.ts";
+import { escapeCiCommands, escapeCiCommandsInJson, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import { createHints } from "../explain/hints.ts";
 import { type Output, processOutput } from "./output.ts";
 

@@ -1,7 +1,7 @@
 /**
  * @module What is reported of an error that no layer expected.
  */
-import { describeErrorLocation, formatStackTrace } from "../../diagnostics/defect.ts";
+import { describeErrorLocation, formatStackTrace } from "../../diagnostics/internal-error.ts";
 
 /** @param isTraced whether all of the stack is wanted, to report it with */
 export function unexpectedText(error: unknown, isTraced: boolean): string {

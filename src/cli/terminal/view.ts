@@ -3,7 +3,7 @@
  */
 
 import { version } from "../../core/index.ts";
-import { wrapToString } from "../../diagnostics/visible.ts";
+import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import {
   type ApplyOutcome,
   type EventSink,

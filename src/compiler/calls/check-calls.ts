@@ -5,9 +5,9 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute } from "../../lang/hcl/tree.ts";
 import { formatFileAndLine } from "../declare/labels.ts";
 import { readLiteralString } from "../declare/literal-arguments.ts";

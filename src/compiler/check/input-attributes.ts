@@ -6,8 +6,8 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { parseTypeConstraint } from "../../lang/eval/type-constraint.ts";
 import type { Expression, ObjectItem } from "../../lang/hcl/tree.ts";
 import type { Type } from "../../values/type.ts";

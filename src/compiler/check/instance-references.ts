@@ -4,7 +4,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { AttributeAccess, Expression, IndexAccess } from "../../lang/hcl/tree.ts";
 import type { KindDeclaration, KindRegistry } from "../declare/declaration.ts";
 import { visitExpression } from "../lower/rewrite.ts";

@@ -1,7 +1,7 @@
 /** @module Checks that references to local modules use existing outputs and have an instance key if one is needed. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { AttributeAccess, Expression } from "../../lang/hcl/tree.ts";
 import { isGeneratedName } from "../calls/interface.ts";
 import { visitExpression } from "../lower/rewrite.ts";

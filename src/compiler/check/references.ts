@@ -3,14 +3,14 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { quoted } from "../../diagnostics/quoted.ts";
+import type { SourceRange } from "../../diagnostics/source.ts";
 import {
   findClosestName,
   suggestName,
   suggestOrListChoices,
   suggestText,
-} from "../../diagnostics/nearest.ts";
-import { quoted } from "../../diagnostics/quoted.ts";
-import type { SourceRange } from "../../diagnostics/source.ts";
+} from "../../diagnostics/suggestions.ts";
 import type { AttributeAccess, Expression, Variable } from "../../lang/hcl/tree.ts";
 import { invalidExpressionRoot } from "../../lang/hcl/tree.ts";
 import { typeAddress } from "../../values/address.ts";

@@ -5,8 +5,8 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
+import { findClosestName, suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
 import { type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { getEffectiveBlockType, readDynamicBlock } from "../declare/dynamic-block.ts";

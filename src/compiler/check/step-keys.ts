@@ -4,8 +4,8 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { AttributeAccess, IndexAccess } from "../../lang/hcl/tree.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { literalKey, literalKeys } from "../hosts/literal.ts";

@@ -2,8 +2,8 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { providerBlock } from "../../host/login/index.ts";
 import type { Block, Body } from "../../lang/hcl/tree.ts";
 import { checkSettings } from "../check/settings.ts";

@@ -2,9 +2,9 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, unsupportedFeatureError } from "../../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
 import { isNullLiteral } from "../hosts/literal.ts";
 import { checkNoLabels } from "./labels.ts";

@@ -5,7 +5,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 import { mayHaveSkippedMember } from "../source/gaps.ts";

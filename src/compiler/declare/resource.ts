@@ -2,8 +2,8 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute, Block, Expression, Label } from "../../lang/hcl/tree.ts";
 import { dataSources } from "../../resources/index.ts";
 import { typeAddress } from "../../values/address.ts";

@@ -5,8 +5,8 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { AttributeAccess, Body, Expression, IndexAccess } from "../../lang/hcl/tree.ts";
 import { checkStepKey } from "../check/step-keys.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";

@@ -4,7 +4,11 @@
  */
 import { randomBytes } from "node:crypto";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { beginUnconfirmedChange, confirmChange, rollBackChange } from "../../host/shell/trial.ts";
+import {
+  beginUnconfirmedChange,
+  confirmChange,
+  rollBackChange,
+} from "../../host/shell/unconfirmed-change.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { ScriptOperation, UnconfirmedChangeOperation } from "../../resources/framework/operation.ts";
 import { Failure } from "../context.ts";

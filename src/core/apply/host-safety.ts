@@ -2,8 +2,9 @@
  * @module Determines whether a failed step may have changed its host, and adds that information to the errors of
  * plug-ins. A plug-in cannot determine this itself, because the core runs its operations.
  */
-import { ExternalCodeError } from "../../diagnostics/defect.ts";
+
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { ExternalCodeError } from "../../diagnostics/internal-error.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { diagnosticOf } from "../context.ts";
 import type { AnyStep } from "../read/ours.ts";

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import { sanitizeText } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import { type Difference, describeDifferences, displayName } from "../../resources/framework/differences.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";

@@ -1,7 +1,7 @@
 /** @module Validates a configured object without contacting a host. Unknown values are accepted. */
 
-import { internalErrorDiagnostic } from "../../diagnostics/defect.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { moduleSecretMarker, secretInModuleError } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { checkIgnored } from "../../revision/ownership.ts";

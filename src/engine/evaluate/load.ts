@@ -6,7 +6,7 @@
 import type { Circuit, Configuration, Resource } from "../../compiler/index.ts";
 import type { ProviderSchema } from "../../core/index.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestName } from "../../diagnostics/nearest.ts";
+import { findClosestName, suggestName } from "../../diagnostics/suggestions.ts";
 import type { FunctionDefinition } from "../../lang/eval/function-definition.ts";
 import { inModule, withoutModuleKeys } from "../../values/address.ts";
 import type { MarkedPath } from "../../values/marks.ts";

@@ -4,10 +4,10 @@
  */
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
-import { createStringMasker, defaultMinMaskLength } from "../../diagnostics/hidden-texts.ts";
-import { removeSuggestions } from "../../diagnostics/nearest.ts";
-import { listSecretEncodings } from "../../diagnostics/secret-forms.ts";
+import { listSecretEncodings } from "../../diagnostics/secret-encodings.ts";
 import { secretVariants } from "../../diagnostics/secret-variants.ts";
+import { createStringMasker, defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
+import { removeSuggestions } from "../../diagnostics/suggestions.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { formatPath, type Path, within } from "../../values/path.ts";
 import { secretParts, textsOf } from "../../values/secrets/secret-registry.ts";

@@ -1,7 +1,7 @@
 /** @module Collects source-level information about each resource in the root module and its child modules. */
 import { type Allowance, type Configuration, literalString, type Resource } from "../../compiler/index.ts";
-import { isSecretName } from "../../diagnostics/concealed.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { isSecretName } from "../../diagnostics/source-masking.ts";
 import { findReferences } from "../../lang/eval/references.ts";
 import type { Body, Expression } from "../../lang/hcl/tree.ts";
 import { callPathText, inModule, parseAddress } from "../../values/address.ts";

@@ -1,7 +1,7 @@
 /** @module Builds the top-level `conn3x` object of a JSON plan, which describes the run as a whole. */
 import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
-import { isSecretName } from "../../diagnostics/concealed.ts";
+import { isSecretName } from "../../diagnostics/source-masking.ts";
 import { at } from "../../values/path.ts";
 import { isNull, objectValue } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";

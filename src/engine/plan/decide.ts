@@ -5,7 +5,7 @@
 
 import { contradictions } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestText } from "../../diagnostics/nearest.ts";
+import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { isNull } from "../../values/value.ts";
 import { PhaseValues } from "../evaluate/names/phase-values.ts";

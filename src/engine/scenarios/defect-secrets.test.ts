@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { createProvider } from "../../core/create-provider.ts";
 import { scriptedSession } from "../../core/testing/session.ts";
-import { getStackTrace } from "../../diagnostics/defect.ts";
+import { getStackTrace } from "../../diagnostics/internal-error.ts";
 import { emptyQuery } from "../../resources/framework/fact-query.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { buildHostResourceSchema, onRemove } from "../../resources/framework/settings.ts";

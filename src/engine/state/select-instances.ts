@@ -3,7 +3,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestText } from "../../diagnostics/nearest.ts";
+import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
 import { moduleText, parseAddress } from "../../values/address.ts";
 import type { StoredInstance } from "./stored-instances.ts";
 

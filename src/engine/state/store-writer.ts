@@ -4,8 +4,8 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { PlainError } from "../../diagnostics/defect.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { PlainError } from "../../diagnostics/internal-error.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { rm } from "../../platform/files/write.ts";

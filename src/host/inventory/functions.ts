@@ -4,7 +4,7 @@
  */
 import { homedir } from "node:os";
 import { resolve } from "node:path";
-import { didYouMean } from "../../diagnostics/nearest.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { at, type Path } from "../../values/path.ts";
 import { fromPlain, isPlainObject, type Plain, type PlainObject, toPlain } from "../../values/plain.ts";
 import { dynamicType, stringType, type Type } from "../../values/type.ts";

@@ -7,7 +7,7 @@ import { withMark } from "../../values/marks.ts";
 import { dynamicType } from "../../values/type.ts";
 import { unknownValue } from "../../values/value.ts";
 import { checkHost } from "./check-host.ts";
-import { type LoginInput, loginInputFromValue } from "./given.ts";
+import { type LoginInput, loginInputFromValue } from "./login-input.ts";
 
 const scope = createScope({ unknown: unknownValue(dynamicType) });
 

@@ -1,8 +1,7 @@
 /** @module Validates the address and settings of a host in a circuit. */
 import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
-import { findClosestName } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { LoginInput, LoginInputEntry } from "./given.ts";
+import { findClosestName } from "../../diagnostics/suggestions.ts";
 import {
   emptyAddressError,
   invalidAddressError,
@@ -14,6 +13,7 @@ import {
   nameSettingError,
 } from "./host-problems.ts";
 import { checkJumpHosts, checkOneJumpPath, warnOfRepeatedJumpHosts } from "./jump-path.ts";
+import type { LoginInput, LoginInputEntry } from "./login-input.ts";
 import { checkSshSetting, hostSettings } from "./settings.ts";
 
 /** A callback that receives a problem with a host. `setting` is undefined if the problem concerns the whole host. */

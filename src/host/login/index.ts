@@ -18,7 +18,7 @@ export {
 
 // Validation of a configured host.
 export { checkHost, type HostProblemReporter } from "./check-host.ts";
-export { type LoginInput, type LoginInputEntry, loginInputFromValue } from "./given.ts";
+export { type LoginInput, type LoginInputEntry, loginInputFromValue } from "./login-input.ts";
 export {
   invalidHostNameError,
   hostNamePattern,
@@ -40,7 +40,7 @@ export {
   jumpPathSettings,
   warnOfRepeatedJumpHosts,
 } from "./jump-path.ts";
-export { getJumpPathKey } from "./jump-path-of.ts";
+export { getJumpPathKey } from "./jump-path-key.ts";
 
 // Login secrets, which are passed in circuit_logins.
 export { findCircuitLogin, missingEntryAdvice } from "./circuit-logins.ts";

@@ -8,10 +8,10 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { suggestOrListChoices } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import type { LoginInput, LoginInputEntry } from "./given.ts";
+import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
+import type { LoginInput, LoginInputEntry } from "./login-input.ts";
 import { sshBlock } from "./schema.ts";
 import { unknownSettingError } from "./settings.ts";
 

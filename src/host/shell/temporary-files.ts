@@ -8,8 +8,8 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import { plainPath } from "../../values/host-path.ts";
-import { registerFragment } from "./repeated-passages.ts";
 import { lines, raw, type Script, script } from "./script.ts";
+import { registerFragment } from "./shared-fragments.ts";
 import sweepLibrary from "./temporary-files.sh";
 import { walkFunctions } from "./walk/go.ts";
 

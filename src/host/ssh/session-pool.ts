@@ -1,6 +1,6 @@
 /** @module Creates and owns the host sessions of one run. */
 
-import { defaultMinMaskLength } from "../../diagnostics/hidden-texts.ts";
+import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { secretParts } from "../../values/secrets/secret-registry.ts";
 import { createPassphraseProvider, type SecretPrompt } from "./auth/passphrase-provider.ts";
 import type { HostSession } from "./host-session.ts";

@@ -1,6 +1,7 @@
 /** @module Evaluates attribute access (`.name`) and indexing (`[key]`) on a value. */
-import { didYouMean } from "../../diagnostics/nearest.ts";
+
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { numberType, stringType, type Type } from "../../values/type.ts";

@@ -3,8 +3,8 @@
  * values and marks, so a function receives only the values that its parameters allow.
  */
 
-import { didYouMean } from "../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { unmark, unmarkDeep, withMarks } from "../../values/marks.ts";
 import { formatPath, within } from "../../values/path.ts";

@@ -2,7 +2,7 @@
  * @module Evaluates traversals, which are names followed by attribute and index accesses, such as
  * `var.network[0].name`.
  */
-import { didYouMean } from "../../diagnostics/nearest.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import type { PathStep } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";

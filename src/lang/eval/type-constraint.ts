@@ -5,8 +5,8 @@
  * function call. Source: OpenTofu's language documentation, "Type Constraints".
  */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import {
   boolType,

@@ -13,7 +13,7 @@ import {
   toBinary,
 } from "@bufbuild/protobuf";
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
-import { PlainError } from "../../diagnostics/defect.ts";
+import { PlainError } from "../../diagnostics/internal-error.ts";
 
 /** An error for bytes that are not a valid message of the expected type. The error message never quotes a value. */
 export class ProtobufError extends PlainError {

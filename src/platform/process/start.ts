@@ -5,7 +5,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { accessSync, constants } from "node:fs";
 import { join } from "node:path";
-import { PlainError } from "../../diagnostics/defect.ts";
+import { PlainError } from "../../diagnostics/internal-error.ts";
 
 let isDisabled = false;
 

@@ -2,7 +2,7 @@
  * @module Calls to a plug-in's gRPC service: sending requests and decoding responses.
  */
 import type { DescMessage, MessageShape } from "@bufbuild/protobuf";
-import { PlainError } from "../../diagnostics/defect.ts";
+import { PlainError } from "../../diagnostics/internal-error.ts";
 import type { Method } from "../../platform/grpc/protobuf.ts";
 import { protocolError } from "./plugin-error.ts";
 

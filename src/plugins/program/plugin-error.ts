@@ -1,8 +1,9 @@
 /**
  * @module Errors about a plug-in that is a program. Each names it.
  */
-import { ExternalCodeError } from "../../diagnostics/defect.ts";
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { ExternalCodeError } from "../../diagnostics/internal-error.ts";
 
 export class PluginError extends ExternalCodeError {
   /** @param status of gRPC, if the plug-in answered a call with one: `UNIMPLEMENTED` */

@@ -2,7 +2,7 @@
  * @module Watches a plug-in while something is expected of it. Its first fault ends it, and fails all that waits or comes later:
  * it is never started again within a run.
  */
-import { sanitizeText } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { Child } from "./child.ts";
 import type { Launch } from "./launch.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";

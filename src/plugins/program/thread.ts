@@ -2,7 +2,7 @@
  * @module The worker thread that runs one plug-in for `blocking-plugin.ts`. A bundle of its own (`scripts/bundle.mjs`).
  */
 import { workerData } from "node:worker_threads";
-import { internalErrorDiagnostic } from "../../diagnostics/defect.ts";
+import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import type { Reply, ThreadData, ThreadRequest } from "./blocking-plugin.ts";
 import { PluginError } from "./plugin-error.ts";
 import { startPluginWith } from "./plugin-process.ts";

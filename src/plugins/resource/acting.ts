@@ -3,7 +3,7 @@
  */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
-import { sanitizeLine } from "../../diagnostics/visible.ts";
+import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import type { Operation, PutOperation, Refusal } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { shellText } from "./answers.ts";

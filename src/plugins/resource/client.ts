@@ -3,7 +3,7 @@
  */
 import { type DescMessage, isMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { sanitizeLine, sanitizeText } from "../../diagnostics/visible.ts";
+import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { Method } from "../../platform/grpc/protobuf.ts";
 import { decodeAnswer, type Send } from "../program/method.ts";
 import { PluginError, protocolError } from "../program/plugin-error.ts";

@@ -3,7 +3,7 @@
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
-import { sanitizeLine, sanitizeText } from "../../diagnostics/visible.ts";
+import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { ChangeQuestion } from "../../revision/decide.ts";
 import type { ChangeAnswer } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";

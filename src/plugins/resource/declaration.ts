@@ -2,7 +2,7 @@
  * @module A plug-in's answer to GetSchema, checked: one invalid schema would make an engine refuse the whole provider.
  */
 import { quoted } from "../../diagnostics/quoted.ts";
-import { sanitizeText } from "../../diagnostics/visible.ts";
+import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { Identifier } from "../../resources/framework/kind.ts";
 import {
   buildHostResourceSchema,

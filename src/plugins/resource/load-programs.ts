@@ -2,8 +2,8 @@
  * @module Starts the programs that provide kinds, side by side, and adds their kinds.
  */
 import { createHash } from "node:crypto";
-import { internalErrorDiagnostic } from "../../diagnostics/defect.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import type { PluginContext } from "../permission.ts";
 import type { PluginSet } from "../plugin-set.ts";
 import { startBlockingPlugin } from "../program/blocking-plugin.ts";

@@ -4,7 +4,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { quoted } from "../../diagnostics/quoted.ts";
-import { sanitizeLine } from "../../diagnostics/visible.ts";
+import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import { script } from "../../host/shell/script.ts";
 import { type FactQuery, type ReadResult, ResponseError } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";

@@ -142,7 +142,7 @@ export { numberValue, Unknown } from "../../values/value.ts";
 
 // Queries, operations and shell scripts.
 export { type Interpolated, lines, quote, raw, script, Script, tidy } from "../../host/shell/script.ts";
-export { reportSlowRead } from "../../host/shell/slowly.ts";
+export { reportSlowRead } from "../../host/shell/slow-read.ts";
 export {
   type CommandResponse,
   type CommandOperation,
@@ -186,7 +186,12 @@ export {
   errorDiagnostic,
   warningDiagnostic,
 } from "../../diagnostics/diagnostic.ts";
-export { didYouMean, findClosestName, suggestOrListChoices, suggestName } from "../../diagnostics/nearest.ts";
+export {
+  didYouMean,
+  findClosestName,
+  suggestOrListChoices,
+  suggestName,
+} from "../../diagnostics/suggestions.ts";
 export { quoted } from "../../diagnostics/quoted.ts";
 export {
   asRefusal,

@@ -9,8 +9,8 @@ import {
   withoutFailureCause,
 } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
-import { didYouMean } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { at } from "../../values/path.ts";
 import type { ReadResult } from "./fact-query.ts";
 import type { Refusal } from "./operation.ts";

@@ -246,16 +246,16 @@ export {
   temporaryFamily,
   temporaryName,
 } from "../../host/shell/temporary-files.ts";
-export { rollbackDirectory } from "../../host/shell/trial.ts";
+export { rollbackDirectory } from "../../host/shell/unconfirmed-change.ts";
 
 // Parsing, matching and displaying values.
 export {
   createStringMasker,
   type StringMasker,
   defaultMinMaskLength,
-} from "../../diagnostics/hidden-texts.ts";
-export { listSecretEncodings } from "../../diagnostics/secret-forms.ts";
-export { isBinary } from "../../diagnostics/visible.ts";
+} from "../../diagnostics/string-masker.ts";
+export { listSecretEncodings } from "../../diagnostics/secret-encodings.ts";
+export { isBinary } from "../../diagnostics/terminal-text.ts";
 export { wildcardRegExp } from "../../lang/regexp/glob.ts";
 export { type Difference, describeEach, excerpt } from "./differences.ts";
 export { hasAnyChange, driftList, listRevertedDrift, truncateDriftList } from "./drift-list.ts";

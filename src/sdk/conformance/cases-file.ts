@@ -2,8 +2,8 @@
  * @module `conformance.json`: the objects that a plug-in is tested with (docs/guides/write-a-plugin.md).
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { didYouMean } from "../../diagnostics/nearest.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { readJsonFile } from "../../plugins/json-file.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { isJsonObject } from "../../values/json/json-tree.ts";

@@ -4,7 +4,7 @@
  */
 import { expect } from "vitest";
 import type { Provider } from "../../../src/core/provider.ts";
-import { rollBackAbandonedChange } from "../../../src/host/shell/trial.ts";
+import { rollBackAbandonedChange } from "../../../src/host/shell/unconfirmed-change.ts";
 import { createDriver, type Stored } from "../../../src/sdk/testing/harness.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
-import { beginUnconfirmedChange, confirmChange } from "../../../src/host/shell/trial.ts";
+import { beginUnconfirmedChange, confirmChange } from "../../../src/host/shell/unconfirmed-change.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";

@@ -18,7 +18,7 @@ import {
   confirmChange,
   rollBackAbandonedChange,
   rollBackChange,
-} from "../../../src/host/shell/trial.ts";
+} from "../../../src/host/shell/unconfirmed-change.ts";
 import { createBecomeDialogue } from "../../../src/host/ssh/auth/become-dialogue.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session } from "../../../src/host/ssh/session.ts";

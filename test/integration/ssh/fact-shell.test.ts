@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { lines, raw, script } from "../../../src/host/shell/script.ts";
-import { reportSlowRead } from "../../../src/host/shell/slowly.ts";
+import { reportSlowRead } from "../../../src/host/shell/slow-read.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { CommandResult, Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { Colors } from "picocolors/types";
-import { wrap } from "../../../diagnostics/visible.ts";
+import { wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../../engine/index.ts";
 import { classifyEffect, type Effect } from "../../../engine/json/index.ts";
 import { hostCount, hostsOf, unreadHosts, unreadText } from "../unread-hosts.ts";

@@ -1,7 +1,7 @@
 /**
  * @module What an apply did on each host: shown after a rollout, and whenever some hosts got further than others.
  */
-import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/visible.ts";
+import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan } from "../../../engine/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { compareText } from "../../../values/set-order.ts";

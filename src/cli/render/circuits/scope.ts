@@ -1,7 +1,7 @@
 /**
  * @module The lines of a plan about the whole run: which part is selected, and the order of hosts.
  */
-import { sanitizeText, wrap } from "../../../diagnostics/visible.ts";
+import { sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Coverage, Plan } from "../../../engine/index.ts";
 import { listed } from "../reason.ts";
 import { hostCount } from "../unread-hosts.ts";

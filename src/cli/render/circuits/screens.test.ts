@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import pico from "picocolors";
 import { describe, expect, test } from "vitest";
-import { displayWidth } from "../../../diagnostics/visible.ts";
+import { displayWidth } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../../engine/plan.ts";
 import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { displayWidth } from "../../../diagnostics/visible.ts";
+import { displayWidth } from "../../../diagnostics/terminal-text.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { at } from "../../../values/path.ts";
 import { pageData } from "../html/page-data.ts";

@@ -16,7 +16,7 @@
  * ```
  */
 import type { Colors } from "picocolors/types";
-import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/visible.ts";
+import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Line } from "../line.ts";
 import { hostCount, hostsOf } from "../unread-hosts.ts";
 import { type Form, type Listing, type Row, type Section, sectionsOf } from "./group.ts";

@@ -2,7 +2,7 @@
  * @module How one setting's value, or its change, is shown in the plan of circuits.
  */
 
-import { isBinary } from "../../../diagnostics/visible.ts";
+import { isBinary } from "../../../diagnostics/terminal-text.ts";
 import { isOtherContent, sizeOfOtherContent } from "../../../revision/other-content.ts";
 import { containsHidden } from "../../../values/marks.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";

@@ -1,7 +1,7 @@
 /**
  * @module What may be reported of a text that is not shown: its size, and how many lines come and go.
  */
-import { isBinary } from "../../../diagnostics/visible.ts";
+import { isBinary } from "../../../diagnostics/terminal-text.ts";
 import { sizeOfOtherContent } from "../../../revision/other-content.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { textDiff } from "../text-diff.ts";

@@ -2,7 +2,7 @@
  * @module The data of the HTML page: rendered text only, never values. Most text repeats from host to host, so each text and
  * body is stored once and referred to by its index.
  */
-import { sanitizeText } from "../../../diagnostics/visible.ts";
+import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { circuitOf, type Description, formKey, type Listing, rowNames, tallyOf } from "../circuits/group.ts";
 import { type Appearance, appearances, plannedLabel, type State } from "../circuits/marks.ts";

@@ -9,7 +9,7 @@ import {
   escapeCiCommandsInHtml,
   escapeCiCommandsInJson,
   sanitizeText,
-} from "../../../diagnostics/visible.ts";
+} from "../../../diagnostics/terminal-text.ts";
 import { renderSections } from "../circuits/sections.ts";
 import { type Appendix, diagnosticAppendices, plainStyle, type RunReport } from "../report.ts";
 import circuitStyle from "./page/circuit.css?raw" with { type: "text" };

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { sanitizeText } from "../../../diagnostics/visible.ts";
+import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import type { Plan } from "../../../engine/plan.ts";
 import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { sanitizeText } from "../../../diagnostics/visible.ts";
+import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { type Form, type Row, type Section, sectionsOf } from "../circuits/group.ts";
 import { appearances } from "../circuits/marks.ts";

@@ -3,7 +3,7 @@
  * is still journaled, saved and reported individually.
  */
 import type { SeriesListener } from "../../../core/index.ts";
-import { internalErrorDiagnostic } from "../../../diagnostics/defect.ts";
+import { internalErrorDiagnostic } from "../../../diagnostics/internal-error.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import {
   type ApplyContext,

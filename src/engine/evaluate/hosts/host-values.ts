@@ -5,8 +5,8 @@
 
 import type { NamedExpression } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestName } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
+import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
 import {
   checkHost,
   type HostProblemReporter,

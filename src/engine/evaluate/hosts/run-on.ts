@@ -1,8 +1,8 @@
 /** @module Checks that a computed `run_on` value names one of the circuit's hosts. */
 import { hostsLocalName, inheritedHostsLocalName } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestText } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
+import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { containsHidden } from "../../../values/marks.ts";

@@ -4,7 +4,7 @@
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestText } from "../../../diagnostics/nearest.ts";
+import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { isOfHost, namesIn, patternAdvice } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { inventoriesFolder } from "../../../host/inventory/testing/captured.ts";
+import { inventoriesFolder } from "../../../host/inventory/testing/captured-inventories.ts";
 import { memoryProject } from "../../testing/memory-project.ts";
 
 const undecrypted =

@@ -1,6 +1,6 @@
 /** @module Builds the errors for references that cannot be resolved. */
 
-import { findClosestName, suggestName } from "../../../diagnostics/nearest.ts";
+import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 

@@ -5,8 +5,8 @@
 
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestName } from "../../../diagnostics/nearest.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
+import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Attribute, Block, Body, Expression } from "../../../lang/hcl/tree.ts";

@@ -6,7 +6,7 @@
 import type { Condition } from "../../../compiler/index.ts";
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestText } from "../../../diagnostics/nearest.ts";
+import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
 import type { Attribute, Block, Body, Expression } from "../../../lang/hcl/tree.ts";
 import { formatPath, type Path } from "../../../values/path.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";

@@ -5,8 +5,8 @@
 
 import type { Variable } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestName } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
+import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { FunctionDefinition } from "../../../lang/eval/function-definition.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";

@@ -6,8 +6,8 @@
 import { type Configuration, failedWhenPlaceholder } from "../../../compiler/index.ts";
 import { createProvider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { createOverlapTest } from "../../../diagnostics/range-overlap.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { createOverlapTest } from "../../../diagnostics/touching.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import { validateConfiguration } from "../../validate.ts";
 import type { ExternalRunOptions } from "../run/plan-run.ts";

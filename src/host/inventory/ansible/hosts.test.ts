@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { capturedInventories, inventoriesFolder } from "../testing/captured.ts";
+import { capturedInventories, inventoriesFolder } from "../testing/captured-inventories.ts";
 import { type HostOptions, readAnsibleHosts } from "./hosts.ts";
 
 const root = mkdtempSync(join(tmpdir(), "conn3x-inventory-"));

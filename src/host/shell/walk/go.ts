@@ -2,8 +2,8 @@
  * @module Reaches a path safely on a host where other users own directories. `go.sh` describes the rules.
  */
 import { plainPath } from "../../../values/host-path.ts";
-import { registerFragment } from "../repeated-passages.ts";
 import { lines, raw, type Script, script } from "../script.ts";
+import { registerFragment } from "../shared-fragments.ts";
 import ancestorsLibrary from "./ancestors.sh";
 import goLibrary from "./go.sh";
 import newDirectoryLibrary from "./new-directory.sh";

@@ -1,8 +1,9 @@
 /**
  * @module Decides which operations are safe on an object that another user may have moved or linked. `held.sh` describes the rules.
  */
-import { registerFragment } from "../repeated-passages.ts";
+
 import { raw, type Script } from "../script.ts";
+import { registerFragment } from "../shared-fragments.ts";
 import heldLibrary from "./held.sh";
 
 /**

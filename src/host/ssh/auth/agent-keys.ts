@@ -2,7 +2,7 @@
 import type { Duplex } from "node:stream";
 import type { GetStreamCallback, ParsedKey } from "ssh2";
 import ssh2, { type OpenSSHAgent } from "ssh2";
-import { PlainError } from "../../../diagnostics/defect.ts";
+import { PlainError } from "../../../diagnostics/internal-error.ts";
 import type { EffectiveLogin } from "../config/effective-login.ts";
 import { loadConfiguredPublicKeys } from "./private-key.ts";
 

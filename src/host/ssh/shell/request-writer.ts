@@ -1,5 +1,5 @@
 /** @module Serialises requests for a fact shell, minimising the bytes sent and the processes started. */
-import { sharedFragments } from "../../shell/repeated-passages.ts";
+import { sharedFragments } from "../../shell/shared-fragments.ts";
 import type { PipelineSlot } from "./request-pipeline.ts";
 import { inSubshell, requestLine, terminalRequestLine, toEvalCommand } from "./shell-lines.ts";
 

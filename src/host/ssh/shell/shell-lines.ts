@@ -5,7 +5,7 @@
  */
 
 import { quote } from "../../shell/script.ts";
-import { slowReadFunction } from "../../shell/slowly.ts";
+import { slowReadFunction } from "../../shell/slow-read.ts";
 import type { Login } from "../login/login.ts";
 import { markVariable } from "./operation-mark.ts";
 import { guardWithPipeline, type PipelineSlot } from "./request-pipeline.ts";

@@ -1,8 +1,8 @@
 /** @module Masks secrets in text for logs and messages, including their quoted and encoded forms. */
 
-import { createStringMasker, defaultMinMaskLength } from "../../../diagnostics/hidden-texts.ts";
-import { listSecretEncodings } from "../../../diagnostics/secret-forms.ts";
+import { listSecretEncodings } from "../../../diagnostics/secret-encodings.ts";
 import { secretVariants } from "../../../diagnostics/secret-variants.ts";
+import { createStringMasker, defaultMinMaskLength } from "../../../diagnostics/string-masker.ts";
 
 export interface Redactor {
   /** Registers a secret to be masked. */

@@ -1,7 +1,7 @@
 /**
  * @module A transport that reports its connections and channels as events.
  */
-import { describeErrorLocation } from "../../../diagnostics/defect.ts";
+import { describeErrorLocation } from "../../../diagnostics/internal-error.ts";
 import { HostError } from "../host-error.ts";
 import { ChannelRefusedError, type Connection, type Transport } from "../transport/transport.ts";
 import { hostLogName, type ReportHostEvent } from "./host-event.ts";

@@ -5,7 +5,11 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { isOnTrial, rollBackAbandonedChange, rollbackDirectory } from "../../../host/shell/trial.ts";
+import {
+  isOnTrial,
+  rollBackAbandonedChange,
+  rollbackDirectory,
+} from "../../../host/shell/unconfirmed-change.ts";
 import type { Sections } from "../sections.ts";
 import { warningAt } from "../setting-diagnostics.ts";
 import connectionQuery from "./connection.sh";

@@ -3,8 +3,8 @@
  * change is made (P4).
  */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findClosestName, suggestText } from "../../../diagnostics/nearest.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
+import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
 import { at } from "../../../values/path.ts";
 import type { ReadResult } from "../fact-query.ts";
 import type { AccountRequirement, PlanContext, Requirement } from "../kind.ts";

@@ -1,6 +1,6 @@
 /** @module Checks in a single query whether users and groups exist on a host and how much disk space is free. */
 
-import { findClosestName } from "../../../diagnostics/nearest.ts";
+import { findClosestName } from "../../../diagnostics/suggestions.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { type FactQuery, type ReadResult, ResponseError } from "../fact-query.ts";
 import needsLibrary from "./facts.sh";

@@ -7,8 +7,8 @@
  * use the safe walk in `go.sh`.
  */
 
-import { registerFragment } from "../../../host/shell/repeated-passages.ts";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import { registerFragment } from "../../../host/shell/shared-fragments.ts";
 import { squattedTest } from "../../../host/shell/walk/squatted-test.ts";
 import { plainPath } from "../../../values/host-path.ts";
 import inspectPathLibrary from "./inspect-path.sh";

@@ -6,8 +6,8 @@
  */
 import { isIdentifier } from "../values/strings.ts";
 import { type Diagnostic, maskShortReason } from "./diagnostic.ts";
-import { createStringMasker } from "./hidden-texts.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
+import { createStringMasker } from "./string-masker.ts";
 import { scanTokens, type Token } from "./tokens.ts";
 
 /** A range of offsets in a file. `end` is exclusive. */

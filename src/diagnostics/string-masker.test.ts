@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { measureCpuSeconds } from "../../test/support/timing.ts";
-import { createStringMasker } from "./hidden-texts.ts";
+import { createStringMasker } from "./string-masker.ts";
 
 const mask = "*";
 const createMasker = (...texts: readonly string[]) => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { createOverlapTest } from "./range-overlap.ts";
 import { SourceFile, type SourceRange } from "./source.ts";
-import { createOverlapTest } from "./touching.ts";
 
 const [one, other] = [new SourceFile("one", "x".repeat(100)), new SourceFile("other", "")];
 const at = (start: number, end: number, file = one): SourceRange => ({ file, start, end });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { didYouMean, findClosestName } from "./nearest.ts";
+import { didYouMean, findClosestName } from "./suggestions.ts";
 
 describe("findClosestName", () => {
   it.each([

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { getStackTrace, internalErrorDiagnostic } from "./defect.ts";
 import { errorDiagnostic } from "./diagnostic.ts";
+import { getStackTrace, internalErrorDiagnostic } from "./internal-error.ts";
 
 test("reports an internal error with its location and stack trace, but without its message", () => {
   const error = new TypeError("x is undefined");
