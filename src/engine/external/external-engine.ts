@@ -62,28 +62,33 @@ export function createExternalEngine(program: string, selectingOptions: readonly
       const { project, connections, selection, refresh } = request;
       const names = refresh ? await skipUnreachableHosts(project, selection, connections) : selection;
       const { startExternalRun } = await import("./run/external-run.ts");
-      return startExternalRun(runOptions(program, request, names));
+      return startExternalRun(buildRunOptions(program, request, names));
     },
 
     openPlanFile: async (path) => ({
       mode: "normal",
       async startRun(request) {
         const { startSavedRun } = await import("./run/start-saved-run.ts");
-        return startSavedRun(runOptions(program, request, request.selection), path);
+        return startSavedRun(buildRunOptions(program, request, request.selection), path);
       },
     }),
 
     async detectDrift({ project, connections, selection }) {
       const names = await skipUnreachableHosts(project, selection, connections);
-      const { externalLook } = await import("./state/external-look.ts");
-      const options = projectOptions(program, project, connections);
-      return externalLook({ ...names, ...options, lockTimeout: 0, parallelism: defaultParallelism });
+      const { detectDriftWithEngine } = await import("./state/external-look.ts");
+      const options = buildProjectOptions(program, project, connections);
+      return detectDriftWithEngine({ ...names, ...options, lockTimeout: 0, parallelism: defaultParallelism });
     },
 
     async importInstance({ project, connections, address, id, lockTimeout }) {
       connections.onDelegated?.();
       const { importWithEngine } = await import("./state/external-import.ts");
-      return importWithEngine({ ...projectOptions(program, project, connections), address, id, lockTimeout });
+      return importWithEngine({
+        ...buildProjectOptions(program, project, connections),
+        address,
+        id,
+        lockTimeout,
+      });
     },
 
     runConsole: (request) => runConsole(program, request),
@@ -96,17 +101,17 @@ export function createExternalEngine(program: string, selectingOptions: readonly
     },
 
     removeInstances: (request, addresses) =>
-      runStateCommand(program, request, { words: ["rm", ...dryRunOption(request)], args: addresses }),
+      runStateCommand(program, request, { subcommand: ["rm", ...dryRunOption(request)], args: addresses }),
 
     moveInstances: (request, source, destination) =>
       runStateCommand(program, request, {
-        words: ["mv", ...dryRunOption(request)],
+        subcommand: ["mv", ...dryRunOption(request)],
         args: [source, destination],
       }),
 
     pushState: (request, text, force) =>
       runStateCommand(program, request, {
-        words: ["push", ...(force ? ["-force"] : [])],
+        subcommand: ["push", ...(force ? ["-force"] : [])],
         args: [],
         input: text,
       }),
@@ -115,7 +120,7 @@ export function createExternalEngine(program: string, selectingOptions: readonly
   };
 }
 
-function sessionOptions(
+function buildSessionOptions(
   program: string,
   { configuration, statePath }: Pick<Project, "configuration" | "statePath">,
   { sessions, signal, hurry }: Omit<Connections, "provider">,
@@ -130,15 +135,23 @@ function sessionOptions(
   };
 }
 
-const projectOptions = (program: string, project: Project, connections: Omit<Connections, "provider">) => ({
-  ...sessionOptions(program, project, connections),
+const buildProjectOptions = (
+  program: string,
+  project: Project,
+  connections: Omit<Connections, "provider">,
+) => ({
+  ...buildSessionOptions(program, project, connections),
   variables: project.variableOptions,
   inputs: project.variables,
 });
 
-function runOptions(program: string, request: RunRequest, selection: SelectionNames): ExternalRunOptions {
+function buildRunOptions(
+  program: string,
+  request: RunRequest,
+  selection: SelectionNames,
+): ExternalRunOptions {
   const { mode, refresh, replace, lockTimeout, events, parallelism = defaultParallelism } = request;
-  const options = projectOptions(program, request.project, request.connections);
+  const options = buildProjectOptions(program, request.project, request.connections);
   return { ...selection, ...options, mode, refresh, replace, lockTimeout, events, parallelism };
 }
 
@@ -161,7 +174,7 @@ async function init(program: string, request: InitRequest): Promise<InitResult> 
   ];
   const { prepareEngine } = await import("./program/engine-commands.ts");
   return delegate(request.connect, (connections) =>
-    prepareEngine(sessionOptions(program, { configuration, statePath: undefined }, connections), args),
+    prepareEngine(buildSessionOptions(program, { configuration, statePath: undefined }, connections), args),
   );
 }
 
@@ -176,7 +189,9 @@ async function validate(
     const { provider } = connections;
     const hostProblems = validateHosts({ configuration, provider, variables: variables.inputs });
     if (hasErrors(hostProblems)) return hostProblems;
-    return validateWithEngine(sessionOptions(program, { configuration, statePath: undefined }, connections));
+    return validateWithEngine(
+      buildSessionOptions(program, { configuration, statePath: undefined }, connections),
+    );
   });
 }
 
@@ -186,14 +201,14 @@ async function runConsole(
 ): Promise<boolean> {
   report(diagnostics);
   if (hasErrors(diagnostics)) return false;
-  const { consoleOfEngine } = await import("./state/external-console.ts");
+  const { runEngineConsole } = await import("./state/external-console.ts");
   // The program's console shares the terminal and handles interrupts itself.
   const ignoreInterrupt = (): void => undefined;
   process.on("SIGINT", ignoreInterrupt);
   const sessions = createSessionPool();
   try {
-    const result = await consoleOfEngine({
-      ...projectOptions(program, project, { sessions }),
+    const result = await runEngineConsole({
+      ...buildProjectOptions(program, project, { sessions }),
       lockTimeout: 0,
     });
     report(result.diagnostics);
@@ -231,7 +246,7 @@ async function delegateStateCommand(
 ): Promise<StateCommandResult> {
   const configuration = await loadConfiguration();
   return delegate(connect, (connections) =>
-    run(sessionOptions(program, { configuration, statePath }, connections)),
+    run(buildSessionOptions(program, { configuration, statePath }, connections)),
   );
 }
 

@@ -12,27 +12,27 @@ import type { PlannedChange } from "../../plan.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
 import { capturedEngines, capturedPlan } from "../testing/captured.ts";
 import { buildPlan } from "./build-plan.ts";
-import { knownConfiguration } from "./known-configuration.ts";
-import { subjectsOf } from "./subjects.ts";
+import { loadKnownConfiguration } from "./known-configuration.ts";
+import { createSubjectResolver } from "./subjects.ts";
 
 const restart = 'conn3x_command_action.web__restart["web1"]';
-const kept = 'conn3x_directory.web__kept["web1"]';
+const keptDirectory = 'conn3x_directory.web__kept["web1"]';
 const note = 'conn3x_file.web__note["web1"]';
 const page = (key: string) => `conn3x_link.web__page["web1/${key}"]`;
 
 /** Summarises a change as its address, its action and the kinds of its reasons. */
-const shown = ({ address, decision: { action, reasons } }: PlannedChange) => [
+const summariseChange = ({ address, decision: { action, reasons } }: PlannedChange) => [
   address,
   action,
   ...reasons.map(({ kind }) => kind),
 ];
-const plain = (value: Value | undefined) => value && toPlain(unmarkDeep(value).value);
+const toUnmarkedPlain = (value: Value | undefined) => value && toPlain(unmarkDeep(value).value);
 
 describe.each(capturedEngines)("%s", (engine) => {
   test("lists deletions first and other changes in configuration order, each with its reason", () => {
     const { changes, mode, outputs, stateChanged } = capturedPlan(engine, "replace");
-    expect(changes.map(shown)).toEqual([
-      [kept, "delete", "removed"],
+    expect(changes.map(summariseChange)).toEqual([
+      [keptDirectory, "delete", "removed"],
       [note, "replace", "cannot_update"],
       [page("b"), "none"],
       [restart, "replace", "cannot_update"],
@@ -40,7 +40,12 @@ describe.each(capturedEngines)("%s", (engine) => {
     ]);
     expect([mode, stateChanged]).toEqual(["normal", false]);
     expect(
-      outputs.map(({ name, before, after, sensitive }) => [name, plain(before), sensitive, after === before]),
+      outputs.map(({ name, before, after, sensitive }) => [
+        name,
+        toUnmarkedPlain(before),
+        sensitive,
+        after === before,
+      ]),
     ).toEqual([
       ["secret", "x", true, true],
       ["seen", expect.stringMatching(/^[0-9a-f]{16}$/), false, false],
@@ -50,24 +55,24 @@ describe.each(capturedEngines)("%s", (engine) => {
 
   test("reports the circuit, member, role and host of each change, and marks imports, forgotten objects and replacements", () => {
     const { changes } = capturedPlan(engine, "replace");
-    const by = new Map(changes.map((change) => [change.address, change]));
-    expect(by.get(page("b"))).toMatchObject({
+    const byAddress = new Map(changes.map((change) => [change.address, change]));
+    expect(byAddress.get(page("b"))).toMatchObject({
       circuit: "web",
       member: "page",
       role: "step",
       host: "web1",
       importing: "web/web1:/srv/page-b",
     });
-    expect(by.get(restart)).toMatchObject({
+    expect(byAddress.get(restart)).toMatchObject({
       circuit: "web",
       member: "restart",
       role: "handler",
       host: "web1",
     });
-    expect(by.get("terraform_data.seen")).toMatchObject({ circuit: undefined, host: undefined });
-    expect(by.get(kept)?.decision.keeps).toBe("forgotten");
-    expect(by.get(note)?.decision.requiresReplace.map(formatPath)).toEqual(["path"]);
-    expect(by.get(note)?.prior).toMatchObject({ schemaVersion: 0, tainted: false });
+    expect(byAddress.get("terraform_data.seen")).toMatchObject({ circuit: undefined, host: undefined });
+    expect(byAddress.get(keptDirectory)?.decision.keeps).toBe("forgotten");
+    expect(byAddress.get(note)?.decision.requiresReplace.map(formatPath)).toEqual(["path"]);
+    expect(byAddress.get(note)?.prior).toMatchObject({ schemaVersion: 0, tainted: false });
   });
 
   test("gives objects the types from their schema, and preserves unknown values and sensitivity marks", () => {
@@ -92,20 +97,20 @@ describe.each(capturedEngines)("%s", (engine) => {
 
   test("a refresh-only plan lists drifted, missing and unchanged instances", () => {
     const { changes, stateChanged } = capturedPlan(engine, "drift");
-    expect(changes.map(shown)).toEqual([
-      [kept, "none"],
+    expect(changes.map(summariseChange)).toEqual([
+      [keptDirectory, "none"],
       [note, "none", "drift"],
       [page("a"), "none", "gone"],
       [restart, "none"],
       ["terraform_data.seen", "none"],
     ]);
     expect(stateChanged).toBe(true);
-    expect(plain(changes[0]?.after)).toMatchObject({ path: "/srv/kept", on_remove: "keep" });
+    expect(toUnmarkedPlain(changes[0]?.after)).toMatchObject({ path: "/srv/kept", on_remove: "keep" });
   });
 
   test("a destroy plan deletes the steps in reverse order with the reason destroy", () => {
-    expect(capturedPlan(engine, "destroy").changes.map(shown)).toEqual(
-      ["terraform_data.seen", restart, page("b"), note, kept].map((address) => [
+    expect(capturedPlan(engine, "destroy").changes.map(summariseChange)).toEqual(
+      ["terraform_data.seen", restart, page("b"), note, keptDirectory].map((address) => [
         address,
         "delete",
         "destroy",
@@ -116,7 +121,7 @@ describe.each(capturedEngines)("%s", (engine) => {
 
 test("reports a changed host address as the reason why an object is missing", () => {
   const object = (address: string) => ({ path: "/srv/a", ssh: { address, bastion: [] } });
-  const reasonAt = (address: string) => {
+  const planReasons = (address: string) => {
     const parts = { address: "conn3x_file.a", mode: "managed", type: "conn3x_file", name: "a" };
     const drift = { actions: ["delete"], before: object("10.0.1.5"), after: null };
     const change = { actions: ["create"], before: null, after: object(address) };
@@ -125,17 +130,17 @@ test("reports a changed host address as the reason why an object is missing", ()
       resource_changes: [{ ...parts, change }],
     };
     const configuration = compileFiles([new SourceFile("main.tf", "")], { kinds, directory: "." });
-    const { loaded } = knownConfiguration(configuration, []);
+    const { loaded } = loadKnownConfiguration(configuration, []);
     const { changes } = buildPlan(parseJson(JSON.stringify(plan)), {
       configured: loaded,
       configuration,
       schema: providerSchema,
       mode: "normal",
       log: createProviderLog(),
-      subjects: subjectsOf(configuration),
+      subjects: createSubjectResolver(configuration),
     });
     return changes[0]!.decision.reasons;
   };
-  expect(reasonAt("10.0.1.6")).toEqual([{ kind: "config", paths: [at("ssh", "address")] }]);
-  expect(reasonAt("10.0.1.5")).toEqual([{ kind: "gone" }]);
+  expect(planReasons("10.0.1.6")).toEqual([{ kind: "config", paths: [at("ssh", "address")] }]);
+  expect(planReasons("10.0.1.5")).toEqual([{ kind: "gone" }]);
 });

@@ -38,18 +38,24 @@ import { movedFrom } from "../../plan/stored/moved-host.ts";
 import { instanceRemovalReason } from "../../plan/stored/removal-reason.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
-import { decisionAbout, nothing, type PlannedAction } from "./decision.ts";
+import { explainChange, noChangeDecision, type PlannedAction } from "./decision.ts";
 import { type ConfiguredOrder, withDependencies } from "./dependencies.ts";
-import { checksIn, deferredReadsIn, planTimeIn, priorInstances, variablesIn } from "./plan-facts.ts";
-import { actionFrom, actionsOf, isForgotten } from "./planned-action.ts";
-import { isOurType, resourceOf, type Subjects } from "./subjects.ts";
+import {
+  readChecks,
+  readDeferredReads,
+  readPlanTime,
+  readPriorInstances,
+  readVariables,
+} from "./plan-facts.ts";
+import { isForgotten, readActions, toPlannedAction } from "./planned-action.ts";
+import { getResourceAddress, isConn3xType, type SubjectResolver } from "./subjects.ts";
 
 /** The configuration and provider data that are needed to interpret an engine's JSON plan. */
 export interface PlanSource {
   readonly configured: Loaded;
   readonly schema: ProviderSchema;
   readonly log: ProviderLog;
-  readonly subjects: Subjects;
+  readonly subjects: SubjectResolver;
   readonly mode: Plan["mode"];
   /** The configuration of the root module. */
   readonly configuration: Pick<Configuration, "variables">;
@@ -61,57 +67,67 @@ export interface PlanSource {
  * @param json the output of `show -json` for the plan file
  */
 export function buildPlan(json: Json, source: PlanSource): Plan {
-  const drifted = managed(json, "resource_drift");
+  const drifted = listManagedChanges(json, "resource_drift");
   const gone = new Map(
     drifted
-      .filter((change) => actionsOf(change) === "delete")
+      .filter((change) => readActions(change) === "delete")
       .map((change) => [textAt(change, "address"), change]),
   );
-  const resources = managed(json, "resource_changes");
-  const kept = hostsKept(resources, source.subjects);
+  const resources = listManagedChanges(json, "resource_changes");
+  const remainingHosts = findRemainingHosts(resources, source.subjects);
   const changes =
     source.mode === "refresh-only"
-      ? [...drifted.map((change) => observed(change, source)), ...asStored(json, drifted, source)]
+      ? [
+          ...drifted.map((change) => buildDriftChange(change, source)),
+          ...buildUnchangedInstances(json, drifted, source),
+        ]
       : resources.flatMap((change) => {
-          const action = actionFrom(actionsOf(change));
-          return action === undefined ? [] : [plannedChange(change, action, { ...source, gone, kept })];
+          const action = toPlannedAction(readActions(change));
+          return action === undefined
+            ? []
+            : [buildPlannedChange(change, action, { ...source, gone, remainingHosts })];
         });
-  const prior = priorInstances(json);
+  const prior = readPriorInstances(json);
   const withPrior = (change: PlannedChange): PlannedChange => {
     const stored = change.deposed === undefined ? prior.get(change.movedFrom ?? change.address) : undefined;
     return stored === undefined ? change : { ...change, prior: stored };
   };
   return {
     mode: source.mode,
-    ...variablesIn(json, source.configuration),
-    ...checksIn(json),
-    ...planTimeIn(json),
-    ...deferredReadsIn(json),
-    changes: withDependencies(inOrder(changes.map(withPrior), source.configured, json), source.configured),
+    ...readVariables(json, source.configuration),
+    ...readChecks(json),
+    ...readPlanTime(json),
+    ...readDeferredReads(json),
+    changes: withDependencies(
+      sortChanges(changes.map(withPrior), source.configured, json),
+      source.configured,
+    ),
     outputs: Object.entries(objectAt(json, "output_changes")).map(([name, change]) =>
-      outputChange(name, change, json),
+      buildOutputChange(name, change, json),
     ),
     diagnostics: [],
-    stateChanged: drifted.some((change) => actionsOf(change) !== "no-op"),
+    stateChanged: drifted.some((change) => readActions(change) !== "no-op"),
   };
 }
 
-const managed = (json: Json, name: string): readonly Json[] =>
+const listManagedChanges = (json: Json, name: string): readonly Json[] =>
   arrayAt(json, name).filter((change) => textAt(change, "mode") === "managed");
 
-interface Found extends PlanSource {
+interface ChangeContext extends PlanSource {
   /** The `resource_drift` entries of the instances that the refresh found to be missing, keyed by address. */
   readonly gone: ReadonlyMap<string | undefined, Json>;
-  readonly kept: ReadonlySet<string>;
+  readonly remainingHosts: ReadonlySet<string>;
 }
 
 /** Returns a `RESOURCE HOST` key for every instance that the plan does not delete. */
-function hostsKept(resources: readonly Json[], subjects: Subjects): ReadonlySet<string> {
-  const staying = resources.filter((change) => actionFrom(actionsOf(change)) !== "delete").map(partsOf);
-  return new Set(staying.map((parts) => `${resourceOf(parts)} ${subjects(parts).host}`));
+function findRemainingHosts(resources: readonly Json[], subjects: SubjectResolver): ReadonlySet<string> {
+  const remaining = resources
+    .filter((change) => toPlannedAction(readActions(change)) !== "delete")
+    .map(readAddressParts);
+  return new Set(remaining.map((parts) => `${getResourceAddress(parts)} ${subjects(parts).host}`));
 }
 
-function partsOf(change: Json) {
+function readAddressParts(change: Json) {
   const deposed = textAt(change, "deposed");
   const address = textAt(change, "address") ?? "";
   return {
@@ -123,11 +139,11 @@ function partsOf(change: Json) {
   };
 }
 
-function plannedChange(json: Json, action: PlannedAction, found: Found): PlannedChange {
-  const parts = partsOf(json);
-  const subject = found.subjects(parts);
-  const { before, after } = sidesOf(json, parts.type, found);
-  const order = actionsOf(json) === "create,delete" ? { createFirst: true } : {};
+function buildPlannedChange(json: Json, action: PlannedAction, context: ChangeContext): PlannedChange {
+  const parts = readAddressParts(json);
+  const subject = context.subjects(parts);
+  const { before, after } = decodeBeforeAndAfter(json, parts.type, context);
+  const order = readActions(json) === "create,delete" ? { createFirst: true } : {};
   const previous = textAt(json, "previous_address");
   const importing = textAt(objectAt(objectAt(json, "change"), "importing"), "id");
   return {
@@ -135,28 +151,28 @@ function plannedChange(json: Json, action: PlannedAction, found: Found): Planned
     ...subject,
     ...(previous === undefined ? {} : { movedFrom: previous }),
     ...(importing === undefined ? {} : { importing }),
-    ...found.log.differences(parts.type, before),
+    ...context.log.differences(parts.type, before),
     decision: {
       ...order,
-      ...masked(
-        decisionAbout(
+      ...maskSensitiveChanges(
+        explainChange(
           {
             action,
             before,
             after,
             type: parts.type,
             reason: parts.deposed === undefined ? textAt(json, "action_reason") : "deposed",
-            replacePaths: pathsOf(json),
+            replacePaths: readReplacePaths(json),
           },
           {
-            log: found.log,
-            destroys: found.mode === "destroy",
-            gone: absence(found.gone.get(parts.address), after, parts.type, found),
+            log: context.log,
+            destroys: context.mode === "destroy",
+            gone: explainMissingObject(context.gone.get(parts.address), after, parts.type, context),
             removalReason: () =>
               instanceRemovalReason(
-                found.configured,
+                context.configured,
                 subject,
-                found.kept.has(`${resourceOf(parts)} ${subject.host}`),
+                context.remainingHosts.has(`${getResourceAddress(parts)} ${subject.host}`),
               ),
           },
         ),
@@ -173,9 +189,14 @@ function plannedChange(json: Json, action: PlannedAction, found: Found): Planned
  * Determines why a stored object is missing. Either its host is now configured with a different address, or the object
  * was removed from the host. Returns undefined if the object is not missing.
  */
-function absence(gone: Json | undefined, after: Value, type: string, source: PlanSource): Reason | undefined {
+function explainMissingObject(
+  gone: Json | undefined,
+  after: Value,
+  type: string,
+  source: PlanSource,
+): Reason | undefined {
   if (gone === undefined) return undefined;
-  const stored = unmarkDeep(sidesOf(gone, type, source).before).value;
+  const stored = unmarkDeep(decodeBeforeAndAfter(gone, type, source).before).value;
   const moved =
     !isNull(stored) && movedFrom(stored, getPath(unmarkDeep(after).value, at("ssh"))) !== undefined;
   return moved ? { kind: "config", paths: [at("ssh", "address")] } : { kind: "gone" };
@@ -185,7 +206,7 @@ function absence(gone: Json | undefined, after: Value, type: string, source: Pla
  * Marks the before and after values in a decision as sensitive if they overlap a sensitive path. The provider records
  * these values without marks.
  */
-function masked(decision: Decision, sides: readonly Value[]): Decision {
+function maskSensitiveChanges(decision: Decision, sides: readonly Value[]): Decision {
   const marks = sides.flatMap((side) => unmarkDeep(side).paths);
   if (marks.length === 0) return decision;
   const hide = (change: PropertyChange): PropertyChange => {
@@ -199,10 +220,10 @@ function masked(decision: Decision, sides: readonly Value[]): Decision {
 const sensitive = (value: Value | undefined): Value | undefined => value && withMark(value, "sensitive");
 
 /** Converts a `resource_drift` entry to a change in a refresh-only plan. */
-function observed(json: Json, source: PlanSource): PlannedChange {
-  const parts = partsOf(json);
-  const { before, after } = sidesOf(json, parts.type, source);
-  const gone = actionsOf(json) === "delete";
+function buildDriftChange(json: Json, source: PlanSource): PlannedChange {
+  const parts = readAddressParts(json);
+  const { before, after } = decodeBeforeAndAfter(json, parts.type, source);
+  const gone = readActions(json) === "delete";
   const decision: Decision = {
     action: "none",
     reasons: [{ kind: gone ? "gone" : "drift" }],
@@ -214,42 +235,46 @@ function observed(json: Json, source: PlanSource): PlannedChange {
     ...parts,
     ...source.subjects(parts),
     ...source.log.differences(parts.type, after),
-    decision: masked(decision, [before, after]),
+    decision: maskSensitiveChanges(decision, [before, after]),
     before,
     after,
   };
 }
 
 /** Returns a no-op change for every stored instance in which the refresh found no drift. */
-function asStored(json: Json, drifted: readonly Json[], source: PlanSource): readonly PlannedChange[] {
+function buildUnchangedInstances(
+  json: Json,
+  drifted: readonly Json[],
+  source: PlanSource,
+): readonly PlannedChange[] {
   const others = new Set(drifted.map((change) => textAt(change, "address")));
   return listModuleResources(objectAt(objectAt(objectAt(json, "prior_state"), "values"), "root_module"))
     .filter((stored) => textAt(stored, "mode") === "managed" && !others.has(textAt(stored, "address")))
     .map((stored) => {
-      const parts = partsOf(stored);
+      const parts = readAddressParts(stored);
       const values = fieldOf(stored, "values");
-      const before = sideOf(
+      const before = decodeObject(
         { known: values, sensitive: fieldOf(stored, "sensitive_values") },
         parts.type,
         source,
       );
-      return { ...parts, ...source.subjects(parts), decision: nothing, before, after: before };
+      return { ...parts, ...source.subjects(parts), decision: noChangeDecision, before, after: before };
     });
 }
 
-function sidesOf(
+function decodeBeforeAndAfter(
   json: Json,
   type: string,
   source: PlanSource,
 ): { readonly before: Value; readonly after: Value } {
   const change = objectAt(json, "change");
-  const before = sideOf({ known: change.before, sensitive: change.before_sensitive }, type, source);
+  const before = decodeObject({ known: change.before, sensitive: change.before_sensitive }, type, source);
   // Both sides of a no-op are identical, and most changes in a large plan are no-ops, so the value is decoded only
   // once.
-  if (actionsOf(json) === "no-op") return { before, after: before };
+  if (readActions(json) === "no-op") return { before, after: before };
   return {
     before,
-    after: sideOf(
+    after: decodeObject(
       { known: change.after, unknown: change.after_unknown, sensitive: change.after_sensitive },
       type,
       source,
@@ -261,18 +286,18 @@ function sidesOf(
  * Decodes the before or after value of a change. Attributes that would reveal a sensitive value, such as its digest,
  * are also marked as sensitive, because the engine does not mark them.
  */
-function sideOf(from: PlanValueTrees, type: string, { schema }: PlanSource): Value {
-  const resource = isOurType(type) ? schema.resources.get(type) : undefined;
+function decodeObject(from: PlanValueTrees, type: string, { schema }: PlanSource): Value {
+  const resource = isConn3xType(type) ? schema.resources.get(type) : undefined;
   // The schemas of other providers are not available, so the type is inferred from the JSON.
   if (resource === undefined) return decodePlanValue(from, unknownSchema);
   const marked = decodePlanValue(from, schemaType(resource));
   return markPaths(marked, withFollowing(resource, unmarkDeep(marked).paths));
 }
 
-const pathsOf = (json: Json): readonly (readonly Json[])[] =>
+const readReplacePaths = (json: Json): readonly (readonly Json[])[] =>
   arrayAt(objectAt(json, "change"), "replace_paths").filter(isJsonArray);
 
-function outputChange(name: string, change: Json, plan: Json): OutputChange {
+function buildOutputChange(name: string, change: Json, plan: Json): OutputChange {
   const sensitive = fieldOf(change, "after_sensitive");
   const unknown = fieldOf(change, "after_unknown");
   const side = (
@@ -284,12 +309,12 @@ function outputChange(name: string, change: Json, plan: Json): OutputChange {
   const before = side(
     fieldOf(change, "before"),
     { sensitive: fieldOf(change, "before_sensitive") },
-    outputType(name, objectAt(objectAt(plan, "prior_state"), "values")),
+    readOutputType(name, objectAt(objectAt(plan, "prior_state"), "values")),
   );
   const after = side(
     fieldOf(change, "after"),
     { unknown, sensitive },
-    outputType(name, objectAt(plan, "planned_values")),
+    readOutputType(name, objectAt(plan, "planned_values")),
   );
   const same = arrayAt(change, "actions").join() === "no-op";
   return { name, before, after: same ? before : after, sensitive: sensitive === true };
@@ -298,7 +323,7 @@ function outputChange(name: string, change: Json, plan: Json): OutputChange {
 const isAbsent = (json: Json | undefined): boolean => json === undefined || json === null;
 
 /** Returns the type that the plan records for an output, or the dynamic type if the output's value is unknown. */
-function outputType(name: string, values: Json): Type {
+function readOutputType(name: string, values: Json): Type {
   return typeFromJson(fieldOf(objectAt(objectAt(values, "outputs"), name), "type") ?? null) ?? dynamicType;
 }
 
@@ -306,22 +331,22 @@ function outputType(name: string, values: Json): Type {
  * Sorts changes in the same way as the embedded engine: deletions first, in reverse step order, followed by the other
  * changes in configuration order.
  */
-function inOrder(
+function sortChanges(
   changes: readonly PlannedChange[],
   { resources }: ConfiguredOrder,
   json: Json,
 ): readonly PlannedChange[] {
   const isFetched = (change: PlannedChange): boolean =>
-    change.circuit !== undefined && !isNull(change.after) && !resources.has(resourceOf(change));
+    change.circuit !== undefined && !isNull(change.after) && !resources.has(getResourceAddress(change));
   const [order, nameOf] = changes.some(isFetched)
-    ? [engineOrder(json), (change: PlannedChange) => withoutModuleKeys(resourceOf(change))]
-    : [[...resources.keys()], resourceOf];
+    ? [readResourceOrder(json), (change: PlannedChange) => withoutModuleKeys(getResourceAddress(change))]
+    : [[...resources.keys()], getResourceAddress];
   const positions = new Map(order.map((address, position) => [address, position]));
   const position = (change: PlannedChange): number => positions.get(nameOf(change)) ?? positions.size;
-  const ending = changes.filter(({ decision }) => decision.action === "delete");
+  const deletions = changes.filter(({ decision }) => decision.action === "delete");
   const others = changes.filter(({ decision }) => decision.action !== "delete");
   return [
-    ...ending.sort((a, b) => position(b) - position(a)),
+    ...deletions.sort((a, b) => position(b) - position(a)),
     ...others.sort((a, b) => position(a) - position(b)),
   ];
 }
@@ -332,10 +357,10 @@ function inOrder(
  *
  * @returns addresses without module keys, each after its `depends_on`; the resources of a module stay together
  */
-const engineOrder = (plan: Json): readonly string[] =>
-  orderIn(objectAt(objectAt(plan, "configuration"), "root_module"));
+const readResourceOrder = (plan: Json): readonly string[] =>
+  orderModuleResources(objectAt(objectAt(plan, "configuration"), "root_module"));
 
-function orderIn(module: Json): readonly string[] {
+function orderModuleResources(module: Json): readonly string[] {
   const calls = new Map(
     Object.entries(objectAt(module, "module_calls")).map(([name, call]) => [`module.${name}`, call]),
   );
@@ -347,7 +372,7 @@ function orderIn(module: Json): readonly string[] {
   );
   return sortTopologically(dependencies).names.flatMap((name) =>
     calls.has(name)
-      ? orderIn(objectAt(calls.get(name), "module")).map((inner) => `${name}.${inner}`)
+      ? orderModuleResources(objectAt(calls.get(name), "module")).map((inner) => `${name}.${inner}`)
       : [name],
   );
 }

@@ -10,24 +10,24 @@ import type { Plan } from "../../plan.ts";
 import { isSelective, type SelectionNames } from "../../select/names.ts";
 import type { EngineSession } from "../program/session.ts";
 import {
+  convertEnginePlan,
   type ExternalRunOptions,
-  enginePlan,
-  planFrom,
-  planJsonOf,
   type RunSettings,
+  readPlanJson,
+  runEnginePlan,
 } from "../run/plan-run.ts";
-import { nothing } from "./decision.ts";
-import { engineInventory } from "./engine-inventory.ts";
+import { noChangeDecision } from "./decision.ts";
+import { loadEngineInventory } from "./engine-inventory.ts";
 import type { KnownConfiguration } from "./known-configuration.ts";
-import { subjectsOf } from "./subjects.ts";
-import { type Targets, targetsOf } from "./targets.ts";
+import { createSubjectResolver } from "./subjects.ts";
+import { buildTargets, type Targets } from "./targets.ts";
 
 /** The user's selection, resolved against the instances in the configuration and the state. */
-export interface Chosen {
+export interface ResolvedSelection {
   /** The targets to pass to the engine, or undefined if the whole configuration is selected. */
   readonly targets?: Targets;
   /** The plan for the whole configuration. It is only present if the selection is partial. */
-  readonly everything?: Plan;
+  readonly fullPlan?: Plan;
   /** The inventory that the hosts were selected from. */
   readonly inventory?: Inventory;
   readonly problems: readonly Diagnostic[];
@@ -39,47 +39,58 @@ export interface Chosen {
  *
  * @param lock whether to lock the state during the preliminary plan
  */
-export async function chosenTargets(
+export async function resolveSelection(
   { attached, engine, file }: EngineSession,
   { loaded }: KnownConfiguration,
   options: SelectionNames & RunSettings & Pick<ExternalRunOptions, "mode">,
   lock: "locked" | "unlocked" = "locked",
-): Promise<Chosen> {
+): Promise<ResolvedSelection> {
   if (!isSelective(options)) return { problems: [] };
   const mode: Plan["mode"] = options.mode === "destroy" ? "destroy" : "normal";
-  const wanted = { mode, refresh: false, replace: [], targets: undefined };
+  const planOptions = { mode, refresh: false, replace: [], targets: undefined };
   const path = file("everything");
   const streamed = await attached.withoutHosts(() =>
-    enginePlan(engine, path, wanted, options, () => undefined, lock),
+    runEnginePlan(engine, path, planOptions, options, () => undefined, lock),
   );
   if (streamed.status !== 0) return { problems: streamed.diagnostics };
-  const { json, problems } = await planJsonOf(engine, path, mode);
+  const { json, problems } = await readPlanJson(engine, path, mode);
   if (problems !== undefined) return { problems };
-  const subjects = subjectsOf(options.configuration);
-  const inventory = await engineInventory(engine, loaded, options);
-  const targets = targetsOf(options, json, { configured: loaded, inventory, subjects, mode: options.mode });
+  const subjects = createSubjectResolver(options.configuration);
+  const inventory = await loadEngineInventory(engine, loaded, options);
+  const targets = buildTargets(options, json, {
+    configured: loaded,
+    inventory,
+    subjects,
+    mode: options.mode,
+  });
   const facts = { mode, refresh: false, isPartial: false, diagnostics: [] };
   return {
     targets,
     inventory,
-    everything: planFrom(json, facts, attached.log, loaded),
+    fullPlan: convertEnginePlan(json, facts, attached.log, loaded),
     problems: targets.problems,
   };
 }
 
 /** Returns a no-op change for every stored instance that is outside the selection. */
-export function leftOut({ changes, mode }: Plan, everything: Plan | undefined): Plan["changes"] {
-  if (everything === undefined || mode !== "normal") return [];
+export function listUnselectedInstances(
+  { changes, mode }: Plan,
+  fullPlan: Plan | undefined,
+): Plan["changes"] {
+  if (fullPlan === undefined || mode !== "normal") return [];
   const planned = new Set(changes.map(({ address }) => address));
-  return everything.changes
+  return fullPlan.changes
     .filter(({ address, before }) => !planned.has(address) && !isNull(before))
-    .map(({ movedFrom: _, ...change }) => ({ ...change, decision: nothing, after: change.before }));
+    .map(({ movedFrom: _, ...change }) => ({ ...change, decision: noChangeDecision, after: change.before }));
 }
 
 /** Returns errors for the handlers in the plan that are notified by a deletion outside the selection. */
-export function missedRemovals({ changes }: Plan, everything: Plan | undefined): readonly Diagnostic[] {
+export function checkUnselectedRemovals(
+  { changes }: Plan,
+  fullPlan: Plan | undefined,
+): readonly Diagnostic[] {
   const planned = new Set(changes.map(({ address }) => address));
-  const removals = everything?.changes.filter(
+  const removals = fullPlan?.changes.filter(
     ({ address, decision }) => decision.action === "delete" && !planned.has(address),
   );
   return lostNotifications(changes, removals ?? []);

@@ -9,26 +9,26 @@ import { isNull } from "../../../values/value.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
-import { resourceOf } from "./subjects.ts";
+import { getResourceAddress } from "./subjects.ts";
 
 /** Returns one error for each object or path that several instances configure in conflicting ways. */
-export const contradictionsIn = (
+export const findPlanConflicts = (
   changes: readonly PlannedChange[],
   log: ProviderLog,
   loaded: Pick<Loaded, "resources">,
-): readonly Diagnostic[] => contradictions(changes.flatMap((change) => holderOf(change, log, loaded)));
+): readonly Diagnostic[] => contradictions(changes.flatMap((change) => toHolders(change, log, loaded)));
 
-function holderOf(
+function toHolders(
   change: PlannedChange,
   log: ProviderLog,
   { resources }: Pick<Loaded, "resources">,
 ): readonly Holder[] {
   const { type, decision, after, address, circuit, member, ownKey, host } = change;
   const schema = providerSchema.resources.get(type);
-  const configured = resources.get(resourceOf(change));
+  const configured = resources.get(getResourceAddress(change));
   if (schema === undefined || isNull(after) || configured === undefined) return [];
   const { value: planned, paths: marks } = unmarkDeep(after);
-  const wants = log.wants(type, planned);
+  const wants = log.desiredObject(type, planned);
   // An instance that this run did not plan is compared in a later run that selects it.
   if (wants === undefined) return [];
   return [

@@ -6,19 +6,19 @@ import { fromPlain } from "../../../values/plain.ts";
 import { objectOf, stringType } from "../../../values/type.ts";
 import { isNull, nullValue, type Value } from "../../../values/value.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
-import { type ChangeToExplain, type Circumstances, decisionAbout } from "./decision.ts";
+import { type ChangeToExplain, type DecisionContext, explainChange } from "./decision.ts";
 
 const type = objectOf({ path: stringType, content: stringType });
 const object = (content: string) => fromPlain({ path: "/a", content }, type);
 const none = nullValue(type);
 const [before, after] = [object("a"), object("b")];
-const calm: Circumstances = {
+const defaultContext: DecisionContext = {
   log: createProviderLog(),
   destroys: false,
   gone: undefined,
   removalReason: () => ({ kind: "removed" }),
 };
-const decided: Decision = {
+const providerDecision: Decision = {
   action: "update",
   reasons: [{ kind: "drift" }],
   edits: [],
@@ -26,15 +26,15 @@ const decided: Decision = {
   requiresReplace: [],
 };
 
-const explained = (change: Partial<ChangeToExplain>, circumstances: Partial<Circumstances> = {}) =>
-  decisionAbout(
+const explain = (change: Partial<ChangeToExplain>, context: Partial<DecisionContext> = {}) =>
+  explainChange(
     { type: "conn3x_file", action: "update", before, after, reason: undefined, replacePaths: [], ...change },
-    { ...calm, ...circumstances },
+    { ...defaultContext, ...context },
   );
-const kinds = ({ reasons }: Decision) => reasons.map(({ kind }) => kind);
+const listReasonKinds = ({ reasons }: Decision) => reasons.map(({ kind }) => kind);
 
 /** Creates a provider log that always returns the given decision and records each lookup. */
-function logWith(decision: Decision) {
+function createFakeLog(decision: Decision) {
   const asked: (readonly [Value, Value])[] = [];
   const log = {
     ...createProviderLog(),
@@ -48,23 +48,26 @@ function logWith(decision: Decision) {
 
 describe("with a decision from the attached provider", () => {
   test("returns the provider's decision with the engine's action", () => {
-    expect(explained({}, logWith(decided))).toEqual(decided);
+    expect(explain({}, createFakeLog(providerDecision))).toEqual(providerDecision);
   });
 
   test("looks up a forced replacement as a creation, but reports the engine's reason", () => {
-    const made = logWith({ ...decided, reasons: [{ kind: "create" }] });
-    const decision = explained({ action: "replace", reason: "replace_because_tainted" }, made);
-    expect(kinds(decision)).toEqual(["last_apply_failed"]);
-    expect(made.asked.map(([prior, planned]) => [isNull(prior), planned])).toEqual([[true, after]]);
+    const creationLog = createFakeLog({ ...providerDecision, reasons: [{ kind: "create" }] });
+    const decision = explain({ action: "replace", reason: "replace_because_tainted" }, creationLog);
+    expect(listReasonKinds(decision)).toEqual(["last_apply_failed"]);
+    expect(creationLog.asked.map(([prior, planned]) => [isNull(prior), planned])).toEqual([[true, after]]);
   });
 
   test("ignores the decision if the engine plans no change", () => {
-    expect(explained({ action: "none" }, logWith(decided))).toMatchObject({ action: "none", reasons: [] });
+    expect(explain({ action: "none" }, createFakeLog(providerDecision))).toMatchObject({
+      action: "none",
+      reasons: [],
+    });
   });
 });
 
 describe("without a provider decision, derives the reason from the engine's plan", () => {
-  test.each<[string, Partial<ChangeToExplain>, Partial<Circumstances>, readonly string[]]>([
+  test.each<[string, Partial<ChangeToExplain>, Partial<DecisionContext>, readonly string[]]>([
     ["an update", {}, {}, ["config"]],
     ["a creation", { action: "create", before: none }, {}, ["create"]],
     [
@@ -118,19 +121,19 @@ describe("without a provider decision, derives the reason from the engine's plan
       {},
       ["last_apply_failed"],
     ],
-  ])("%s", (_, change, circumstances, expected) => {
-    expect(kinds(explained(change, circumstances))).toEqual(expected);
+  ])("%s", (_, change, context, expected) => {
+    expect(listReasonKinds(explain(change, context))).toEqual(expected);
   });
 
   test("derives edits from the differences, lists each attribute once, and uses the engine's replace paths", () => {
-    const { edits, reasons } = explained({});
+    const { edits, reasons } = explain({});
     expect(edits.map(({ path }) => formatPath(path))).toEqual(["content"]);
     expect(reasons).toEqual([{ kind: "config", paths: [[{ attribute: "content" }]] }]);
-    const replaced = explained({
+    const replaced = explain({
       action: "replace",
       replacePaths: [["ssh", "bastion", BigFloat.parse("0")!, "address"]],
     });
     expect(replaced.requiresReplace.map(formatPath)).toEqual(["ssh.bastion[0].address"]);
-    expect(explained({ action: "create", before: none }).edits).toEqual([]);
+    expect(explain({ action: "create", before: none }).edits).toEqual([]);
   });
 });

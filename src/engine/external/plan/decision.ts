@@ -26,7 +26,7 @@ export interface ChangeToExplain {
 }
 
 /** The information about the run that is needed to explain a change. */
-export interface Circumstances {
+export interface DecisionContext {
   readonly log: ProviderLog;
   /** Whether the plan was created in destroy mode. */
   readonly destroys: boolean;
@@ -40,43 +40,51 @@ export interface Circumstances {
  * Builds the decision for a change. The action comes from the engine, and the reasons come from the provider log if it
  * has an entry.
  */
-export function decisionAbout(change: ChangeToExplain, circumstances: Circumstances): Decision {
+export function explainChange(change: ChangeToExplain, context: DecisionContext): Decision {
   const { action, type, before, after } = change;
-  if (action === "none") return nothing;
-  const forced = action === "replace" ? forcedReplacement(change.reason) : undefined;
+  if (action === "none") return noChangeDecision;
+  const forced = action === "replace" ? findForcedReplacementReason(change.reason) : undefined;
   const prior = unmarkDeep(before).value;
   const planned = unmarkDeep(after).value;
   // The engine plans a forced replacement with a null prior object, so the log has the decision under that key.
-  const decided = circumstances.log.decision(
+  const providerDecision = context.log.decision(
     type,
     forced === undefined ? prior : nullValue(prior.type),
     planned,
   );
-  const requiresReplace = change.replacePaths.map(pathFrom);
-  const base = decided ?? derived(prior, planned);
+  const requiresReplace = change.replacePaths.map(pathFromJson);
+  const base = providerDecision ?? deriveDecision(prior, planned);
   return {
     ...base,
     action,
-    reasons: forced === undefined ? reasonsFor(change, base, circumstances, requiresReplace) : [forced],
-    requiresReplace: decided?.requiresReplace ?? requiresReplace,
+    reasons: forced === undefined ? determineReasons(change, base, context, requiresReplace) : [forced],
+    requiresReplace: providerDecision?.requiresReplace ?? requiresReplace,
   };
 }
 
 /** The decision for an instance that needs no change. */
-export const nothing: Decision = { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] };
+export const noChangeDecision: Decision = {
+  action: "none",
+  reasons: [],
+  edits: [],
+  drift: [],
+  requiresReplace: [],
+};
 
 /**
  * Derives a decision from the prior and planned values. It is used for resources of other providers, which are not in
  * the log.
  */
-function derived(prior: Value, planned: Value): Decision {
-  return isNull(prior) || isNull(planned) ? nothing : { ...nothing, edits: differences(prior, planned) };
+function deriveDecision(prior: Value, planned: Value): Decision {
+  return isNull(prior) || isNull(planned)
+    ? noChangeDecision
+    : { ...noChangeDecision, edits: differences(prior, planned) };
 }
 
-function reasonsFor(
+function determineReasons(
   { action, reason }: ChangeToExplain,
   { reasons, edits }: Decision,
-  { destroys, gone, removalReason }: Circumstances,
+  { destroys, gone, removalReason }: DecisionContext,
   requiresReplace: readonly Path[],
 ): readonly Reason[] {
   switch (action) {
@@ -92,7 +100,7 @@ function reasonsFor(
     default:
       return reasons.length > 0
         ? reasons
-        : [{ kind: "config", paths: topLevel(edits.map(({ path }) => path)) }];
+        : [{ kind: "config", paths: toTopLevelPaths(edits.map(({ path }) => path)) }];
   }
 }
 
@@ -100,7 +108,7 @@ function reasonsFor(
  * Returns the reason for a replacement that the engine forces regardless of the object's attributes, or undefined for
  * any other replacement.
  */
-function forcedReplacement(reason: string | undefined): Reason | undefined {
+function findForcedReplacementReason(reason: string | undefined): Reason | undefined {
   switch (reason) {
     case "replace_because_tainted":
       return { kind: "last_apply_failed" };
@@ -114,15 +122,15 @@ function forcedReplacement(reason: string | undefined): Reason | undefined {
 }
 
 /** Reduces paths to their top-level attributes and removes duplicates. */
-function topLevel(paths: readonly Path[]): readonly Path[] {
+function toTopLevelPaths(paths: readonly Path[]): readonly Path[] {
   const names = paths.flatMap(([step]) =>
-    step !== undefined && "attribute" in step ? [step.attribute] : keysOf(step),
+    step !== undefined && "attribute" in step ? [step.attribute] : listStepKeys(step),
   );
   return [...new Set(names)].map((attribute) => [{ attribute }]);
 }
 
-const keysOf = (step: PathStep | undefined): readonly string[] =>
+const listStepKeys = (step: PathStep | undefined): readonly string[] =>
   step !== undefined && "key" in step ? [step.key] : [];
 
-const pathFrom = (steps: readonly Json[]): Path =>
+const pathFromJson = (steps: readonly Json[]): Path =>
   steps.map((step) => (step instanceof BigFloat ? { index: step.toNumber() } : { attribute: String(step) }));

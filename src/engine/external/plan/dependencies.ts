@@ -5,7 +5,7 @@
 
 import { isChanging, type Referred, withCauses } from "../../../revision/causes.ts";
 import type { PlannedChange } from "../../plan.ts";
-import { resourceOf } from "./subjects.ts";
+import { getResourceAddress } from "./subjects.ts";
 
 /** The configured resources, keyed by address and sorted so that dependencies come first. */
 export interface ConfiguredOrder {
@@ -26,20 +26,20 @@ export function withDependencies(
   changes: readonly PlannedChange[],
   { resources }: ConfiguredOrder,
 ): readonly PlannedChange[] {
-  const all = indexOf(changes);
-  const changing = indexOf(changes.filter(isChanging));
+  const all = indexChanges(changes);
+  const changing = indexChanges(changes.filter(isChanging));
   return changes.map((change) => {
-    const among = (index: Index) => () =>
-      (resources.get(resourceOf(change))?.references ?? []).flatMap((resource) =>
-        referredTo(change, index.get(resource)),
+    const findReferences = (index: ChangeIndex) => () =>
+      (resources.get(getResourceAddress(change))?.references ?? []).flatMap((resource) =>
+        findReferencedInstances(change, index.get(resource)),
       );
-    const referred: Referred = { all: among(all), changing: among(changing) };
+    const referred: Referred = { all: findReferences(all), changing: findReferences(changing) };
     const decision = withCauses(change.decision, change.role === "handler", referred);
     return decision === change.decision ? change : { ...change, decision };
   });
 }
 
-interface Instances {
+interface ResourceChanges {
   readonly all: PlannedChange[];
   readonly byLocation: Map<string, PlannedChange[]>;
   /**
@@ -49,13 +49,13 @@ interface Instances {
 }
 
 /** The planned changes, grouped by resource address. */
-type Index = ReadonlyMap<string, Instances>;
+type ChangeIndex = ReadonlyMap<string, ResourceChanges>;
 
-function indexOf(changes: readonly PlannedChange[]): Index {
-  const index = new Map<string, Instances>();
+function indexChanges(changes: readonly PlannedChange[]): ChangeIndex {
+  const index = new Map<string, ResourceChanges>();
   for (const change of changes) {
-    const resource = resourceOf(change);
-    const instances: Instances = index.get(resource) ?? {
+    const resource = getResourceAddress(change);
+    const instances: ResourceChanges = index.get(resource) ?? {
       all: [],
       byLocation: new Map(),
       circuits: new Set(),
@@ -63,7 +63,7 @@ function indexOf(changes: readonly PlannedChange[]): Index {
     index.set(resource, instances);
     instances.all.push(change);
     instances.circuits.add(change.circuit);
-    const location = locationOf(change);
+    const location = locationKey(change);
     const others = instances.byLocation.get(location);
     if (others === undefined) instances.byLocation.set(location, [change]);
     else others.push(change);
@@ -71,16 +71,19 @@ function indexOf(changes: readonly PlannedChange[]): Index {
   return index;
 }
 
-const locationOf = ({ circuit, host }: PlannedChange): string => JSON.stringify([circuit, host]);
+const locationKey = ({ circuit, host }: PlannedChange): string => JSON.stringify([circuit, host]);
 
 /**
  * Returns the instances of a resource that a change refers to. Within a circuit, a reference to another step resolves
  * to that step's instances on the same host.
  */
-function referredTo(change: PlannedChange, instances: Instances | undefined): readonly PlannedChange[] {
+function findReferencedInstances(
+  change: PlannedChange,
+  instances: ResourceChanges | undefined,
+): readonly PlannedChange[] {
   if (instances === undefined) return [];
   const { all, byLocation, circuits } = instances;
   if (change.circuit === undefined || !circuits.has(change.circuit)) return all;
-  if (circuits.size === 1) return byLocation.get(locationOf(change)) ?? [];
+  if (circuits.size === 1) return byLocation.get(locationKey(change)) ?? [];
   return all.filter(({ circuit, host }) => circuit !== change.circuit || host === change.host);
 }

@@ -11,13 +11,13 @@ import type { ProgramRunner } from "../program/program-runner.ts";
 import { type RunSettings, variableArguments } from "../run/plan-run.ts";
 
 /** The group names of each host, keyed by circuit and then by host. */
-type Groups = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
+type HostGroups = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
 /**
  * Returns the inventory of all circuits. The engine is only started if the selection or a rollout may refer to a group
  * that Conn3x cannot evaluate itself. Groups that the engine cannot evaluate either remain unknown.
  */
-export async function engineInventory(
+export async function loadEngineInventory(
   engine: ProgramRunner,
   loaded: Loaded,
   options: RunSettings & SelectionNames,
@@ -34,14 +34,14 @@ export async function engineInventory(
     ({ name }) =>
       `"${name}" = { for name, host in local.${hostsLocalName(name)} : name => [for group in lookup(host, "groups", []) : tostring(group)] }`,
   );
-  const { stdout } = await engine.ask(
+  const { stdout } = await engine.query(
     ["console", ...variableArguments(options), ...(statePath === undefined ? [] : [`-state=${statePath}`])],
     // Base64 avoids having to parse HCL escape sequences in the output.
     `base64encode(jsonencode({ ${entries.join(", ")} }))\n`,
   );
-  const answer = /^"([A-Za-z\d+/=]+)"\r?$/m.exec(stdout)?.[1];
-  if (answer === undefined) return known;
-  const groups = JSON.parse(Buffer.from(answer, "base64").toString("utf8")) as Groups;
+  const encoded = /^"([A-Za-z\d+/=]+)"\r?$/m.exec(stdout)?.[1];
+  if (encoded === undefined) return known;
+  const groups = JSON.parse(Buffer.from(encoded, "base64").toString("utf8")) as HostGroups;
   const found = Object.entries(groups).map(
     ([name, hosts]) => [name, new Map(Object.entries(hosts))] as const,
   );

@@ -10,35 +10,35 @@ import { getPath } from "../../../values/walk.ts";
 import type { Event, EventSink } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
-import { isOurType } from "./subjects.ts";
+import { isConn3xType } from "./subjects.ts";
 
 /**
  * Wraps an event sink so that apply events include the `kept` and `runs` fields.
  *
  * @param plan the plan that is being applied
  */
-export function keptEvents(plan: Plan, log: ProviderLog, events: EventSink): EventSink {
-  const ending = new Map(
+export function annotateApplyEvents(plan: Plan, log: ProviderLog, events: EventSink): EventSink {
+  const removals = new Map(
     plan.changes.flatMap((change) =>
       change.decision.action === "delete" || change.decision.action === "replace"
         ? [[change.address, change]]
         : [],
     ),
   );
-  const endingIn = (event: Event) =>
+  const findRemoval = (event: Event) =>
     (event.kind === "apply_start" || event.kind === "apply_complete") && event.action === "delete"
-      ? ending.get(event.subject.address)
+      ? removals.get(event.subject.address)
       : undefined;
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
   return (event) => {
-    const runs = runsIn(event, changes, log);
+    const runs = resolveRunsField(event, changes, log);
     if (runs !== undefined) {
       events({ ...event, runs } as Event);
       return;
     }
-    const change = endingIn(event);
+    const change = findRemoval(event);
     if (change === undefined) events(event);
-    else if (event.kind === "apply_start") events({ ...event, ...toBeKept(change, log) });
+    else if (event.kind === "apply_start") events({ ...event, ...resolveKeptField(change, log) });
     else if (event.kind === "apply_complete" && wasKept(change, log)) events({ ...event, kept: true });
     else events(event);
   };
@@ -48,7 +48,7 @@ export function keptEvents(plan: Plan, log: ProviderLog, events: EventSink): Eve
  * Returns the `runs` field for an event about a handler or command, or undefined if the event's action already implies
  * whether it runs.
  */
-function runsIn(
+function resolveRunsField(
   event: Event,
   changes: ReadonlyMap<string, PlannedChange>,
   log: ProviderLog,
@@ -57,22 +57,22 @@ function runsIn(
   const change = changes.get(event.subject.address);
   if (change === undefined) return undefined;
   if (change.role !== "handler") {
-    const isMade = event.kind === "apply_complete" && event.action !== "delete";
-    return isMade && log.wasIdle(change.type, unmarkDeep(change.after).value) ? false : undefined;
+    const isApplied = event.kind === "apply_complete" && event.action !== "delete";
+    return isApplied && log.wasIdle(change.type, unmarkDeep(change.after).value) ? false : undefined;
   }
   if (event.action === "update") return change.decision.runs;
-  const isLeftOut = getPath(change.after, at("skipped"))?.data === true;
-  return event.action === "create" && isLeftOut ? false : undefined;
+  const isSkipped = getPath(change.after, at("skipped"))?.data === true;
+  return event.action === "create" && isSkipped ? false : undefined;
 }
 
 /**
  * Returns the `kept` field for a deletion that is starting. The value is "perhaps" if the provider log has no decision,
  * as with a plan that the engine created without Conn3x.
  */
-function toBeKept({ type, decision, before }: PlannedChange, log: ProviderLog) {
+function resolveKeptField({ type, decision, before }: PlannedChange, log: ProviderLog) {
   if (decision.keeps !== undefined) return { kept: true } as const;
   const prior = unmarkDeep(before).value;
-  const isKnown = !isOurType(type) || log.decision(type, prior, nullValue(prior.type)) !== undefined;
+  const isKnown = !isConn3xType(type) || log.decision(type, prior, nullValue(prior.type)) !== undefined;
   return isKnown ? {} : ({ kept: "perhaps" } as const);
 }
 

@@ -29,14 +29,14 @@ export interface KnownConfiguration {
  * Loads a configuration without the blocks of other providers. Errors are ignored because the engine reports them, and
  * values that only the engine can evaluate are unknown.
  */
-export function knownConfiguration(
+export function loadKnownConfiguration(
   configuration: Configuration,
   variables: readonly VariableInput[],
 ): KnownConfiguration {
   const planTime = new Date();
   const functions = functionsFor(configuration.directory, { planTime });
-  const ours = { ...configuration, foreign: [], diagnostics: [] };
-  const options = { configuration: ours, schema: providerSchema, variables, functions, planTime };
+  const withoutForeign = { ...configuration, foreign: [], diagnostics: [] };
+  const options = { configuration: withoutForeign, schema: providerSchema, variables, functions, planTime };
   const loaded = load({ ...options, unset: "unknown" }, new Problems());
   return {
     loaded,
@@ -49,13 +49,13 @@ export function knownConfiguration(
  * Returns a function that calls {@link loadKnownConfiguration} on first use and caches the result. By that time, the
  * configuration has been checked for errors.
  */
-export function knownWhenAsked(
+export function lazyKnownConfiguration(
   configuration: Configuration,
   variables: readonly VariableInput[],
 ): () => KnownConfiguration {
   let known: KnownConfiguration | undefined;
   return () => {
-    known ??= knownConfiguration(configuration, variables);
+    known ??= loadKnownConfiguration(configuration, variables);
     return known;
   };
 }

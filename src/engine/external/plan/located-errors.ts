@@ -21,17 +21,19 @@ export function withLocatedErrors(
   diagnostics: readonly Diagnostic[],
   { configuration, inputs, sessions }: Pick<ExternalRunOptions, "configuration" | "inputs" | "sessions">,
 ): readonly Diagnostic[] {
-  if (!diagnostics.some(isOfNoInstance)) return diagnostics;
+  if (!diagnostics.some(isErrorWithoutInstance)) return diagnostics;
   const provider = createProvider({ sessions });
-  const own = validateConfiguration({ configuration, provider, variables: inputs }).filter(
-    (problem) => isOfNoInstance(problem) && problem.range?.file.name.includes(".circuit."),
+  const validationErrors = validateConfiguration({ configuration, provider, variables: inputs }).filter(
+    (problem) => isErrorWithoutInstance(problem) && problem.range?.file.name.includes(".circuit."),
   );
-  const conditions = moduleConditions(configuration, []);
-  const located = diagnostics.flatMap((theirs) => {
-    const failed = conditions.find(({ text }) => theirs.detail.includes(text));
-    if (failed !== undefined) return whenErrors(failed.ranges, own);
-    const same = isOfNoInstance(theirs) ? own.filter((ours) => isSameError(ours, theirs)) : [];
-    return same.length === 0 ? [theirs] : same;
+  const conditions = collectModuleConditions(configuration, []);
+  const located = diagnostics.flatMap((engineError) => {
+    const failed = conditions.find(({ text }) => engineError.detail.includes(text));
+    if (failed !== undefined) return findWhenErrors(failed.ranges, validationErrors);
+    const same = isErrorWithoutInstance(engineError)
+      ? validationErrors.filter((validationError) => isSameError(validationError, engineError))
+      : [];
+    return same.length === 0 ? [engineError] : same;
   });
   return [...new Set(located)];
 }
@@ -40,12 +42,12 @@ export function withLocatedErrors(
  * Merges identical errors about a setting into one error that lists the hosts, as the embedded engine does. External
  * engines report such an error once per instance.
  */
-export function withHostsFolded(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
-  const isOfSetting = ({ severity, host, range }: Diagnostic): boolean =>
+export function mergeErrorsAcrossHosts(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+  const isSettingError = ({ severity, host, range }: Diagnostic): boolean =>
     severity === "error" && host !== undefined && range !== undefined;
   const problems = new Problems();
-  problems.reportAll(diagnostics.filter(isOfSetting));
-  return [...diagnostics.filter((diagnostic) => !isOfSetting(diagnostic)), ...problems.all];
+  problems.reportAll(diagnostics.filter(isSettingError));
+  return [...diagnostics.filter((diagnostic) => !isSettingError(diagnostic)), ...problems.all];
 }
 
 /**
@@ -57,7 +59,7 @@ interface ModuleCondition {
   readonly ranges: readonly SourceRange[];
 }
 
-function moduleConditions(
+function collectModuleConditions(
   { modules }: Configuration,
   outer: readonly SourceRange[],
 ): readonly ModuleCondition[] {
@@ -67,7 +69,7 @@ function moduleConditions(
       ...(member === undefined || ranges.length === 0
         ? []
         : [{ text: failedWhenPlaceholder(member), ranges }]),
-      ...(configuration === undefined ? [] : moduleConditions(configuration, ranges)),
+      ...(configuration === undefined ? [] : collectModuleConditions(configuration, ranges)),
     ];
   });
 }
@@ -76,9 +78,12 @@ function moduleConditions(
  * Returns the validation errors inside the given `when` conditions. If the failure depends on values from hosts,
  * validation finds nothing, and the result is a generic error at the innermost condition.
  */
-function whenErrors(ranges: readonly SourceRange[], own: readonly Diagnostic[]): readonly Diagnostic[] {
+function findWhenErrors(
+  ranges: readonly SourceRange[],
+  validationErrors: readonly Diagnostic[],
+): readonly Diagnostic[] {
   const isInside = createOverlapTest(ranges);
-  const found = own.filter(({ range }) => isInside(range!));
+  const found = validationErrors.filter(({ range }) => isInside(range!));
   if (found.length > 0) return found;
   const which = ranges.length === 1 ? "this module" : "this module, or of an enclosing module,";
   const detail = `The "when" condition of ${which} cannot be evaluated with the facts and step results of at least one host. Run conn3x plan without -engine to see the cause.`;
@@ -89,5 +94,5 @@ function whenErrors(ranges: readonly SourceRange[], own: readonly Diagnostic[]):
   ];
 }
 
-const isOfNoInstance = ({ severity, address, host }: Diagnostic): boolean =>
+const isErrorWithoutInstance = ({ severity, address, host }: Diagnostic): boolean =>
   severity === "error" && address === undefined && host === undefined;

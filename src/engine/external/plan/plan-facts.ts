@@ -19,7 +19,7 @@ import {
   checkStatuses,
 } from "../../state/check-results.ts";
 
-const storedFacts: WantedJson = {
+const storedInstanceFields: WantedJson = {
   address: true,
   mode: true,
   type: true,
@@ -31,7 +31,7 @@ const storedFacts: WantedJson = {
   depends_on: true,
 };
 
-const modulesWith = (resource: WantedJson): WantedJson => {
+const selectModuleFields = (resource: WantedJson): WantedJson => {
   const module: { resources: WantedJson; child_modules?: WantedJson } = { resources: resource };
   // Modules can be nested to any depth, so the selector refers to itself.
   module.child_modules = module as WantedJson;
@@ -42,10 +42,10 @@ const modulesWith = (resource: WantedJson): WantedJson => {
  * Selects a field unless the change is a no-op. The `after` fields of a no-op repeat its `before` fields, and most
  * changes in a large plan are no-ops.
  */
-const unlessSame = (change: JsonObject): true | undefined =>
-  actionsIn(change) === "no-op" ? undefined : true;
+const selectUnlessNoOp = (change: JsonObject): true | undefined =>
+  joinActions(change) === "no-op" ? undefined : true;
 
-const changes: WantedJson = {
+const changeFields: WantedJson = {
   address: true,
   previous_address: true,
   mode: true,
@@ -57,10 +57,10 @@ const changes: WantedJson = {
   change: {
     actions: true,
     before: true,
-    after: unlessSame,
-    after_unknown: unlessSame,
+    after: selectUnlessNoOp,
+    after_unknown: selectUnlessNoOp,
     before_sensitive: true,
-    after_sensitive: unlessSame,
+    after_sensitive: selectUnlessNoOp,
     replace_paths: true,
     importing: true,
   },
@@ -72,44 +72,47 @@ const changes: WantedJson = {
  *
  * @param mode the plan's mode. A refresh-only plan also needs the attribute values from the prior state.
  */
-export const planParts = (mode: Plan["mode"]): WantedJson => ({
+export const selectPlanFields = (mode: Plan["mode"]): WantedJson => ({
   format_version: true,
   timestamp: true,
   variables: true,
   planned_values: { outputs: true },
-  resource_drift: changes,
-  resource_changes: changes,
+  resource_drift: changeFields,
+  resource_changes: changeFields,
   output_changes: true,
   checks: true,
   configuration: { root_module: { resources: { address: true, depends_on: true }, module_calls: true } },
   prior_state: {
-    values: { outputs: true, root_module: modulesWith(mode === "refresh-only" ? true : storedFacts) },
+    values: {
+      outputs: true,
+      root_module: selectModuleFields(mode === "refresh-only" ? true : storedInstanceFields),
+    },
   },
 });
 
 /** Returns the actions of a `change` object as a comma-separated string, such as `no-op` or `delete,create`. */
-export const actionsIn = (change: JsonObject): string => arrayAt(change, "actions").join();
+export const joinActions = (change: JsonObject): string => arrayAt(change, "actions").join();
 
 /**
  * Reads the values of the root module's variables from a JSON plan. The plan does not flag sensitive values, so they
  * are marked according to their declarations.
  */
-export function variablesIn(
+export function readVariables(
   json: Json,
   { variables }: Pick<Configuration, "variables">,
 ): Pick<Plan, "variables"> {
-  const given = Object.entries(objectAt(json, "variables")).flatMap(([name, variable]) => {
+  const entries = Object.entries(objectAt(json, "variables")).flatMap(([name, variable]) => {
     const declared = variables.get(name);
     // For an ephemeral variable, the plan contains the default instead of the actual value.
     if (declared?.ephemeral === true) return [];
     const value = decodePlanValue({ known: fieldOf(variable, "value") ?? null }, dynamicType);
     return [[name, declared?.sensitive === true ? withMark(value, "sensitive") : value] as const];
   });
-  return given.length === 0 ? {} : { variables: new Map(given) };
+  return entries.length === 0 ? {} : { variables: new Map(entries) };
 }
 
 /** Reads the results of checks and variable validations from a JSON plan, for every module instance. */
-export function checksIn(json: Json): Pick<Plan, "checks"> {
+export function readChecks(json: Json): Pick<Plan, "checks"> {
   const checks = arrayAt(json, "checks").flatMap((check): readonly ConfiguredCheck[] => {
     const reported = textAt(objectAt(check, "address"), "kind");
     const kind = checkKinds.find((one) => one === reported);
@@ -117,30 +120,30 @@ export function checksIn(json: Json): Pick<Plan, "checks"> {
     const instances = arrayAt(check, "instances").map(
       (instance): CheckResult => ({
         kind,
-        ...resultIn(instance),
+        ...readCheckResult(instance),
         messages: arrayAt(instance, "problems").flatMap((problem) => textAt(problem, "message") ?? []),
       }),
     );
-    return [{ kind, ...resultIn(check), instances }];
+    return [{ kind, ...readCheckResult(check), instances }];
   });
   return checks.length === 0 ? {} : { checks };
 }
 
-const resultIn = (json: Json): Pick<CheckResult, "address" | "status"> => ({
+const readCheckResult = (json: Json): Pick<CheckResult, "address" | "status"> => ({
   address: textAt(objectAt(json, "address"), "to_display") ?? "",
   status: checkStatuses.find((one) => one === textAt(json, "status")) ?? "unknown",
 });
 
 /** Reads the addresses of the data sources that the engine will only read during the apply. */
-export function deferredReadsIn(json: Json): Pick<Plan, "deferredReads"> {
+export function readDeferredReads(json: Json): Pick<Plan, "deferredReads"> {
   const deferredReads = arrayAt(json, "resource_changes")
-    .filter((change) => actionsIn(objectAt(change, "change")) === "read")
+    .filter((change) => joinActions(objectAt(change, "change")) === "read")
     .flatMap((change) => textAt(change, "address") ?? []);
   return deferredReads.length === 0 ? {} : { deferredReads };
 }
 
 /** Reads the time at which a JSON plan was created. */
-export function planTimeIn(json: Json): Pick<Plan, "planTime"> {
+export function readPlanTime(json: Json): Pick<Plan, "planTime"> {
   const time = new Date(textAt(json, "timestamp") ?? "");
   return Number.isNaN(time.getTime()) ? {} : { planTime: time };
 }
@@ -149,7 +152,7 @@ export function planTimeIn(json: Json): Pick<Plan, "planTime"> {
  * Reads the metadata of the stored instances from a JSON plan, keyed by their addresses in the state. Deposed objects
  * are excluded.
  */
-export function priorInstances(json: Json): ReadonlyMap<string, PriorInstance> {
+export function readPriorInstances(json: Json): ReadonlyMap<string, PriorInstance> {
   const stored = listModuleResources(
     objectAt(objectAt(objectAt(json, "prior_state"), "values"), "root_module"),
   );

@@ -3,15 +3,15 @@
 import type { Json } from "../../../values/json/json-tree.ts";
 import { objectAt } from "../../../values/json/json-tree.ts";
 import type { PlannedAction } from "./decision.ts";
-import { actionsIn } from "./plan-facts.ts";
+import { joinActions } from "./plan-facts.ts";
 
-export const actionsOf = (change: Json): string => actionsIn(objectAt(change, "change"));
+export const readActions = (change: Json): string => joinActions(objectAt(change, "change"));
 
 /**
  * Converts the engine's comma-separated actions to a Conn3x action. Returns undefined for actions without an
  * equivalent, such as `read`.
  */
-export function actionFrom(actions: string): PlannedAction | undefined {
+export function toPlannedAction(actions: string): PlannedAction | undefined {
   switch (actions) {
     case "no-op":
       return "none";
@@ -32,4 +32,4 @@ export function actionFrom(actions: string): PlannedAction | undefined {
 /**
  * Checks whether a change removes an instance from the state without deleting its object, as a `removed` block can do.
  */
-export const isForgotten = (change: Json): boolean => actionsOf(change) === "forget";
+export const isForgotten = (change: Json): boolean => readActions(change) === "forget";

@@ -40,14 +40,17 @@ const codeByEngineSummary: ReadonlyMap<string, string> = new Map([
   ["Unsupported attribute", "unsupported-attribute"],
 ]);
 
-const lineOf = ({ range }: Diagnostic): string | undefined =>
+const formatLocation = ({ range }: Diagnostic): string | undefined =>
   range && `${range.file.name}:${range.file.lineOf(range.start)}`;
 
 /** Returns whether an error from the engine reports the same problem as one from our own validation. */
-export function isSameError(ours: Diagnostic, theirs: Diagnostic): boolean {
+export function isSameError(validationError: Diagnostic, engineError: Diagnostic): boolean {
   // The engine relays errors from the Conn3x provider unchanged, so their summaries are equal regardless of the
   // wording.
-  const isRelayed = ours.summary === theirs.summary;
-  const isSameKind = isRelayed || ours.code === codeByEngineSummary.get(theirs.summary);
-  return isSameKind && (theirs.range === undefined || lineOf(ours) === lineOf(theirs));
+  const isRelayed = validationError.summary === engineError.summary;
+  const isSameKind = isRelayed || validationError.code === codeByEngineSummary.get(engineError.summary);
+  return (
+    isSameKind &&
+    (engineError.range === undefined || formatLocation(validationError) === formatLocation(engineError))
+  );
 }

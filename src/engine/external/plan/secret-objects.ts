@@ -30,43 +30,46 @@ export interface SecretObjects {
 export function createSecretObjects(): SecretObjects {
   const existing = new Set<string>();
   /** The objects to be created, grouped by type and host. Each group is small enough for a linear search. */
-  const toBeMade = new Map<string, Value[]>();
+  const plannedCreations = new Map<string, Value[]>();
   return {
     add(type, prior, planned) {
       if (!isNull(prior)) {
         existing.add(`${type} ${valueKey(prior)}`);
         return;
       }
-      const slot = slotOf(type, planned);
-      const others = toBeMade.get(slot);
-      if (others === undefined) toBeMade.set(slot, [planned]);
+      const slot = groupKey(type, planned);
+      const others = plannedCreations.get(slot);
+      if (others === undefined) plannedCreations.set(slot, [planned]);
       else others.push(planned);
     },
     has(type, prior, planned) {
       if (!isNull(prior)) return existing.has(`${type} ${valueKey(prior)}`);
       // The host's login may have been unknown when the object was planned.
-      const candidates = [toBeMade.get(slotOf(type, planned)), toBeMade.get(anywhere(type))];
-      return candidates.some((objects) => objects?.some((object) => mayBecome(object, planned)));
+      const candidates = [
+        plannedCreations.get(groupKey(type, planned)),
+        plannedCreations.get(unknownHostKey(type)),
+      ];
+      return candidates.some((objects) => objects?.some((object) => canBecome(object, planned)));
     },
   };
 }
 
-function slotOf(type: string, planned: Value): string {
+function groupKey(type: string, planned: Value): string {
   const login = getPath(planned, at("ssh"));
-  return login !== undefined && isWhollyKnown(login) ? `${type} ${valueKey(login)}` : anywhere(type);
+  return login !== undefined && isWhollyKnown(login) ? `${type} ${valueKey(login)}` : unknownHostKey(type);
 }
 
-const anywhere = (type: string): string => `${type} anywhere`;
+const unknownHostKey = (type: string): string => `${type} anywhere`;
 
 /** Checks whether a value matches a planned value, treating the unknown parts of the planned value as wildcards. */
-function mayBecome(planned: Value, now: Value): boolean {
+function canBecome(planned: Value, actual: Value): boolean {
   if (isUnknown(planned)) return true;
-  const [a, b] = [planned.data, now.data];
+  const [a, b] = [planned.data, actual.data];
   if (isElements(a) && isElements(b))
-    return a.length === b.length && a.every((element, slot) => mayBecome(element, b[slot]!));
+    return a.length === b.length && a.every((element, slot) => canBecome(element, b[slot]!));
   if (isEntries(a) && isEntries(b))
     return (
-      a.size === b.size && [...a].every(([name, value]) => b.has(name) && mayBecome(value, b.get(name)!))
+      a.size === b.size && [...a].every(([name, value]) => b.has(name) && canBecome(value, b.get(name)!))
     );
-  return valueKey(planned) === valueKey(now);
+  return valueKey(planned) === valueKey(actual);
 }

@@ -6,22 +6,22 @@ import { schemaType } from "../../../values/schema/schema.ts";
 import { nullValue, type Value } from "../../../values/value.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
-import { changeOf, planOf } from "../testing/changes.ts";
-import { keepingShared } from "./shared.ts";
+import { fakeChange, fakePlan } from "../testing/changes.ts";
+import { keepSharedObjects } from "./shared.ts";
 
 const type = schemaType(providerSchema.resources.get("conn3x_file")!);
 const file = (path: string, address = "192.0.2.1") => fromPlain({ path, id: path, ssh: { address } }, type);
 const none = nullValue(type);
 const change = (step: string, action: Action, before: Value, after: Value): PlannedChange => ({
-  ...changeOf("web", step, "web1", action),
+  ...fakeChange("web", step, "web1", action),
   before,
   after,
 });
 
-function kept(...changes: readonly PlannedChange[]) {
+function planRetention(...changes: readonly PlannedChange[]) {
   const toKeep: string[] = [];
   const log = { ...createProviderLog(), keep: (of: string) => void toKeep.push(of) };
-  const plan = keepingShared(planOf(changes), log);
+  const plan = keepSharedObjects(fakePlan(changes), log);
   return {
     keeps: plan.changes.map(({ decision }) => decision.keeps),
     said: plan.diagnostics.map(({ summary, address }) => [summary, address]),
@@ -32,7 +32,7 @@ function kept(...changes: readonly PlannedChange[]) {
 test("keeps a deleted object and reports it if another address creates or still manages the same object", () => {
   for (const action of ["create", "none"] as const)
     expect(
-      kept(change("old", "delete", file("/a"), none), change("young", action, none, file("/a"))),
+      planRetention(change("old", "delete", file("/a"), none), change("young", action, none, file("/a"))),
     ).toEqual({
       keeps: ["shared", undefined],
       said: [["Object will not be deleted from the host", 'conn3x_file.web__old["web1"]']],
@@ -41,7 +41,7 @@ test("keeps a deleted object and reports it if another address creates or still 
 });
 
 test("keeps the old object of a replacement if another address manages it", () => {
-  const { keeps } = kept(
+  const { keeps } = planRetention(
     change("moves", "replace", file("/a"), file("/b")),
     change("comes", "create", none, file("/a")),
   );
@@ -53,13 +53,13 @@ test.each([
   ["a different host", file("/a", "192.0.2.2")],
 ])("treats an object with %s as a separate object", (_, other) => {
   expect(
-    kept(change("old", "delete", file("/a"), none), change("young", "create", none, other)).keeps,
+    planRetention(change("old", "delete", file("/a"), none), change("young", "create", none, other)).keeps,
   ).toEqual([undefined, undefined]);
 });
 
 test("does not keep an object for its own replacement, or if both of its addresses are deleted", () => {
-  expect(kept(change("one", "replace", file("/a"), file("/a"))).keeps).toEqual([undefined]);
+  expect(planRetention(change("one", "replace", file("/a"), file("/a"))).keeps).toEqual([undefined]);
   expect(
-    kept(change("one", "delete", file("/a"), none), change("two", "delete", file("/a"), none)).keeps,
+    planRetention(change("one", "delete", file("/a"), none), change("two", "delete", file("/a"), none)).keeps,
   ).toEqual([undefined, undefined]);
 });

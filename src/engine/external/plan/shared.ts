@@ -19,15 +19,17 @@ import type { ProviderLog } from "../provider/provider-log.ts";
  * Marks the deletions of shared objects as kept in the plan, and instructs the attached provider to leave those objects
  * on their hosts.
  */
-export function keepingShared(plan: Plan, log: ProviderLog): Plan {
-  const ours = plan.changes.filter(({ type }) => providerSchema.resources.has(type));
-  const ending = ours.filter((change) => removesObject(change) !== "no");
-  if (ending.length === 0) return plan;
+export function keepSharedObjects(plan: Plan, log: ProviderLog): Plan {
+  const conn3xChanges = plan.changes.filter(({ type }) => providerSchema.resources.has(type));
+  const removals = conn3xChanges.filter((change) => removesObject(change) !== "no");
+  if (removals.length === 0) return plan;
   const found = findRetentions(
-    ending.map((change) => managedObject(change, "before", log)),
-    ours.filter(({ after }) => !isNull(after)).map((change) => managedObject(change, "after", log)),
+    removals.map((change) => toManagedObject(change, "before", log)),
+    conn3xChanges
+      .filter(({ after }) => !isNull(after))
+      .map((change) => toManagedObject(change, "after", log)),
   );
-  const retentions = new Map(ending.map((change, i) => [change, found[i]]));
+  const retentions = new Map(removals.map((change, i) => [change, found[i]]));
   const staying: StayingObject[] = [];
   const changes = plan.changes.map((change): PlannedChange => {
     const retention = retentions.get(change);
@@ -40,10 +42,11 @@ export function keepingShared(plan: Plan, log: ProviderLog): Plan {
   return { ...plan, changes, diagnostics: [...plan.diagnostics, ...staysOnHost(staying)] };
 }
 
-function managedObject(change: PlannedChange, side: "before" | "after", log: ProviderLog): ManagedObject {
+function toManagedObject(change: PlannedChange, side: "before" | "after", log: ProviderLog): ManagedObject {
   const { type, address, host } = change;
   const planned = unmarkDeep(change[side]).value;
-  const realNames = side === "before" ? log.realNames(type, planned) : log.wants(type, planned)?.realNames;
+  const realNames =
+    side === "before" ? log.realNames(type, planned) : log.desiredObject(type, planned)?.realNames;
   const schema = providerSchema.resources.get(type)!;
   return { type: { name: type, schema }, planned, address, host, ...(realNames && { realNames }) };
 }

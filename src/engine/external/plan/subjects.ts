@@ -23,13 +23,13 @@ export interface AddressParts {
 }
 
 /** A function that resolves an instance address to its circuit, member and host. */
-export type Subjects = (parts: AddressParts) => Subject;
+export type SubjectResolver = (parts: AddressParts) => Subject;
 
 /**
  * Creates a subject resolver for a configuration and its modules. It also resolves instances that only remain in the
  * state.
  */
-export function subjectsOf(configuration: Configuration): Subjects {
+export function createSubjectResolver(configuration: Configuration): SubjectResolver {
   const byAddress = new Map(
     [...configurationsOf(configuration)].flatMap(({ configuration: { resources }, path }) => {
       const module = callPathText(path);
@@ -37,9 +37,9 @@ export function subjectsOf(configuration: Configuration): Subjects {
     }),
   );
   return ({ address, type, name, key }) => {
-    const elsewhere = { circuit: undefined, member: undefined, role: undefined, host: undefined };
-    if (!isOurType(type)) return { ...elsewhere, address };
-    const module = moduleOf(address);
+    const noCircuit = { circuit: undefined, member: undefined, role: undefined, host: undefined };
+    if (!isConn3xType(type)) return { ...noCircuit, address };
+    const module = getModuleAddress(address);
     const resource = resourceAddress({ module, type, name });
     const configured = byAddress.get(withoutModuleKeys(resource));
     return { ...subjectOf(configured && inAllModules(configured, module), resource, key), address };
@@ -47,24 +47,24 @@ export function subjectsOf(configuration: Configuration): Subjects {
 }
 
 /** Returns the module part of a resource or instance address, which may have a suffix such as `(deposed 1a2b3c4d)`. */
-function moduleOf(address: string): string {
+function getModuleAddress(address: string): string {
   if (!address.startsWith("module.")) return "";
   const parsed = parseAddress(withoutDeposedKey(address));
   return parsed === undefined ? "" : moduleText(parsed);
 }
 
 /** Returns the address of the resource that an instance belongs to. */
-export const resourceOf = ({
+export const getResourceAddress = ({
   address,
   type,
   name,
 }: Pick<AddressParts, "address" | "type" | "name">): string =>
-  resourceAddress({ module: moduleOf(address), type, name });
+  resourceAddress({ module: getModuleAddress(address), type, name });
 
-export const isOurType = (type: string): boolean => type.startsWith("conn3x_");
+export const isConn3xType = (type: string): boolean => type.startsWith("conn3x_");
 
 /** Parses an instance address. Returns undefined if it is not the address of a managed resource. */
-export function addressParts(address: string): AddressParts | undefined {
+export function parseAddressParts(address: string): AddressParts | undefined {
   const parsed = parseAddress(withoutDeposedKey(address));
   return parsed && { address, type: parsed.type, name: parsed.name, key: parsed.key };
 }

@@ -5,9 +5,9 @@ import { nullValue } from "../../../values/value.ts";
 import type { Plan } from "../../plan.ts";
 import { isSelective, type SelectionNames } from "../../select/names.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
-import { knownConfiguration } from "./known-configuration.ts";
-import { subjectsOf } from "./subjects.ts";
-import { beyondTargets, targetsOf } from "./targets.ts";
+import { loadKnownConfiguration } from "./known-configuration.ts";
+import { createSubjectResolver } from "./subjects.ts";
+import { buildTargets, checkPlanWithinSelection } from "./targets.ts";
 
 const configuration = parseTestConfiguration(`
 resource "conn3x_file" "web__a" {
@@ -54,13 +54,14 @@ const plan = parseJson(
     ].map(instance),
   }),
 );
-const chosen = (names: SelectionNames, mode: Plan["mode"] = "normal") =>
-  targetsOf(names, plan, {
-    configured: knownConfiguration(configuration, []).loaded,
-    subjects: subjectsOf(configuration),
+const resolveTargets = (names: SelectionNames, mode: Plan["mode"] = "normal") =>
+  buildTargets(names, plan, {
+    configured: loadKnownConfiguration(configuration, []).loaded,
+    subjects: createSubjectResolver(configuration),
     mode,
   });
-const targets = (names: SelectionNames, mode?: Plan["mode"]) => [...chosen(names, mode).targets].sort();
+const targets = (names: SelectionNames, mode?: Plan["mode"]) =>
+  [...resolveTargets(names, mode).targets].sort();
 
 describe("buildTargets", () => {
   test("targets an instance together with the preceding instances on the same host", () => {
@@ -103,17 +104,19 @@ describe("buildTargets", () => {
     ['module.m["eu.data.1"].conn3x_file.web__a', false],
     ["module.m.module.data.conn3x_file.web__a", false],
   ])("classifies %s as a data source: %s", (target, isData) => {
-    const summaries = chosen({ target: [target], limit: ["h1"] }).problems.map(({ summary }) => summary);
+    const summaries = resolveTargets({ target: [target], limit: ["h1"] }).problems.map(
+      ({ summary }) => summary,
+    );
     expect(summaries.includes("Unsupported combination of -target and other filters")).toBe(isData);
   });
 
   test("passes a data source target to the engine, but rejects it in combination with other filters", () => {
     expect(targets({ target: ["data.http.x"] })).toEqual(["data.http.x"]);
-    expect(chosen({ target: ["data.http.x"], limit: ["h1"] }).problems).toHaveLength(1);
+    expect(resolveTargets({ target: ["data.http.x"], limit: ["h1"] }).problems).toHaveLength(1);
   });
 
   test("reports addresses and hosts that match nothing", () => {
-    const summaries = (names: SelectionNames) => chosen(names).problems.map(({ summary }) => summary);
+    const summaries = (names: SelectionNames) => resolveTargets(names).problems.map(({ summary }) => summary);
     expect(summaries({ target: ["conn3x_file.web__z"] })).toEqual(["Unknown address conn3x_file.web__z"]);
     expect(summaries({ target: ["module.n"] })).toEqual(["Unknown address module.n"]);
     expect(summaries({ limit: ["x*"] })).toEqual(["Unknown host x*"]);
@@ -123,7 +126,7 @@ describe("buildTargets", () => {
 });
 
 describe("checkPlanWithinSelection", () => {
-  const made = (mode: Plan["mode"], action: "none" | "create" | "delete"): Plan => ({
+  const buildPlanWithAction = (mode: Plan["mode"], action: "none" | "create" | "delete"): Plan => ({
     mode,
     outputs: [],
     diagnostics: [],
@@ -149,16 +152,28 @@ describe("checkPlanWithinSelection", () => {
 
   test("rejects changes on hosts that -limit excludes", () => {
     const limit = ["h1"];
-    expect(beyondTargets(made("normal", "create"), { limit }, nothing)).toHaveLength(1);
-    expect(beyondTargets(made("normal", "none"), { limit }, nothing)).toEqual([]);
-    expect(beyondTargets(made("normal", "create"), { limit }, only('conn3x_file.web__a["h2"]'))).toEqual([]);
+    expect(
+      checkPlanWithinSelection(buildPlanWithAction("normal", "create"), { limit }, nothing),
+    ).toHaveLength(1);
+    expect(checkPlanWithinSelection(buildPlanWithAction("normal", "none"), { limit }, nothing)).toEqual([]);
+    expect(
+      checkPlanWithinSelection(
+        buildPlanWithAction("normal", "create"),
+        { limit },
+        only('conn3x_file.web__a["h2"]'),
+      ),
+    ).toEqual([]);
   });
 
   test("allows changes before a selected circuit, but not before a selected step, and rejects destroying unselected instances", () => {
-    expect(beyondTargets(made("normal", "create"), { circuit: ["db"] }, nothing)).toEqual([]);
-    expect(beyondTargets(made("normal", "create"), { step: ["b"] }, nothing)[0]?.detail).toContain(
-      "would also change: a on h2. Add -with-earlier",
-    );
-    expect(beyondTargets(made("destroy", "delete"), { step: ["b"] }, nothing)).toHaveLength(1);
+    expect(
+      checkPlanWithinSelection(buildPlanWithAction("normal", "create"), { circuit: ["db"] }, nothing),
+    ).toEqual([]);
+    expect(
+      checkPlanWithinSelection(buildPlanWithAction("normal", "create"), { step: ["b"] }, nothing)[0]?.detail,
+    ).toContain("would also change: a on h2. Add -with-earlier");
+    expect(
+      checkPlanWithinSelection(buildPlanWithAction("destroy", "delete"), { step: ["b"] }, nothing),
+    ).toHaveLength(1);
   });
 });

@@ -24,13 +24,13 @@ import {
   selectsIndividualSteps,
 } from "../../select/names.ts";
 import { createSelection } from "../../select/selection.ts";
-import { addressParts, resourceOf, type Subjects } from "./subjects.ts";
+import { getResourceAddress, parseAddressParts, type SubjectResolver } from "./subjects.ts";
 
 export interface TargetOptions {
   readonly configured: Loaded;
   /** The inventory to select hosts from. Defaults to the hosts and groups that can be evaluated without the engine. */
   readonly inventory?: Inventory;
-  readonly subjects: Subjects;
+  readonly subjects: SubjectResolver;
   readonly mode: Plan["mode"];
 }
 
@@ -52,34 +52,34 @@ export interface Targets {
  *
  * @param plan the JSON plan for the whole configuration, which provides the list of instances
  */
-export function targetsOf(names: SelectionNames, plan: Json, options: TargetOptions): Targets {
-  const instances = inOrder(instancesOf(plan, options.subjects), options.configured);
-  const { direct, ours } = divided(names.target ?? []);
+export function buildTargets(names: SelectionNames, plan: Json, options: TargetOptions): Targets {
+  const instances = sortInstances(listInstances(plan, options.subjects), options.configured);
+  const { direct, ours } = splitDataSourceTargets(names.target ?? []);
   const rest: SelectionNames = { ...names, target: ours };
   if (direct.length > 0 && isSelective({ ...rest, target: [] }))
-    return { ...nothingChosen, problems: [cannotNarrow] };
+    return { ...emptyTargets, problems: [dataSourceFilterError] };
   const isDirect = (address: string): boolean => isTargeted(address, direct);
   if (!isSelective(rest)) return { targets: direct, includes: isDirect, problems: [] };
   const stored: StoredResources = {
     resources: new Map(instances.map(({ resource }) => [resource, { instances: new Map() }])),
   };
   const selection = createSelection(rest, options.configured, stored, options.mode, options.inventory);
-  const chosen = new Set(
+  const selected = new Set(
     instances.flatMap(({ resource, subject }) =>
       selection.includes(resource, subject) ? [subject.address] : [],
     ),
   );
   const named = instances.map(({ resource, subject: { address } }) => ({ resource, address }));
   const fillsGaps = mayLeaveGaps(names) && options.mode !== "destroy";
-  const taken = fillsGaps ? withEarlier(instances, chosen, options.configured) : chosen;
-  const own = targetsFor(named, taken);
+  const included = fillsGaps ? addPrecedingInstances(instances, selected, options.configured) : selected;
+  const own = toTargetAddresses(named, included);
   const targets = [
     ...direct,
     ...(options.mode === "destroy" ? own : withEmptyTargets(own, options.configured)),
   ];
   return {
-    targets: targets.length === 0 ? [nothing] : targets,
-    includes: (address) => chosen.has(address) || isDirect(address),
+    targets: targets.length === 0 ? [emptySelectionTarget] : targets,
+    includes: (address) => selected.has(address) || isDirect(address),
     coverage: selection.coverage(),
     problems: selection.unknownNames(),
   };
@@ -89,18 +89,20 @@ export function targetsOf(names: SelectionNames, plan: Json, options: TargetOpti
  * Adds the instances that precede the selected instances on the same hosts. The engine includes these dependencies in
  * any case, and would include them on every host if they were not targeted explicitly.
  */
-function withEarlier(
+function addPrecedingInstances(
   instances: readonly { readonly resource: string; readonly subject: Subject }[],
-  chosen: ReadonlySet<string>,
+  selected: ReadonlySet<string>,
   { resources }: Loaded,
 ): ReadonlySet<string> {
-  const own = instances.filter(({ subject }) => chosen.has(subject.address));
+  const own = instances.filter(({ subject }) => selected.has(subject.address));
   const hosts = new Set(own.map(({ subject }) => subject.host));
   const earlier = new Set(
     [...new Set(own.map(({ resource }) => resource))].flatMap((one) => resources.get(one)?.allAfter ?? []),
   );
-  const along = instances.filter(({ resource, subject }) => earlier.has(resource) && hosts.has(subject.host));
-  return new Set([...chosen, ...along.map(({ subject }) => subject.address)]);
+  const preceding = instances.filter(
+    ({ resource, subject }) => earlier.has(resource) && hosts.has(subject.host),
+  );
+  return new Set([...selected, ...preceding.map(({ subject }) => subject.address)]);
 }
 
 /**
@@ -109,35 +111,37 @@ function withEarlier(
  * the command line, whose length is limited.
  *
  * @param instances all instances in the plan
- * @param chosen the addresses of the selected instances
+ * @param selected the addresses of the selected instances
  */
-export function targetsFor(
+export function toTargetAddresses(
   instances: readonly { readonly resource: string; readonly address: string }[],
-  chosen: ReadonlySet<string>,
+  selected: ReadonlySet<string>,
 ): readonly string[] {
   return [...groupBy(instances, ({ resource }) => resource)].flatMap(([resource, own]) => {
-    const meant = own.filter(({ address }) => chosen.has(address));
-    return meant.length === own.length ? [resource] : [...new Set(meant.map(({ address }) => address))];
+    const selectedInstances = own.filter(({ address }) => selected.has(address));
+    return selectedInstances.length === own.length
+      ? [resource]
+      : [...new Set(selectedInstances.map(({ address }) => address))];
   });
 }
 
 /** Checks whether an address is one of the targets or is contained in a targeted module or resource. */
 export const isTargeted = (address: string, targets: readonly string[]): boolean =>
-  targets.some((target) => isBelow(address, target));
+  targets.some((target) => isWithinTarget(address, target));
 
 /**
  * A target that matches no resource. It represents an empty selection, because an engine plans everything if it
  * receives no targets.
  */
-const nothing = "terraform_data.conn3x_nothing_chosen";
+const emptySelectionTarget = "terraform_data.conn3x_nothing_chosen";
 
-const nothingChosen = { targets: [], includes: () => false } as const;
+const emptyTargets = { targets: [], includes: () => false } as const;
 
 /**
  * Returns an error if the engine's plan exceeds the selection in a way that is not allowed: by changing excluded hosts
  * or omitted steps, or by destroying unselected instances.
  */
-export function beyondTargets(
+export function checkPlanWithinSelection(
   plan: Plan,
   names: SelectionNames,
   { includes }: Pick<Targets, "includes">,
@@ -146,23 +150,23 @@ export function beyondTargets(
   if (plan.mode !== "destroy" && limit.length + skipped.length === 0 && !mayLeaveGaps(names)) return [];
   const takesAllEarlier =
     names.withEarlier === true && plan.mode !== "destroy" && (names.exclude ?? []).length === 0;
-  const more = plan.changes.filter(
+  const unselected = plan.changes.filter(
     ({ address, decision, circuit }) =>
       decision.action !== "none" &&
       !includes(address) &&
       // Only the engine can determine which resources of other providers precede the selection.
       !(circuit === undefined && takesAllEarlier),
   );
-  if (more.length === 0) return [];
-  if (plan.mode !== "destroy" && mayLeaveGaps(names)) return [stepsAlong(more, names)];
-  const shown = more.slice(0, 5).map(displayName);
-  const others = more.length > shown.length ? `, and ${more.length - shown.length} more` : "";
-  const why = plan.mode === "destroy" ? "dependents" : "dependencies";
+  if (unselected.length === 0) return [];
+  if (plan.mode !== "destroy" && mayLeaveGaps(names)) return [unselectedStepsError(unselected, names)];
+  const shown = unselected.slice(0, 5).map(displayName);
+  const others = unselected.length > shown.length ? `, and ${unselected.length - shown.length} more` : "";
+  const relation = plan.mode === "destroy" ? "dependents" : "dependencies";
   return [
     errorDiagnostic(
       "selection-too-broad",
       "External engine would exceed the selection",
-      `The external engine also includes the ${why} of the selected instances on every host: ${shown.join(", ")}${others}. ${
+      `The external engine also includes the ${relation} of the selected instances on every host: ${shown.join(", ")}${others}. ${
         plan.mode === "destroy"
           ? "To destroy only some hosts or steps, remove them from the configuration and apply, or run without -engine."
           : "Add these instances to the selection, apply them first, or run without -engine."
@@ -171,8 +175,8 @@ export function beyondTargets(
   ];
 }
 
-function stepsAlong(more: readonly PlannedChange[], names: SelectionNames): Diagnostic {
-  const steps = [...groupBy(more, resourceOf)].map(([resource, changes]) => {
+function unselectedStepsError(unselected: readonly PlannedChange[], names: SelectionNames): Diagnostic {
+  const steps = [...groupBy(unselected, getResourceAddress)].map(([resource, changes]) => {
     const hosts = [...new Set(changes.flatMap(({ host }) => host ?? []))];
     const where = hosts.length > 3 ? `${hosts.length} hosts` : hosts.join(", ");
     return `${changes[0]!.member ?? resource}${where === "" ? "" : ` on ${where}`}`;
@@ -188,21 +192,21 @@ function stepsAlong(more: readonly PlannedChange[], names: SelectionNames): Diag
   );
 }
 
-function instancesOf(plan: Json, subjects: Subjects) {
+function listInstances(plan: Json, subjects: SubjectResolver) {
   return arrayAt(plan, "resource_changes")
     .filter((change) => textAt(change, "mode") === "managed" && textAt(change, "deposed") === undefined)
     .map((change) => {
       const [type, name] = [textAt(change, "type") ?? "", textAt(change, "name") ?? ""];
       const address = textAt(change, "address") ?? "";
       return {
-        resource: resourceOf({ address, type, name }),
+        resource: getResourceAddress({ address, type, name }),
         subject: subjects({ address, type, name, key: keyAt(change, "index") }),
       };
     });
 }
 
 /** Sorts instances by resource, with dependencies first, to match the order of the embedded engine. */
-function inOrder<T extends { readonly resource: string }>(
+function sortInstances<T extends { readonly resource: string }>(
   instances: readonly T[],
   { resources }: Loaded,
 ): readonly T[] {
@@ -214,22 +218,22 @@ function inOrder<T extends { readonly resource: string }>(
 /**
  * Splits targets into data sources, which are passed directly to the engine, and addresses that Conn3x resolves itself.
  */
-function divided(targets: readonly string[]) {
+function splitDataSourceTargets(targets: readonly string[]) {
   const isData = (target: string): boolean => /^(?:module\.[^.]+\.)*data\./.test(withoutModuleKeys(target));
   return { direct: targets.filter(isData), ours: targets.filter((target) => !isData(target)) };
 }
 
-const isBelow = (address: string, target: string): boolean =>
+const isWithinTarget = (address: string, target: string): boolean =>
   address === target || address.startsWith(`${target}.`) || address.startsWith(`${target}[`);
 
-const cannotNarrow = errorDiagnostic(
+const dataSourceFilterError = errorDiagnostic(
   "unsupported-target-selection",
   "Unsupported combination of -target and other filters",
   "A data source does not belong to a circuit, step or host, so it cannot be targeted together with -circuit, -step or -limit. Remove those options, or remove the data source from -target.",
 );
 
 /** An instance key that never exists in a step with `for_each`, whose keys have the form `HOST/KEY`. */
-const noInstance = "none";
+const unmatchedKey = "none";
 
 /**
  * Adds a target that matches no instance for each preceding `for_each` step that has no instance on the targeted hosts.
@@ -237,13 +241,18 @@ const noInstance = "none";
  * target, it would apply such a step on all other hosts too early.
  */
 export function withEmptyTargets(targets: readonly string[], { resources }: Loaded): readonly string[] {
-  const targeted = new Set(targets.flatMap((target) => addressParts(target) ?? []).map(resourceOf));
+  const targeted = new Set(
+    targets.flatMap((target) => parseAddressParts(target) ?? []).map(getResourceAddress),
+  );
   const originOf = (address: string) => resources.get(address)?.resource.origin;
-  const passed = [...targeted].flatMap((address) =>
+  const untargetedSteps = [...targeted].flatMap((address) =>
     (resources.get(address)?.allAfter ?? []).filter((earlier) => {
       const { ownKeys, runOnce, circuit } = originOf(earlier) ?? {};
       return ownKeys && !runOnce && circuit === originOf(address)?.circuit && !targeted.has(earlier);
     }),
   );
-  return [...targets, ...[...new Set(passed)].map((address) => instanceAddress(address, noInstance))];
+  return [
+    ...targets,
+    ...[...new Set(untargetedSteps)].map((address) => instanceAddress(address, unmatchedKey)),
+  ];
 }

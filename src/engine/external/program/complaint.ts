@@ -6,7 +6,7 @@ import { stripVTControlCharacters } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 
 /** Removes the colours and the box-drawing frame from an engine's standard error output. */
-export const plainComplaint = (stderr: string): string =>
+export const stripErrorFormatting = (stderr: string): string =>
   stripVTControlCharacters(stderr)
     .split("\n")
     .filter((line) => !/^[\u2577\u2575]\s*$/.test(line))
@@ -15,7 +15,7 @@ export const plainComplaint = (stderr: string): string =>
     .trim();
 
 /** Matches the advice in the engine's lock errors to use `-lock=false`, an option that Conn3x commands do not have. */
-const unlockedAdvice =
+const disableLockingAdvice =
   /\s+For most commands, you can disable locking with the "-lock=false"\s+flag, but this is not recommended\./;
 
 /**
@@ -29,30 +29,35 @@ const reorderedAdvice =
  * Adapts the summary and detail of an engine diagnostic for display. Engines put lists of problems into the summary,
  * but Conn3x shows a summary on one line, so the extra lines are moved to the detail.
  */
-export function complaintWords(summary: string, detail: string): Pick<Diagnostic, "summary" | "detail"> {
+export function normaliseEngineMessage(
+  summary: string,
+  detail: string,
+): Pick<Diagnostic, "summary" | "detail"> {
   const end = summary.indexOf("\n");
   const [first, rest] = end === -1 ? [summary, ""] : [summary.slice(0, end), summary.slice(end).trim()];
   const isReordered = /^Cycle: .*conn3x_\S+ \(destroy\)/.test(first);
   const text = [rest, detail, isReordered ? reorderedAdvice : ""].filter((part) => part !== "").join("\n\n");
-  return { summary: first.trim(), detail: text.replace(unlockedAdvice, "") };
+  return { summary: first.trim(), detail: text.replace(disableLockingAdvice, "") };
 }
 
 /**
  * Parses an engine's standard error output into one diagnostic per error.
  *
- * @param otherwise the diagnostic to return if the output contains no `Error:` line. Any output is appended to its
+ * @param fallback the diagnostic to return if the output contains no `Error:` line. Any output is appended to its
  *   detail.
  */
-export function complaintErrors(stderr: string, otherwise: Diagnostic): readonly Diagnostic[] {
-  const text = plainComplaint(stderr);
+export function parseEngineErrors(stderr: string, fallback: Diagnostic): readonly Diagnostic[] {
+  const text = stripErrorFormatting(stderr);
   const [before = "", ...errors] = text.split(/^Error: /m);
   if (errors.length === 0) {
-    return [before === "" ? otherwise : { ...otherwise, detail: `${otherwise.detail}\n\n${before}`.trim() }];
+    return [before === "" ? fallback : { ...fallback, detail: `${fallback.detail}\n\n${before}`.trim() }];
   }
   return errors.map((error) => {
     const end = error.indexOf("\n");
     const { summary, detail } =
-      end === -1 ? complaintWords(error, "") : complaintWords(error.slice(0, end), error.slice(end).trim());
+      end === -1
+        ? normaliseEngineMessage(error, "")
+        : normaliseEngineMessage(error.slice(0, end), error.slice(end).trim());
     return errorDiagnostic("engine-diagnostic", summary, detail);
   });
 }

@@ -11,16 +11,16 @@ import { at } from "../../../values/path.ts";
 import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
 import { settingRange } from "../../evaluate/resources/setting-range.ts";
 import { concerned } from "../../plan/instance-reporter.ts";
-import { addressParts, resourceOf, type Subjects } from "../plan/subjects.ts";
+import { getResourceAddress, parseAddressParts, type SubjectResolver } from "../plan/subjects.ts";
 import type { FindUnsentFields } from "../provider/diagnostic-codes.ts";
-import { complaintWords } from "./complaint.ts";
+import { normaliseEngineMessage } from "./complaint.ts";
 
 export type ReadDiagnostic = (json: Json) => Diagnostic;
 
 /** Lookups for the diagnostics that the attached provider sent to the engine. */
 export interface ProviderDiagnostics {
   /** Checks whether a diagnostic applies to a whole host. Such a diagnostic is reported without an instance address. */
-  readonly isOfHost?: (diagnostic: Diagnostic) => boolean;
+  readonly isHostDiagnostic?: (diagnostic: Diagnostic) => boolean;
   readonly findUnsentFields?: FindUnsentFields;
 }
 
@@ -28,10 +28,10 @@ export interface ProviderDiagnostics {
  * Creates a function that converts the engine's JSON diagnostics. Locations in compiled files are mapped to the circuit
  * source, so a diagnostic about an instance points to its step or handler.
  */
-export function diagnosticReader(
+export function createDiagnosticReader(
   configuration: Configuration,
-  subjects: Subjects,
-  { isOfHost, findUnsentFields }: ProviderDiagnostics = {},
+  subjects: SubjectResolver,
+  { isHostDiagnostic: isOfHost, findUnsentFields }: ProviderDiagnostics = {},
 ): ReadDiagnostic {
   const all = [...configurationsOf(configuration)];
   const declared = new Map(
@@ -39,27 +39,27 @@ export function diagnosticReader(
       resources.map((resource) => [inModule(callPathText(path), resource.address), resource]),
     ),
   );
-  const known = new Map(all.flatMap((one) => one.configuration.files.map((file) => [file.name, file])));
+  const files = new Map(all.flatMap((one) => one.configuration.files.map((file) => [file.name, file])));
   return (json) => {
     const address = textAt(json, "address");
-    const parts = address === undefined ? undefined : addressParts(address);
+    const parts = address === undefined ? undefined : parseAddressParts(address);
     const subject = parts && subjects(parts);
     const host = subject?.host;
-    const resource = parts && declared.get(withoutModuleKeys(resourceOf(parts)));
-    const setting = resource && settingIn(json, resource);
+    const resource = parts && declared.get(withoutModuleKeys(getResourceAddress(parts)));
+    const setting = resource && findSetting(json, resource);
     const configured = setting?.range ?? resource?.range;
     const summary = textAt(json, "summary") ?? "The engine reported a problem";
     const detail = textAt(json, "detail") ?? "";
     const diagnostic: Diagnostic = {
       severity: textAt(json, "severity") === "warning" ? "warning" : "error",
       ...(findUnsentFields?.(summary, detail) ?? { code: "engine-diagnostic" }),
-      ...complaintWords(summary, detail),
+      ...normaliseEngineMessage(summary, detail),
     };
     if (host !== undefined && isOfHost?.(diagnostic)) return { ...diagnostic, host };
     // A problem with a host is not caused by any one step, so it has no source location.
     const range = isAboutWholeHost(diagnostic)
       ? undefined
-      : (rangeIn(objectAt(json, "range"), known) ?? quotedRange(json, known) ?? configured);
+      : (toSourceRange(objectAt(json, "range"), files) ?? findSnippetRange(json, files) ?? configured);
     return {
       ...diagnostic,
       ...(subject && concerned(subject)),
@@ -74,7 +74,7 @@ export function diagnosticReader(
  * Finds the top-level argument that the diagnostic's snippet sets, and its location in the source. Lines inside nested
  * blocks are ignored because they can belong to more than one setting.
  */
-function settingIn(json: Json, { body }: Resource) {
+function findSetting(json: Json, { body }: Resource) {
   const code = textAt(objectAt(json, "snippet"), "code") ?? "";
   const name = /^ {2}(\w+) += /.exec(code)?.[1];
   const attribute = at(name ?? "");
@@ -83,12 +83,12 @@ function settingIn(json: Json, { body }: Resource) {
 }
 
 /** Converts an engine's range in a hand-written file to a source range. Returns undefined for a compiled file. */
-function rangeIn(json: Json, known: Map<string, SourceFile>): SourceRange | undefined {
+function toSourceRange(json: Json, files: Map<string, SourceFile>): SourceRange | undefined {
   const name = textAt(json, "filename");
   if (name === undefined) return undefined;
-  const file = known.get(name) ?? handWritten(name);
+  const file = files.get(name) ?? readHandWrittenFile(name);
   if (file === undefined) return undefined;
-  known.set(name, file);
+  files.set(name, file);
   const bytes = Buffer.from(file.text);
   const offset = (at: string): number =>
     bytes.subarray(0, numberAt(objectAt(json, at), "byte") ?? 0).toString("utf8").length;
@@ -99,9 +99,9 @@ function rangeIn(json: Json, known: Map<string, SourceFile>): SourceRange | unde
  * Locates a diagnostic's snippet from a compiled file in the corresponding circuit file. Returns undefined unless the
  * snippet occurs there exactly once.
  */
-function quotedRange(json: Json, known: ReadonlyMap<string, SourceFile>): SourceRange | undefined {
+function findSnippetRange(json: Json, files: ReadonlyMap<string, SourceFile>): SourceRange | undefined {
   const compiled = textAt(objectAt(json, "range"), "filename");
-  const file = known.get(compiled?.replace(/\.tf$/, ".hcl") ?? "");
+  const file = files.get(compiled?.replace(/\.tf$/, ".hcl") ?? "");
   const snippet = objectAt(json, "snippet");
   const code = textAt(snippet, "code");
   if (file === undefined || code === undefined || code.trim() === "") return undefined;
@@ -113,7 +113,7 @@ function quotedRange(json: Json, known: ReadonlyMap<string, SourceFile>): Source
   return { file, start: offset("highlight_start_offset"), end: offset("highlight_end_offset") };
 }
 
-function handWritten(name: string): SourceFile | undefined {
+function readHandWrittenFile(name: string): SourceFile | undefined {
   if (/\.circuit\.tf(?:\.json)?$/.test(name)) return undefined;
   try {
     return new SourceFile(

@@ -2,31 +2,31 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { arrayAt, isJsonObject } from "../../../values/json/json-tree.ts";
-import { subjectsOf } from "../plan/subjects.ts";
-import { takeInJournal } from "../state/external-state.ts";
-import { complaintErrors } from "./complaint.ts";
-import { diagnosticReader } from "./diagnostics.ts";
-import { parsedPart } from "./engine-process.ts";
-import { initialise, needsInitialising, preparation, refreshOutputs } from "./prepare.ts";
+import { createSubjectResolver } from "../plan/subjects.ts";
+import { mergeJournal } from "../state/external-state.ts";
+import { parseEngineErrors } from "./complaint.ts";
+import { createDiagnosticReader } from "./diagnostics.ts";
+import { parseJsonOutput } from "./engine-process.ts";
+import { createPrepareStep, initialise, needsInitialising, writeCompiledFiles } from "./prepare.ts";
 import type { EngineProgram } from "./program.ts";
-import { type EngineSession, openSession, type SessionOptions, type SessionUse } from "./session.ts";
+import { type EngineSession, openSession, type SessionOptions, type SessionSetup } from "./session.ts";
 
 /**
  * Compiles the circuits and runs the engine's `init`. If the configuration has errors, they are returned and `init`
  * does not run.
  *
- * @param words additional options for `init`
+ * @param initOptions additional options for `init`
  */
 export async function prepareEngine(
   options: SessionOptions,
-  words: readonly string[],
+  initOptions: readonly string[],
 ): Promise<{ readonly program?: EngineProgram; readonly diagnostics: readonly Diagnostic[] }> {
-  const use = { ...compiling(options.configuration), reads: false, isInit: true };
+  const use = { ...compileFirst(options.configuration), reads: false, isInit: true };
   const opened = await openSession(options, use);
   if (opened.session === undefined) return { diagnostics: opened.problems };
   const { session } = opened;
   try {
-    const diagnostics = await initialise(session.engine, words);
+    const diagnostics = await initialise(session.engine, initOptions);
     return { program: session.engine.program, diagnostics };
   } finally {
     await session.close();
@@ -36,31 +36,31 @@ export async function prepareEngine(
 /** Runs the engine's `validate` on the compiled configuration, which also checks the resources of other providers. */
 export async function validateWithEngine(options: SessionOptions): Promise<readonly Diagnostic[]> {
   const { configuration } = options;
-  const opened = await openSession(options, { ...compiling(configuration), reads: false });
+  const opened = await openSession(options, { ...compileFirst(configuration), reads: false });
   if (opened.session === undefined) return opened.problems;
   const { session } = opened;
   try {
-    const { stdout, stderr, status } = await session.engine.ask(["validate", "-json"]);
-    const json = parsedPart(stdout);
-    if (!isJsonObject(json)) return ownWords(session, "validate", { status, stderr });
-    const read = diagnosticReader(configuration, subjectsOf(configuration), {
+    const { stdout, stderr, status } = await session.engine.query(["validate", "-json"]);
+    const json = parseJsonOutput(stdout);
+    if (!isJsonObject(json)) return commandFailureErrors(session, "validate", { status, stderr });
+    const read = createDiagnosticReader(configuration, createSubjectResolver(configuration), {
       findUnsentFields: session.attached.findUnsentFields,
     });
-    return arrayAt(json, "diagnostics").map(read).filter(isNews);
+    return arrayAt(json, "diagnostics").map(read).filter(isRelevantDiagnostic);
   } finally {
     await session.close();
   }
 }
 
-const isNews = ({ summary }: Diagnostic): boolean =>
+const isRelevantDiagnostic = ({ summary }: Diagnostic): boolean =>
   summary !== "Provider development overrides are in effect";
 
 /** Returns session options that write the compiled files first. Opening the session fails if they cannot be written. */
-const compiling = (configuration: Configuration) => ({ prepare: () => refreshOutputs(configuration) });
+const compileFirst = (configuration: Configuration) => ({ prepare: () => writeCompiledFiles(configuration) });
 
 export interface StateCommand {
   /** The subcommand (`rm`, `mv` or `push`), followed by its options. */
-  readonly words: readonly string[];
+  readonly subcommand: readonly string[];
   readonly args: readonly string[];
   /** The state to push. It is passed on standard input, because a temporary file would be an unencrypted copy. */
   readonly input?: string;
@@ -81,16 +81,16 @@ export interface EngineOutput {
  */
 export function changeEngineState(
   options: SessionOptions,
-  { words, args, input, lockTimeout }: StateCommand,
+  { subcommand: words, args, input, lockTimeout }: StateCommand,
 ): Promise<EngineOutput> {
   const { configuration, statePath } = options;
   const prepare = needsInitialising(configuration)
-    ? preparation({ configuration, statePath, lockTimeout })
-    : () => takeInJournal({ configuration, statePath }, lockTimeout);
+    ? createPrepareStep({ configuration, statePath, lockTimeout })
+    : () => mergeJournal({ configuration, statePath }, lockTimeout);
   const stateFlag = statePath === undefined ? [] : [`-state=${statePath}`];
   const files = input === undefined ? [] : ["-"];
   const command = ["state", ...words, `-lock-timeout=${lockTimeout}ms`, ...stateFlag, ...args, ...files];
-  return asked(options, prepare, command, input);
+  return runInSession(options, prepare, command, input);
 }
 
 /**
@@ -99,13 +99,13 @@ export function changeEngineState(
  */
 export function unlockEngineState(options: SessionOptions, id: string): Promise<EngineOutput> {
   const { configuration } = options;
-  const prepare = needsInitialising(configuration) ? () => refreshOutputs(configuration) : undefined;
-  return asked(options, prepare, ["force-unlock", "-force", id]);
+  const prepare = needsInitialising(configuration) ? () => writeCompiledFiles(configuration) : undefined;
+  return runInSession(options, prepare, ["force-unlock", "-force", id]);
 }
 
-async function asked(
+async function runInSession(
   options: SessionOptions,
-  prepare: SessionUse["prepare"],
+  prepare: SessionSetup["prepare"],
   command: readonly string[],
   input?: string,
 ): Promise<EngineOutput> {
@@ -115,19 +115,22 @@ async function asked(
   try {
     const { status, stdout, stderr } = await session.engine.run(command, input);
     const name = command.slice(0, command[0] === "state" ? 2 : 1).join(" ");
-    return { output: stdout, diagnostics: status === 0 ? [] : ownWords(session, name, { status, stderr }) };
+    return {
+      output: stdout,
+      diagnostics: status === 0 ? [] : commandFailureErrors(session, name, { status, stderr }),
+    };
   } finally {
     await session.close();
   }
 }
 
 /** Returns the errors for an engine command that failed or was interrupted. */
-export const ownWords = (
+export const commandFailureErrors = (
   { engine: { program, isStopped } }: EngineSession,
   command: string,
   { status, stderr }: { readonly status: number; readonly stderr: string },
 ): readonly Diagnostic[] =>
-  complaintErrors(
+  parseEngineErrors(
     stderr,
     errorDiagnostic(
       isStopped() ? "run-interrupted" : "engine-failed",

@@ -40,10 +40,10 @@ export interface EngineCommand {
  * The delays after a forced stop, in milliseconds, until the engine receives a second SIGINT (`first`) and SIGKILL
  * (`second`).
  */
-const patience = { first: 3000, second: 4000 };
+const forcedStopDelays = { first: 3000, second: 4000 };
 
 /** The exit status and output of an engine process. */
-export interface Ended {
+export interface ProcessResult {
   /**
    * The exit status. It is 128 + N if signal N terminated the process or prevented it from starting, and 127 if it
    * failed to start.
@@ -66,12 +66,12 @@ export function runEngine({
   onLine,
   signal,
   hurry,
-}: EngineCommand): Promise<Ended> {
+}: EngineCommand): Promise<ProcessResult> {
   // Do not start a new process after the user has interrupted the run.
   if (signal?.aborted || hurry?.aborted)
     return Promise.resolve({ status: interruptedStatus, stdout: "", stderr: "" });
   return new Promise((resolve) => {
-    const child = started(program, args, environment);
+    const child = spawnEngine(program, args, environment);
     if (child instanceof Error) {
       resolve({ status: 127, stdout: "", stderr: systemErrorText(child) });
       return;
@@ -79,16 +79,16 @@ export function runEngine({
     // Write errors are ignored, because an engine that exits without reading its input reports the cause on standard
     // error.
     child.stdin?.on("error", () => undefined).end(input);
-    const stdout = onLine === undefined ? collect() : byLine(onLine);
-    const stderr = collect();
+    const stdout = onLine === undefined ? createTextCollector() : createLineCollector(onLine);
+    const stderr = createTextCollector();
     const stop = (): void => void child.kill("SIGINT");
     // Killing the process group also terminates the engine's plug-ins and their child processes.
     const kill = (): void => signalGroup(child.pid, "SIGKILL");
     const timers: NodeJS.Timeout[] = [];
-    const hasten = (): void =>
-      void timers.push(setTimeout(stop, patience.first), setTimeout(kill, patience.second));
+    const forceStop = (): void =>
+      void timers.push(setTimeout(stop, forcedStopDelays.first), setTimeout(kill, forcedStopDelays.second));
     signal?.addEventListener("abort", stop, { once: true });
-    hurry?.addEventListener("abort", hasten, { once: true });
+    hurry?.addEventListener("abort", forceStop, { once: true });
     process.on("exit", kill);
     child.stdout.on("data", stdout.add);
     child.stderr.on("data", stderr.add);
@@ -98,7 +98,7 @@ export function runEngine({
     });
     child.on("close", (status, killedBy) => {
       signal?.removeEventListener("abort", stop);
-      hurry?.removeEventListener("abort", hasten);
+      hurry?.removeEventListener("abort", forceStop);
       for (const timer of timers) clearTimeout(timer);
       // An interrupted engine can leave child processes behind. Signal the whole group, as Ctrl-C on a terminal would
       // have done.
@@ -135,7 +135,7 @@ export function runOnTerminal(
  * @returns the child process, or the error if spawning fails synchronously, for example because the argument list is
  *   too long
  */
-function started(
+function spawnEngine(
   { path }: EngineProgram,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
@@ -167,7 +167,7 @@ interface Collector {
 }
 
 /** Creates a collector that decodes output as it arrives. Plans can be large, so the raw chunks are not retained. */
-function collect(): Collector {
+function createTextCollector(): Collector {
   const decoder = new StringDecoder("utf8");
   let text = "";
   return {
@@ -182,22 +182,22 @@ function collect(): Collector {
  * Creates a collector that calls `onLine` for each non-empty line. A line can span many chunks, because plan output
  * includes file contents.
  */
-function byLine(onLine: (line: string) => void): Collector {
-  let open: Buffer[] = [];
+function createLineCollector(onLine: (line: string) => void): Collector {
+  let pendingChunks: Buffer[] = [];
   const finish = (): void => {
-    const line = Buffer.concat(open).toString("utf8");
-    open = [];
+    const line = Buffer.concat(pendingChunks).toString("utf8");
+    pendingChunks = [];
     if (line !== "") onLine(line);
   };
   return {
     add(chunk) {
       let start = 0;
       for (let end = chunk.indexOf(10); end !== -1; end = chunk.indexOf(10, start)) {
-        open.push(chunk.subarray(start, end));
+        pendingChunks.push(chunk.subarray(start, end));
         start = end + 1;
         finish();
       }
-      open.push(chunk.subarray(start));
+      pendingChunks.push(chunk.subarray(start));
     },
     end() {
       finish();
@@ -210,7 +210,7 @@ function byLine(onLine: (line: string) => void): Collector {
  * Returns the JSON part of a command's output, skipping any warnings that the engine prints first about its CLI
  * configuration.
  */
-export function jsonPart(output: string): string {
+export function extractJson(output: string): string {
   const start = /^\{/m.exec(output)?.index ?? 0;
   return output.slice(start);
 }
@@ -218,11 +218,11 @@ export function jsonPart(output: string): string {
 /**
  * Parses the JSON part of a command's output. Returns undefined if the output contains no valid JSON.
  *
- * @param wanted the fields to parse; defaults to all fields
+ * @param fields the fields to parse; defaults to all fields
  */
-export function parsedPart(output: string, wanted: WantedJson = true): Json | undefined {
+export function parseJsonOutput(output: string, fields: WantedJson = true): Json | undefined {
   try {
-    return parseJsonParts(jsonPart(output), wanted);
+    return parseJsonParts(extractJson(output), fields);
   } catch {
     return undefined;
   }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { loadConfiguration } from "../../../compiler/source/load.ts";
 import { kinds } from "../../../resources/index.ts";
-import { refreshOutputs } from "./prepare.ts";
+import { writeCompiledFiles } from "./prepare.ts";
 
 let directory: string;
 
@@ -28,17 +28,17 @@ circuit "web" {
 
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-const refreshed = async (hosts: string) => {
-  const given = { name: "hosts", text: hosts, form: "expression", source: "-var" } as const;
-  const found = await refreshOutputs(await loadConfiguration(directory, { kinds }), [given]);
+const compileWithHosts = async (hosts: string) => {
+  const input = { name: "hosts", text: hosts, form: "expression", source: "-var" } as const;
+  const found = await writeCompiledFiles(await loadConfiguration(directory, { kinds }), [input]);
   return found.map(({ summary, host }) => `${summary} | ${host}`);
 };
 
 test("validates hosts that come from variables before a plan, and writes no files if they are invalid", async () => {
   const wrong = '{ web1 = { address = "a", port = 70000 }, web2 = { address = "b", prt = 1 } }';
-  expect(await refreshed(wrong)).toEqual(["Invalid value | web1", 'Unknown setting "prt" | web2']);
+  expect(await compileWithHosts(wrong)).toEqual(["Invalid value | web1", 'Unknown setting "prt" | web2']);
   expect(readdirSync(directory)).toEqual(["main.circuit.hcl"]);
-  expect(await refreshed('{ web1 = { address = "a", port = 7000 } }')).toEqual([]);
+  expect(await compileWithHosts('{ web1 = { address = "a", port = 7000 } }')).toEqual([]);
   expect(readdirSync(directory).sort()).toEqual([
     "conn3x_override.tf",
     "main.circuit.hcl",

@@ -7,7 +7,7 @@ import { providerSchema } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { validateHosts } from "../../validate.ts";
-import { takeInJournal } from "../state/external-state.ts";
+import { mergeJournal } from "../state/external-state.ts";
 import type { ProgramRunner } from "./program-runner.ts";
 
 const provider = { schema: providerSchema };
@@ -20,11 +20,11 @@ const provider = { schema: providerSchema };
  *   treats them as untyped maps.
  * @returns the diagnostics from validating the configuration and writing the files
  */
-export async function refreshOutputs(
+export async function writeCompiledFiles(
   configuration: Configuration,
   inputs?: readonly VariableInput[],
 ): Promise<readonly Diagnostic[]> {
-  const all = [...withModules(configuration)];
+  const all = [...collectConfigurations(configuration)];
   const errors = all.flatMap((each) => each.diagnostics).filter((found) => hasErrors([found]));
   if (errors.length > 0) return [...new Set(errors)];
   const diagnostics: Diagnostic[] = [];
@@ -41,14 +41,14 @@ export async function refreshOutputs(
  * Returns a function that prepares the directory for a run. It writes the compiled circuits and merges any journal that
  * a killed run of the embedded engine left behind.
  */
-export const preparation =
-  ({ configuration, inputs, statePath, lockTimeout }: Prepared) =>
+export const createPrepareStep =
+  ({ configuration, inputs, statePath, lockTimeout }: PrepareOptions) =>
   async (): Promise<readonly Diagnostic[]> => [
-    ...(await refreshOutputs(configuration, inputs)),
-    ...(await takeInJournal({ configuration, statePath }, lockTimeout)),
+    ...(await writeCompiledFiles(configuration, inputs)),
+    ...(await mergeJournal({ configuration, statePath }, lockTimeout)),
   ];
 
-interface Prepared {
+interface PrepareOptions {
   readonly configuration: Configuration;
   /** The variable values, which are provided before a plan so that the hosts can be validated. */
   readonly inputs?: readonly VariableInput[];
@@ -58,14 +58,14 @@ interface Prepared {
 }
 
 /** Collects a configuration and the configurations of all local modules that it calls, without duplicates. */
-function withModules(
+function collectConfigurations(
   configuration: Configuration,
   found = new Set<Configuration>(),
 ): ReadonlySet<Configuration> {
   if (found.has(configuration)) return found;
   found.add(configuration);
   for (const { configuration: module } of configuration.modules.values()) {
-    if (module !== undefined) withModules(module, found);
+    if (module !== undefined) collectConfigurations(module, found);
   }
   return found;
 }
@@ -83,9 +83,9 @@ export const needsInitialising = ({ foreign, modules, backend }: Configuration):
  */
 export async function initialise(
   engine: ProgramRunner,
-  words: readonly string[] = [],
+  initOptions: readonly string[] = [],
 ): Promise<readonly Diagnostic[]> {
-  const command = ["init", "-input=false", "-json", ...words];
+  const command = ["init", "-input=false", "-json", ...initOptions];
   const { status, diagnostics } = await engine.stream(command, () => undefined);
   if (status === 0) return [];
   const { product, path } = engine.program;

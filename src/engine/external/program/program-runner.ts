@@ -2,14 +2,14 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { EventSink } from "../../event.ts";
-import { subjectsOf } from "../plan/subjects.ts";
+import { createSubjectResolver } from "../plan/subjects.ts";
 import type { FindUnsentFields } from "../provider/diagnostic-codes.ts";
 import { rescueState } from "../run/rescued-state.ts";
-import { readUiLines, type UiLines } from "../run/ui-lines.ts";
-import { plainComplaint } from "./complaint.ts";
-import { diagnosticReader } from "./diagnostics.ts";
-import { type Ended, runEngine } from "./engine-process.ts";
-import { type EngineProgram, engineEnvironment, questionEnvironment } from "./program.ts";
+import { createJsonOutputParser, type JsonOutputParser } from "../run/ui-lines.ts";
+import { stripErrorFormatting } from "./complaint.ts";
+import { createDiagnosticReader } from "./diagnostics.ts";
+import { type ProcessResult, runEngine } from "./engine-process.ts";
+import { type EngineProgram, engineEnvironment, queryEnvironment } from "./program.ts";
 
 /** Runs the engine commands that belong to one Conn3x command. */
 export interface ProgramRunner {
@@ -22,15 +22,15 @@ export interface ProgramRunner {
    */
   isStopped(): boolean;
   /** Runs a command whose arguments include `-json`, and converts its output to events. */
-  stream(args: readonly string[], events: EventSink): Promise<Streamed>;
+  stream(args: readonly string[], events: EventSink): Promise<StreamResult>;
   /** Runs a command and returns its output. */
-  run(args: readonly string[], input?: string): Promise<Ended>;
+  run(args: readonly string[], input?: string): Promise<ProcessResult>;
   /** Runs a read-only command and returns its output. The user's `TF_CLI_ARGS` variables are ignored. */
-  ask(args: readonly string[], input?: string): Promise<Ended>;
+  query(args: readonly string[], input?: string): Promise<ProcessResult>;
 }
 
 /** The result of an engine command whose JSON output was streamed as events. */
-export interface Streamed extends Pick<UiLines, "diagnostics" | "outputs"> {
+export interface StreamResult extends Pick<JsonOutputParser, "diagnostics" | "outputs"> {
   /** The exit status, which is 0 on success. */
   readonly status: number;
 }
@@ -41,7 +41,7 @@ export interface ProgramRunnerOptions {
   /** The environment variables that attach the Conn3x provider. */
   readonly environment: NodeJS.ProcessEnv;
   /** Checks whether a diagnostic applies to a whole host. */
-  readonly isOfHost: (diagnostic: Diagnostic) => boolean;
+  readonly isHostDiagnostic: (diagnostic: Diagnostic) => boolean;
   readonly findUnsentFields: FindUnsentFields;
   readonly signal: AbortSignal | undefined;
   readonly hurry: AbortSignal | undefined;
@@ -51,52 +51,55 @@ export function createProgramRunner({
   program,
   configuration,
   environment,
-  isOfHost,
+  isHostDiagnostic: isOfHost,
   findUnsentFields,
   signal,
   hurry,
 }: ProgramRunnerOptions): ProgramRunner {
-  const subjects = subjectsOf(configuration);
-  const read = diagnosticReader(configuration, subjects, { isOfHost, findUnsentFields });
+  const subjects = createSubjectResolver(configuration);
+  const read = createDiagnosticReader(configuration, subjects, {
+    isHostDiagnostic: isOfHost,
+    findUnsentFields,
+  });
   const env = engineEnvironment(environment);
   return {
     program,
     environment: env,
     isStopped: () => signal?.aborted === true,
     async stream(args, events) {
-      const lines = readUiLines({ subjects, read, events });
-      const ended = await runEngine({ program, args, environment: env, onLine: lines.add, signal, hurry });
+      const lines = createJsonOutputParser({ subjects, read, events });
+      const result = await runEngine({ program, args, environment: env, onLine: lines.add, signal, hurry });
       // An interrupted engine is expected to exit without reporting an error.
-      const problem = signal?.aborted ? [] : silentFailure(program, args, ended, lines);
-      const rescued = lines.dumped === undefined ? [] : [await rescueState(lines.dumped)];
+      const problem = signal?.aborted ? [] : diagnoseUnreportedFailure(program, args, result, lines);
+      const rescued = lines.dumpedState === undefined ? [] : [await rescueState(lines.dumpedState)];
       return {
         outputs: lines.outputs,
         diagnostics: [...lines.diagnostics, ...problem, ...rescued],
-        status: ended.status,
+        status: result.status,
       };
     },
     run: (args, input) => runEngine({ program, args, input, environment: env, signal, hurry }),
-    ask: (args, input) =>
-      runEngine({ program, args, input, environment: questionEnvironment(environment), signal, hurry }),
+    query: (args, input) =>
+      runEngine({ program, args, input, environment: queryEnvironment(environment), signal, hurry }),
   };
 }
 
 /**
  * Returns an error if the engine failed without reporting a JSON error. The detail includes any unstructured output.
  */
-function silentFailure(
+function diagnoseUnreportedFailure(
   program: EngineProgram,
   [command]: readonly string[],
-  { status, stderr }: Ended,
-  { diagnostics, other }: UiLines,
+  { status, stderr }: ProcessResult,
+  { diagnostics, unparsedLines: other }: JsonOutputParser,
 ): readonly Diagnostic[] {
   if (status === 0 || hasErrors(diagnostics)) return [];
-  const words = [...other, plainComplaint(stderr)].join("\n").trim();
+  const output = [...other, stripErrorFormatting(stderr)].join("\n").trim();
   return [
     errorDiagnostic(
       "engine-failed",
       `${program.product} failed`,
-      `${program.path} ${command} exited with status ${status}.${words === "" ? "" : `\n\n${words}`}`,
+      `${program.path} ${command} exited with status ${status}.${output === "" ? "" : `\n\n${output}`}`,
     ),
   ];
 }

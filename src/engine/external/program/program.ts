@@ -18,7 +18,7 @@ export interface EngineProgram {
 export type Product = "OpenTofu" | "Terraform";
 
 /** The minimum major and minor version of each engine. These are the oldest releases that the tests cover. */
-const oldest: Readonly<Record<Product, readonly [number, number]>> = {
+const minimumVersions: Readonly<Record<Product, readonly [number, number]>> = {
   OpenTofu: [1, 12],
   Terraform: [1, 11],
 };
@@ -31,75 +31,77 @@ export function findProgram(
   engine: string,
 ): { readonly program: EngineProgram } | { readonly problem: Diagnostic } {
   // Terraform would otherwise wait for its online update check. Attached providers are irrelevant to this command.
-  const env = { ...questionEnvironment(), TF_REATTACH_PROVIDERS: undefined, CHECKPOINT_DISABLE: "1" };
-  const ask = () => runProgramSync(engine, ["version"], { env, encoding: "utf8", timeout: longestAnswer });
-  const first = ask();
+  const env = { ...queryEnvironment(), TF_REATTACH_PROVIDERS: undefined, CHECKPOINT_DISABLE: "1" };
+  const queryVersion = () =>
+    runProgramSync(engine, ["version"], { env, encoding: "utf8", timeout: versionTimeout });
+  const first = queryVersion();
   // Ctrl-C on a terminal also kills this child process. Retry, and leave it to the calling command to handle the
   // interrupt.
-  const { error, status, stdout, stderr } = first.signal === "SIGINT" ? ask() : first;
-  if (error !== undefined) return { problem: cannotStart(engine, error) };
+  const { error, status, stdout, stderr } = first.signal === "SIGINT" ? queryVersion() : first;
+  if (error !== undefined) return { problem: startFailureError(engine, error) };
   const found = /^(?<product>OpenTofu|Terraform) v(?<version>(?<major>\d+)\.(?<minor>\d+)\S*)/m.exec(stdout);
   if (status !== 0 || found?.groups === undefined)
-    return { problem: unknownProgram(engine, stdout + stderr) };
+    return { problem: unknownProgramError(engine, stdout + stderr) };
   const product = found.groups.product as Product;
   const version = found.groups.version!;
-  const [major, minor] = oldest[product];
-  const [itsMajor, itsMinor] = [Number(found.groups.major), Number(found.groups.minor)];
-  if (itsMajor < major || (itsMajor === major && itsMinor < minor)) {
-    return { problem: tooOld(engine, product, version) };
+  const [major, minor] = minimumVersions[product];
+  const [actualMajor, actualMinor] = [Number(found.groups.major), Number(found.groups.minor)];
+  if (actualMajor < major || (actualMajor === major && actualMinor < minor)) {
+    return { problem: outdatedVersionError(engine, product, version) };
   }
-  if (product === "Terraform" && process.env.TF_ENCRYPTION?.trim()) return { problem: cannotEncrypt };
+  if (product === "Terraform" && process.env.TF_ENCRYPTION?.trim())
+    return { problem: unsupportedEncryptionError };
   return { program: { path: engine, product, version } };
 }
 
 /** The timeout for the engine's `version` command, in milliseconds. */
-const longestAnswer = 30_000;
+const versionTimeout = 30_000;
 
-function cannotStart(engine: string, error: NodeJS.ErrnoException): Diagnostic {
+function startFailureError(engine: string, error: NodeJS.ErrnoException): Diagnostic {
   const missing = isProgramMissing(engine, error);
   const where = engine.includes("/") ? "" : " on the PATH";
-  const why = missing
+  const cause = missing
     ? `The program ${engine} was not found${where}.`
     : `${engine}: ${systemErrorSentence(error)}`;
   return errorDiagnostic(
     missing ? "engine-not-found" : "engine-start-failed",
     missing ? "Engine not found" : "Failed to start engine",
-    `${why} Install OpenTofu or Terraform, specify its path with -engine=PATH, or omit -engine to use the embedded engine.`,
+    `${cause} Install OpenTofu or Terraform, specify its path with -engine=PATH, or omit -engine to use the embedded engine.`,
   );
 }
 
-const cannotEncrypt: Diagnostic = errorDiagnostic(
+const unsupportedEncryptionError: Diagnostic = errorDiagnostic(
   "unsupported-state-encryption",
   "Unsupported state encryption",
   "The environment variable TF_ENCRYPTION configures encryption, but Terraform ignores it and stores states and plans in clear text. Nothing was changed. Use -engine=tofu, or unset the variable if this state does not need encryption.",
 );
 
-const unknownProgram = (engine: string, output: string): Diagnostic =>
+const unknownProgramError = (engine: string, output: string): Diagnostic =>
   errorDiagnostic(
     "unknown-engine",
     "Unknown engine",
     `${engine} is neither OpenTofu nor Terraform. Its version output was ${JSON.stringify(output.trim().slice(0, 200))}. Set -engine to tofu, terraform or the path of one of these programs.`,
   );
 
-const tooOld = (engine: string, product: Product, version: string): Diagnostic =>
+const outdatedVersionError = (engine: string, product: Product, version: string): Diagnostic =>
   errorDiagnostic(
     "engine-too-old",
     `${product} is too old`,
-    `${engine} is version ${version}, but Conn3x requires ${product} ${oldest[product].join(".")} or later. Install a newer version.`,
+    `${engine} is version ${version}, but Conn3x requires ${product} ${minimumVersions[product].join(".")} or later. Install a newer version.`,
   );
 
 /** The environment variables that disable the engine's prompts and its suggestions for commands to run next. */
-const quiet = { TF_INPUT: "0", TF_IN_AUTOMATION: "1" };
+const automationVariables = { TF_INPUT: "0", TF_IN_AUTOMATION: "1" };
 
 /**
  * Builds the environment for a non-interactive engine command.
  *
- * @param more the environment variables that attach the Conn3x provider
+ * @param providerVariables the environment variables that attach the Conn3x provider
  */
-export const engineEnvironment = (more: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
+export const engineEnvironment = (providerVariables: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
   ...process.env,
-  ...quiet,
-  ...more,
+  ...automationVariables,
+  ...providerVariables,
 });
 
 /**
@@ -107,9 +109,11 @@ export const engineEnvironment = (more: NodeJS.ProcessEnv = {}): NodeJS.ProcessE
  * the `TF_CLI_ARGS` variables. Users set options such as `-input=false` there for `plan` and `apply`, and other
  * commands reject them.
  *
- * @param more the environment variables that attach the Conn3x provider
+ * @param providerVariables the environment variables that attach the Conn3x provider
  */
-export const questionEnvironment = (more?: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
+export const queryEnvironment = (providerVariables?: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
   Object.fromEntries(
-    Object.entries(engineEnvironment(more)).filter(([name]) => !/^TF_CLI_ARGS(?:_|$)/.test(name)),
+    Object.entries(engineEnvironment(providerVariables)).filter(
+      ([name]) => !/^TF_CLI_ARGS(?:_|$)/.test(name),
+    ),
   );

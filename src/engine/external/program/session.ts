@@ -9,12 +9,12 @@ import type { SessionPool } from "../../../host/ssh/index.ts";
 import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
 import { keepHeapSmallWhileWaiting } from "../../../platform/v8/flags.ts";
 import { hasSettingsBlock } from "../../state/backend/state-restrictions.ts";
-import { type Attached, attachProvider } from "../provider/attach.ts";
+import { type AttachedProvider, attachProvider } from "../provider/attach.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
-import { stateText } from "../state/external-state.ts";
+import { readStateText } from "../state/external-state.ts";
 import type { ImportSource } from "../state/import-logins.ts";
-import { type StoredForRead, storedForReads } from "../state/stored-for-reads.ts";
-import type { ReadLogins } from "../state/stored-logins.ts";
+import { type EngineStateInstance, parseStateInstances } from "../state/stored-for-reads.ts";
+import type { ReadLoginResolver } from "../state/stored-logins.ts";
 import { initialise, needsInitialising } from "./prepare.ts";
 import { type EngineProgram, findProgram } from "./program.ts";
 import { createProgramRunner, type ProgramRunner } from "./program-runner.ts";
@@ -37,7 +37,7 @@ export interface SessionOptions {
 /** An external engine that is ready to run commands with the Conn3x provider attached. */
 export interface EngineSession {
   readonly engine: ProgramRunner;
-  readonly attached: Attached;
+  readonly attached: AttachedProvider;
   /** Returns the path of a file in the session's private directory. */
   file(name: string): string;
   /** Stops the provider and removes the session's files. The connections to hosts stay open. */
@@ -49,7 +49,7 @@ export type OpenedSession =
   | { readonly session?: undefined; readonly problems: readonly Diagnostic[] };
 
 /** The setup that a particular command requires from an engine session. */
-export interface SessionUse {
+export interface SessionSetup {
   /**
    * Prepares the working directory after the engine has been located. If it returns errors, the session is not opened.
    */
@@ -60,7 +60,7 @@ export interface SessionUse {
    */
   readonly reads: boolean;
   /** Resolves the logins for reading hosts. Defaults to the logins in the state. */
-  readonly logins?: ReadLogins;
+  readonly logins?: ReadLoginResolver;
   /** An existing provider log to continue, such as the log from a saved plan. */
   readonly log?: ProviderLog;
   /** Whether the command itself runs the engine's `init`. If so, the automatic `init` is skipped. */
@@ -73,7 +73,7 @@ export interface SessionUse {
  * The error for an `encryption` block under Terraform. Terraform rejects the block in a `.tf` file, but silently
  * ignores `.tofu` files.
  */
-const ignoredEncryption = errorDiagnostic(
+const ignoredEncryptionError = errorDiagnostic(
   "unsupported-state-encryption",
   "Unsupported state encryption",
   "An encryption block configures encryption, but Terraform can store states and plans only in clear text. Nothing was changed. Use -engine=tofu, or remove the block if this state does not need encryption.",
@@ -81,7 +81,7 @@ const ignoredEncryption = errorDiagnostic(
 
 /** Returns an error if the configuration may require encryption that Terraform would ignore. */
 function checkEncryption(configuration: Configuration): Diagnostic | undefined {
-  if (hasSettingsBlock(configuration, "encryption")) return ignoredEncryption;
+  if (hasSettingsBlock(configuration, "encryption")) return ignoredEncryptionError;
   // An override file is reported and not parsed, and the state commands ignore the configuration's errors.
   const isTofuOverride = (name: string): boolean => isOverride(name) && /\.tofu(?:\.json)?$/.test(name);
   return configuration.diagnostics.find(
@@ -93,18 +93,18 @@ function checkEncryption(configuration: Configuration): Diagnostic | undefined {
  * Opens an engine session. Failures to locate, prepare or initialise the engine are returned as problems instead of
  * being thrown.
  */
-export async function openSession(options: SessionOptions, use: SessionUse): Promise<OpenedSession> {
+export async function openSession(options: SessionOptions, setup: SessionSetup): Promise<OpenedSession> {
   const { configuration, engine, sessions, signal, hurry } = options;
   keepHeapSmallWhileWaiting();
   const found = findProgram(engine);
   if ("problem" in found) return { problems: [found.problem] };
   const encryption = found.program.product === "Terraform" ? checkEncryption(configuration) : undefined;
   if (encryption !== undefined) return { problems: [encryption] };
-  const prepared = (await use.prepare?.()) ?? [];
+  const prepared = (await setup.prepare?.()) ?? [];
   if (hasErrors(prepared)) return { problems: prepared };
   const { program } = found;
   const { path: directory, remove } = await makeRunDirectory();
-  let attached: Attached | undefined;
+  let attached: AttachedProvider | undefined;
   // A third Ctrl-C exits this process immediately, which must not leave plan or state files behind.
   process.on("exit", remove);
   const close = async (): Promise<void> => {
@@ -114,25 +114,27 @@ export async function openSession(options: SessionOptions, use: SessionUse): Pro
   };
   try {
     // This promise is only awaited when the engine reads a resource.
-    const stored = use.reads ? readAhead(program, options).catch(() => []) : Promise.resolve([]);
-    const { logins, log, imports } = use;
+    const stored = setup.reads
+      ? preloadStoredInstances(program, options).catch(() => [])
+      : Promise.resolve([]);
+    const { logins, log, imports } = setup;
     attached = await attachProvider(directory, { sessions, stored, logins, log, imports });
-    const opened = createProgramRunner({
+    const runner = createProgramRunner({
       program,
       configuration,
       environment: attached.environment,
-      isOfHost: attached.log.isOfRead,
+      isHostDiagnostic: attached.log.isHostDiagnostic,
       findUnsentFields: attached.findUnsentFields,
       signal,
       hurry,
     });
-    const needs = use.isInit !== true && needsInitialising(configuration);
-    const problems = needs ? await initialise(opened) : [];
+    const needsInit = setup.isInit !== true && needsInitialising(configuration);
+    const problems = needsInit ? await initialise(runner) : [];
     if (hasErrors(problems)) {
       await close();
       return { problems };
     }
-    return { session: { engine: opened, attached, file: (name) => join(directory, name), close } };
+    return { session: { engine: runner, attached, file: (name) => join(directory, name), close } };
   } catch (error) {
     await close();
     throw error;
@@ -140,10 +142,10 @@ export async function openSession(options: SessionOptions, use: SessionUse): Pro
 }
 
 /** Loads the stored instances for prefetching while the engine starts. A failure here only makes the refresh slower. */
-async function readAhead(
+async function preloadStoredInstances(
   program: EngineProgram,
   { statePath, signal, hurry }: SessionOptions,
-): Promise<readonly StoredForRead[]> {
-  const { text = "" } = await stateText({ program, statePath, signal, hurry });
-  return storedForReads(text);
+): Promise<readonly EngineStateInstance[]> {
+  const { text = "" } = await readStateText({ program, statePath, signal, hurry });
+  return parseStateInstances(text);
 }

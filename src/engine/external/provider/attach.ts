@@ -15,14 +15,14 @@ import {
 import { createSessionPool, HostError, type SessionPool } from "../../../host/ssh/index.ts";
 import { createSocketDirectory } from "../../../platform/grpc/socket.ts";
 import { type ImportSource, withImportLogins } from "../state/import-logins.ts";
-import type { StoredForRead } from "../state/stored-for-reads.ts";
-import type { ReadLogins } from "../state/stored-logins.ts";
+import type { EngineStateInstance } from "../state/stored-for-reads.ts";
+import type { ReadLoginResolver } from "../state/stored-logins.ts";
 import { type FindUnsentFields, recordDiagnosticCodes } from "./diagnostic-codes.ts";
 import { withPrefetch } from "./prefetch.ts";
 import { createProviderLog, type ProviderLog } from "./provider-log.ts";
 
 /** The Conn3x provider that this process serves to an external engine. */
-export interface Attached {
+export interface AttachedProvider {
   /** The environment variables that make the engine attach to the provider. */
   readonly environment: NodeJS.ProcessEnv;
   readonly log: ProviderLog;
@@ -48,9 +48,9 @@ export interface AttachOptions {
    */
   readonly sessions: SessionPool;
   /** The instances in the state, which are used to read all instances of a host together. */
-  readonly stored: Promise<readonly StoredForRead[]>;
+  readonly stored: Promise<readonly EngineStateInstance[]>;
   /** Resolves the logins for reading stored instances. Defaults to the logins in the state. */
-  readonly logins?: ReadLogins | undefined;
+  readonly logins?: ReadLoginResolver | undefined;
   /** An existing provider log to continue. Defaults to a new log. */
   readonly log?: ProviderLog | undefined;
   /** Returns the objects to import and their configured logins. */
@@ -66,8 +66,8 @@ export interface AttachOptions {
 export async function attachProvider(
   directory: string,
   { sessions, stored, logins, log = createProviderLog(), imports }: AttachOptions,
-): Promise<Attached> {
-  let hosts = true;
+): Promise<AttachedProvider> {
+  let contactsHosts = true;
   const socket = await createSocketDirectory(directory);
   process.on("exit", socket.remove);
   const removeSocket = (): void => {
@@ -78,36 +78,36 @@ export async function attachProvider(
   const shared: SessionPool = { ...sessions, close: async () => undefined };
   const plannedChanges = createPlannedChanges();
   const held = createHeldObjects();
-  let applies = false;
+  let checksConflicts = false;
   const open = (): Provider => {
     const created = createProvider({ sessions: shared, plannedChanges, lacksSensitivePaths: true });
-    const provider = refusingContradictions(created, held, () => applies);
+    const provider = refusingContradictions(created, held, () => checksConflicts);
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };
   try {
     const serving = await serve({
       openProvider: () =>
-        hosts
+        contactsHosts
           ? log.watch(withPrefetch(open(), stored, logins))
-          : createProvider({ sessions: unansweredSessions() }),
+          : createProvider({ sessions: createOfflineSessionPool() }),
       socketPath: socket.path,
       log: createLog(process.env, (line) => process.stderr.write(line)),
     });
     const codes = recordDiagnosticCodes();
     return {
-      environment: { TF_REATTACH_PROVIDERS: withOthers(reattachVariable(socket.path)) },
+      environment: { TF_REATTACH_PROVIDERS: mergeReattachProviders(reattachVariable(socket.path)) },
       log,
       findUnsentFields: codes.find,
       async withoutHosts(work) {
-        hosts = false;
+        contactsHosts = false;
         try {
           return await work();
         } finally {
-          hosts = true;
+          contactsHosts = true;
         }
       },
       beginApply() {
-        applies = log.hasUnknown();
+        checksConflicts = log.hasUnknown();
       },
       async close() {
         await serving.close();
@@ -121,7 +121,7 @@ export async function attachProvider(
   }
 }
 
-const unansweredSessions = (): SessionPool =>
+const createOfflineSessionPool = (): SessionPool =>
   createSessionPool({
     transport: {
       connect: async ({ host }) => {
@@ -133,11 +133,11 @@ const unansweredSessions = (): SessionPool =>
 /**
  * Merges the Conn3x provider into the user's `TF_REATTACH_PROVIDERS`, so that other attached providers keep working.
  */
-function withOthers(ours: string): string {
+function mergeReattachProviders(conn3xProvider: string): string {
   try {
     const others: unknown = JSON.parse(process.env.TF_REATTACH_PROVIDERS ?? "{}");
-    return JSON.stringify({ ...(others as object), ...(JSON.parse(ours) as object) });
+    return JSON.stringify({ ...(others as object), ...(JSON.parse(conn3xProvider) as object) });
   } catch {
-    return ours;
+    return conn3xProvider;
   }
 }

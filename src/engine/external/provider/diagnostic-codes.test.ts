@@ -2,8 +2,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { toWireDiagnostics } from "../../../../provider/wire/diagnostics.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
-import { subjectsOf } from "../plan/subjects.ts";
-import { diagnosticReader } from "../program/diagnostics.ts";
+import { createSubjectResolver } from "../plan/subjects.ts";
+import { createDiagnosticReader } from "../program/diagnostics.ts";
 import { recordDiagnosticCodes } from "./diagnostic-codes.ts";
 
 function startReader() {
@@ -12,7 +12,9 @@ function startReader() {
   onTestFinished(codes.stop);
   return {
     codes,
-    read: diagnosticReader(configuration, subjectsOf(configuration), { findUnsentFields: codes.find }),
+    read: createDiagnosticReader(configuration, createSubjectResolver(configuration), {
+      findUnsentFields: codes.find,
+    }),
   };
 }
 

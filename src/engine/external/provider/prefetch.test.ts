@@ -12,13 +12,13 @@ import { schemaType } from "../../../values/schema/schema.ts";
 import { objectOf, stringType } from "../../../values/type.ts";
 import type { Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import type { StoredForRead } from "../state/stored-for-reads.ts";
-import type { ReadLogins } from "../state/stored-logins.ts";
+import type { EngineStateInstance } from "../state/stored-for-reads.ts";
+import type { ReadLoginResolver } from "../state/stored-logins.ts";
 import { withPrefetch } from "./prefetch.ts";
 
 const type = "conn3x_file";
 const schema = providerSchema.resources.get(type)!;
-const ours = 'provider["registry.opentofu.org/conn3x/conn3x"]';
+const providerAddress = 'provider["registry.opentofu.org/conn3x/conn3x"]';
 
 const json = (host: string, path: string): string =>
   jsonText(
@@ -29,7 +29,7 @@ const json = (host: string, path: string): string =>
 const object = (host: string, path: string): Value =>
   upgradeState(type, schema, schema.version, json(host, path)).value!;
 
-const storedAt = (host: string, path: string, provider = ours): StoredForRead => ({
+const storedInstance = (host: string, path: string, provider = providerAddress): EngineStateInstance => ({
   provider,
   resource: `${type}.a`,
   type,
@@ -53,11 +53,11 @@ let logins: string[];
 const provider = {
   schema: providerSchema,
   upgradeState: (name: string, version: number, text: string) => upgradeState(name, schema, version, text),
-  readResource: async ({ current, private: kept, login }: ReadRequest) => {
+  readResource: async ({ current, private: privateData, login }: ReadRequest) => {
     const at = (name: string) => getPath(current, [{ attribute: "ssh" }, { attribute: name }])?.data;
     if (login !== undefined) logins.push(String(getPath(login, [{ attribute: "user" }])?.data));
     reads.push(`${at("address")} ${getPath(current, [{ attribute: "path" }])?.data}`);
-    return { state: current, private: kept, diagnostics: [] };
+    return { state: current, private: privateData, diagnostics: [] };
   },
 } as unknown as Provider;
 
@@ -66,7 +66,7 @@ beforeEach(() => {
   logins = [];
 });
 
-const all = [storedAt("a", "/1"), storedAt("a", "/2"), storedAt("b", "/1")];
+const all = [storedInstance("a", "/1"), storedInstance("a", "/2"), storedInstance("b", "/1")];
 
 test("the first read of a host prefetches only the instances on that host", async () => {
   const { readResource } = withPrefetch(provider, Promise.resolve(all));
@@ -87,7 +87,7 @@ test("reads the host again when the same instance is requested twice", async () 
 });
 
 test("does not prefetch instances of another provider configuration", async () => {
-  const others = [storedAt("a", "/1"), storedAt("a", "/2", `${ours}.other`)];
+  const others = [storedInstance("a", "/1"), storedInstance("a", "/2", `${providerAddress}.other`)];
   const { readResource } = withPrefetch(provider, Promise.resolve(others));
   await readResource(request("a", "/1"));
   expect(reads).toEqual(["a /1"]);
@@ -114,12 +114,12 @@ test("reports a failed prefetch only to the read that requests that instance", a
 
 describe("a configured login", () => {
   const login = (user: string): Value => fromPlain({ user }, objectOf({ user: stringType }));
-  const configured: ReadLogins = () => (one) =>
+  const configured: ReadLoginResolver = () => (one) =>
     one.key === "a" ? { login: login("new") } : one.key === "b" ? { login: login("new"), moved } : undefined;
   const moved = warningDiagnostic("host-address-changed", "Host address changed", "b was elsewhere.");
 
   test("is used for reads and determines how instances are grouped by host", async () => {
-    const stored = Promise.resolve([...all, storedAt("c", "/1")]);
+    const stored = Promise.resolve([...all, storedInstance("c", "/1")]);
     const { readResource } = withPrefetch(provider, stored, configured);
     await readResource(request("a", "/2"));
     // Instances with the same configured login are grouped as one host, regardless of their stored logins.
@@ -129,14 +129,14 @@ describe("a configured login", () => {
   });
 
   test("with a new address produces an address warning that replaces the warning about a reinstalled host", async () => {
-    const another = warningDiagnostic("machine-changed", "Host has been replaced or reinstalled", "");
-    const answer = { state: object("b", "/1"), private: new Uint8Array(), diagnostics: [another] };
-    const rebuilt = { ...provider, readResource: async () => ({ ...answer, rebuilt: true }) };
-    const same = { ...provider, readResource: async () => answer };
-    const said = async (one: Provider) =>
+    const machineChanged = warningDiagnostic("machine-changed", "Host has been replaced or reinstalled", "");
+    const response = { state: object("b", "/1"), private: new Uint8Array(), diagnostics: [machineChanged] };
+    const rebuilt = { ...provider, readResource: async () => ({ ...response, rebuilt: true }) };
+    const same = { ...provider, readResource: async () => response };
+    const readDiagnostics = async (one: Provider) =>
       (await withPrefetch(one, Promise.resolve(all), configured).readResource(request("b", "/1")))
         .diagnostics;
-    expect(await said(rebuilt)).toEqual([moved]);
-    expect(await said(same)).toEqual([another, moved]);
+    expect(await readDiagnostics(rebuilt)).toEqual([moved]);
+    expect(await readDiagnostics(same)).toEqual([machineChanged, moved]);
   });
 });

@@ -11,8 +11,8 @@ import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { getPath } from "../../../values/walk.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
-import type { StoredForRead } from "../state/stored-for-reads.ts";
-import type { ReadLogins, StoredLogin } from "../state/stored-logins.ts";
+import type { EngineStateInstance } from "../state/stored-for-reads.ts";
+import type { ReadLoginResolver, StoredLogin } from "../state/stored-logins.ts";
 
 /**
  * Wraps a provider so that the first read of a host prefetches all of that host's stored instances.
@@ -23,40 +23,40 @@ import type { ReadLogins, StoredLogin } from "../state/stored-logins.ts";
  */
 export function withPrefetch(
   provider: Provider,
-  stored: Promise<readonly StoredForRead[]>,
-  logins: ReadLogins = () => () => undefined,
+  stored: Promise<readonly EngineStateInstance[]>,
+  logins: ReadLoginResolver = () => () => undefined,
 ): Provider {
-  let index: Promise<Index> | undefined;
-  const answers = new Map<string, Promise<ReadResponse>>();
-  const begun = new Set<string>();
+  let index: Promise<PrefetchIndex> | undefined;
+  const responses = new Map<string, Promise<ReadResponse>>();
+  const startedGroups = new Set<string>();
 
   return {
     ...provider,
     async readResource(request) {
       // The index is built lazily, because most engine connections never read a resource.
-      index ??= stored.then((instances) => indexOf(provider, instances, logins));
+      index ??= stored.then((instances) => buildPrefetchIndex(provider, instances, logins));
       const known = await index;
       const key = requestKey(request.type, request.current, request.private);
       const group = known.groups.get(key);
-      if (group !== undefined && !begun.has(group)) {
-        begun.add(group);
+      if (group !== undefined && !startedGroups.has(group)) {
+        startedGroups.add(group);
         const members = known.members.get(group) ?? [];
         known.members.delete(group);
         for (const other of members) {
-          const answer = readWith(provider, other.request, known.logins.get(other.key));
+          const response = readWithLogin(provider, other.request, known.logins.get(other.key));
           // Prevent an unhandled rejection. The read that consumes this response still receives the error.
-          answer.catch(() => undefined);
-          answers.set(other.key, answer);
+          response.catch(() => undefined);
+          responses.set(other.key, response);
         }
       }
-      const answer = answers.get(key);
-      answers.delete(key);
-      return answer ?? readWith(provider, request, known.logins.get(key));
+      const response = responses.get(key);
+      responses.delete(key);
+      return response ?? readWithLogin(provider, request, known.logins.get(key));
     },
   };
 }
 
-async function readWith(
+async function readWithLogin(
   provider: Provider,
   request: ReadRequest,
   stored: StoredLogin | undefined,
@@ -69,25 +69,29 @@ async function readWith(
   return { ...response, diagnostics: [...reported, stored.moved] };
 }
 
-interface Member {
+interface PrefetchRead {
   readonly key: string;
   readonly request: ReadRequest;
 }
 
-interface Index {
+interface PrefetchIndex {
   /** Maps the key of each read request to its group, which identifies a provider configuration and a host. */
   readonly groups: ReadonlyMap<string, string>;
   /** The instances that have not been read yet, keyed by group. */
-  readonly members: Map<string, readonly Member[]>;
+  readonly members: Map<string, readonly PrefetchRead[]>;
   /** The configured logins that differ from the stored ones, keyed by read request. */
   readonly logins: ReadonlyMap<string, StoredLogin>;
 }
 
-function indexOf(provider: Provider, instances: readonly StoredForRead[], readLogins: ReadLogins): Index {
+function buildPrefetchIndex(
+  provider: Provider,
+  instances: readonly EngineStateInstance[],
+  readLogins: ReadLoginResolver,
+): PrefetchIndex {
   const groups = new Map<string, string>();
-  const members = new Map<string, Member[]>();
+  const members = new Map<string, PrefetchRead[]>();
   const logins = new Map<string, StoredLogin>();
-  const loginOf = readLogins(instances);
+  const resolveLogin = readLogins(instances);
   for (const stored of instances) {
     if (!provider.schema.resources.has(stored.type)) continue;
     const { value } = provider.upgradeState(stored.type, stored.schemaVersion, stored.attributes);
@@ -99,7 +103,7 @@ function indexOf(provider: Provider, instances: readonly StoredForRead[], readLo
       sensitivePaths: readSensitivePaths(stored.sensitivePaths).map(({ path }) => path),
     };
     const key = requestKey(request.type, request.current, request.private);
-    const configured = loginOf(stored, value);
+    const configured = resolveLogin(stored, value);
     if (configured !== undefined) logins.set(key, configured);
     const login = configured?.login ?? getPath(value, [{ attribute: "ssh" }]);
     const group = `${stored.provider} ${login === undefined ? "" : valueKey(login)}`;

@@ -45,7 +45,7 @@ describe("the provider log", () => {
     await readResource(request);
     expect(log.wasRead("t", object("/a", "a"))).toBe(true);
     log.keep("t", object("/a", "a"), "shared");
-    const saved = JSON.parse(JSON.stringify(log.texts()));
+    const saved = JSON.parse(JSON.stringify(log.serialise()));
     for (const each of [log, createProviderLog(saved)]) {
       expect(each.decision("t", object("/a", "a"), object("/a", new Unknown()))).toEqual(decision);
       expect(each.decision("t", object("/b", "a"), object("/a", new Unknown()))).toBeUndefined();
@@ -53,11 +53,11 @@ describe("the provider log", () => {
       expect(each.wasUnread("t", object("/a", "a"))).toBe(true);
       expect(each.wasRead("t", object("/a", "a"))).toBe(true);
       expect(each.wasUnread("t", object("/a", "b"))).toBe(false);
-      expect(each.keeps("t", object("/a", "a"))).toBe("shared");
-      expect(each.keeps("t", object("/a", "b"))).toBeUndefined();
+      expect(each.keepReason("t", object("/a", "a"))).toBe("shared");
+      expect(each.keepReason("t", object("/a", "b"))).toBeUndefined();
     }
     expect(
-      log.isOfRead({
+      log.isHostDiagnostic({
         severity: "warning",
         code: "host-unreachable",
         summary: "Host is unreachable",
@@ -65,7 +65,7 @@ describe("the provider log", () => {
       }),
     ).toBe(true);
     expect(
-      log.isOfRead({
+      log.isHostDiagnostic({
         severity: "error",
         code: "host-unreachable",
         summary: "Host is unreachable",
@@ -113,14 +113,14 @@ test("does not forward the deletion of a kept object to the provider", async () 
   const { applyResource } = log.watch(provider);
   const before = deleted;
   log.keep("t", object("/a", "a"), "shared");
-  const answer = await applyResource({
+  const response = await applyResource({
     type: "t",
     prior: object("/a", "a"),
     planned: none,
     config: none,
     plannedPrivate: noBytes,
   });
-  expect(answer).toMatchObject({ state: none, kept: true, diagnostics: [] });
+  expect(response).toMatchObject({ state: none, kept: true, diagnostics: [] });
   expect(deleted).toBe(before);
   // An update of the same object is still forwarded.
   await applyResource({
@@ -134,22 +134,22 @@ test("does not forward the deletion of a kept object to the provider", async () 
 });
 
 test("uses a login override only for the deletion of its object", async () => {
-  const asked: (Value | undefined)[] = [];
-  const hearing = {
+  const receivedLogins: (Value | undefined)[] = [];
+  const recordingProvider = {
     ...provider,
     applyResource: async ({ planned, login }: ApplyRequest) => {
-      asked.push(login);
+      receivedLogins.push(login);
       return { state: planned, private: noBytes, diagnostics: [] };
     },
   } as unknown as Provider;
   const log = createProviderLog();
-  const { applyResource } = log.watch(hearing);
+  const { applyResource } = log.watch(recordingProvider);
   const login = fromPlain("new", stringType);
-  log.logIn("t", object("/a", "a"), login);
+  log.setDeletionLogin("t", object("/a", "a"), login);
   const apply = (path: string, planned: Value) =>
     applyResource({ type: "t", prior: object(path, "a"), planned, config: planned, plannedPrivate: noBytes });
   await apply("/a", object("/a", "b"));
   await apply("/b", none);
   await apply("/a", none);
-  expect(asked).toEqual([undefined, undefined, login]);
+  expect(receivedLogins).toEqual([undefined, undefined, login]);
 });

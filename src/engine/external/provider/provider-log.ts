@@ -45,11 +45,11 @@ export interface ProviderLog {
   /** Checks whether the provider failed to read a stored or planned object from its host. */
   wasUnread(type: string, object: Value): boolean;
   /** Retries the failed read of an instance. Returns undefined if no read of that instance failed in this process. */
-  readAgain(change: PlannedChange): Promise<ReadResponse> | undefined;
+  retryRead(change: PlannedChange): Promise<ReadResponse> | undefined;
   /** Checks whether the engine requested a read of a stored object, regardless of the result. */
   wasRead(type: string, stored: Value): boolean;
   /** Checks whether a diagnostic came from a read and applies to the whole host rather than to one instance. */
-  isOfRead(diagnostic: Diagnostic): boolean;
+  isHostDiagnostic(diagnostic: Diagnostic): boolean;
   /** Checks whether a deletion left the object on its host. */
   wasKept(type: string, prior: Value): boolean;
   /**
@@ -60,7 +60,7 @@ export interface ProviderLog {
   /** Records that an object must stay on its host even if the engine requests its deletion. */
   keep(type: string, prior: Value, because: KeptBecause): void;
   /** Returns the reason that was passed to {@link keep} for an object, or undefined if the object is not to be kept. */
-  keeps(type: string, prior: Value): KeptBecause | undefined;
+  keepReason(type: string, prior: Value): KeptBecause | undefined;
   /** Records that the plan adopts an object, so that the apply fails instead of creating it. */
   adopt(type: string, planned: Value): void;
   /** Returns the names that the host reported for a stored object, if it was read in this process. */
@@ -68,28 +68,28 @@ export interface ProviderLog {
   /** Returns the description of a refreshed object's drift, in a form that can be spread into its planned change. */
   differences(type: string, refreshed: Value): Pick<PlannedChange, "differences">;
   /** Sets the login to use instead of the stored login when an object is deleted. */
-  logIn(type: string, prior: Value, login: Value): void;
+  setDeletionLogin(type: string, prior: Value, login: Value): void;
   /**
    * Suppresses the host's output for an object, because it has sensitive values in attributes that its schema does not
    * mark as sensitive.
    */
-  holdBack(type: string, prior: Value, planned: Value): void;
+  hideOutput(type: string, prior: Value, planned: Value): void;
   /**
    * Returns the data for detecting conflicts between a planned object and other instances, or undefined if no such
    * object was planned.
    */
-  wants(type: string, planned: Value): Wants | undefined;
+  desiredObject(type: string, planned: Value): DesiredObject | undefined;
   /** Checks whether any planned configuration contains values that are unknown until the apply. */
   hasUnknown(): boolean;
   /** Returns the entries that a saved plan needs, in a form that can be serialised as JSON. */
-  texts(): LogTexts;
+  serialise(): SerialisedLog;
 }
 
 /** The desired settings and the host-reported names of a planned object, which are used to detect conflicts. */
-export type Wants = Pick<Holder, "wanted" | "realNames">;
+export type DesiredObject = Pick<Holder, "wanted" | "realNames">;
 
 /** The part of a provider log that is stored in a saved plan. */
-export interface LogTexts {
+export interface SerialisedLog {
   readonly decisions: readonly {
     readonly prior: string;
     readonly planned: string;
@@ -101,46 +101,46 @@ export interface LogTexts {
   readonly differences?: readonly (readonly [object: string, differences: Differences])[];
 }
 
-interface Entry {
+interface DecisionEntry {
   readonly planned: string;
   readonly decision: Decision;
 }
 
 const objectKey = (type: string, object: Value): string => `${type} ${valueKey(object)}`;
 
-const words = ({ severity, summary, detail }: Diagnostic): string =>
+const diagnosticKey = ({ severity, summary, detail }: Diagnostic): string =>
   JSON.stringify([severity, summary, detail.trim()]);
 
 /**
  * Creates a provider log.
  *
- * @param remembered the serialised entries of an earlier log to start from
+ * @param saved the serialised entries of an earlier log to start from
  */
 export function createProviderLog(
-  remembered: LogTexts = { decisions: [], unread: [], read: [], keeps: [] },
+  saved: SerialisedLog = { decisions: [], unread: [], read: [], keeps: [] },
 ): ProviderLog {
-  const entries = new Map<string, Entry[]>();
-  const unread = new Set(remembered.unread);
-  const read = new Set(remembered.read);
+  const entries = new Map<string, DecisionEntry[]>();
+  const unread = new Set(saved.unread);
+  const read = new Set(saved.read);
   const failedReads = new Map<string, () => Promise<ReadResponse>>();
   const kept = new Set<string>();
   const idle = new Set<string>();
-  const toKeep = new Map(remembered.keeps);
+  const toKeep = new Map(saved.keeps);
   const adopted = new Set<string>();
   const logins = new Map<string, Value>();
-  const fromReads = new Set<string>();
+  const hostDiagnostics = new Set<string>();
   const secrets = createSecretObjects();
-  const wants = new Map<string, Wants>();
+  const wants = new Map<string, DesiredObject>();
   const realNames = new Map<string, RealNames>();
-  const differences = new Map(remembered.differences);
+  const differences = new Map(saved.differences);
   let hasUnknown = false;
-  const remember = (prior: string, entry: Entry): void => {
+  const addEntry = (prior: string, entry: DecisionEntry): void => {
     const others = entries.get(prior);
     if (others === undefined) entries.set(prior, [entry]);
     else others.push(entry);
   };
-  for (const { prior, planned, decision } of remembered.decisions)
-    remember(prior, { planned, decision: deserializeDecision(decision) });
+  for (const { prior, planned, decision } of saved.decisions)
+    addEntry(prior, { planned, decision: deserializeDecision(decision) });
   return {
     watch: (provider) => ({
       ...provider,
@@ -149,7 +149,7 @@ export function createProviderLog(
         const key = objectKey(request.type, request.current);
         read.add(key);
         for (const diagnostic of response.diagnostics)
-          if (diagnostic.attribute === undefined) fromReads.add(words(diagnostic));
+          if (diagnostic.attribute === undefined) hostDiagnostics.add(diagnosticKey(diagnostic));
         if (response.realNames !== undefined)
           realNames.set(objectKey(request.type, response.state), response.realNames);
         if (response.differences !== undefined)
@@ -173,7 +173,7 @@ export function createProviderLog(
           });
         }
         if (response.decision.action === "none") return response;
-        remember(prior, {
+        addEntry(prior, {
           planned: valueKey(response.planned),
           decision: response.decision,
         });
@@ -211,13 +211,13 @@ export function createProviderLog(
       return (exact ?? found.findLast(({ decision }) => decision.action === "replace"))?.decision;
     },
     wasUnread: (type, stored) => unread.has(objectKey(type, stored)),
-    readAgain: ({ type, before }) => failedReads.get(objectKey(type, unmarkDeep(before).value))?.(),
+    retryRead: ({ type, before }) => failedReads.get(objectKey(type, unmarkDeep(before).value))?.(),
     wasRead: (type, stored) => read.has(objectKey(type, stored)),
-    isOfRead: (diagnostic) => fromReads.has(words(diagnostic)),
+    isHostDiagnostic: (diagnostic) => hostDiagnostics.has(diagnosticKey(diagnostic)),
     wasKept: (type, prior) => kept.has(objectKey(type, prior)),
     wasIdle: (type, planned) => idle.size > 0 && idle.has(objectKey(type, planned)),
     keep: (type, prior, because) => void toKeep.set(objectKey(type, prior), because),
-    keeps: (type, prior) => toKeep.get(objectKey(type, prior)),
+    keepReason: (type, prior) => toKeep.get(objectKey(type, prior)),
     adopt(type, planned) {
       for (const key of adoptionKeys(type, planned)) adopted.add(key);
     },
@@ -227,11 +227,11 @@ export function createProviderLog(
         differences.size === 0 ? undefined : differences.get(objectKey(type, unmarkDeep(refreshed).value));
       return found === undefined ? {} : { differences: found };
     },
-    logIn: (type, prior, login) => void logins.set(objectKey(type, prior), login),
-    holdBack: secrets.add,
-    wants: (type, planned) => wants.get(objectKey(type, planned)),
+    setDeletionLogin: (type, prior, login) => void logins.set(objectKey(type, prior), login),
+    hideOutput: secrets.add,
+    desiredObject: (type, planned) => wants.get(objectKey(type, planned)),
     hasUnknown: () => hasUnknown,
-    texts: () => ({
+    serialise: () => ({
       decisions: [...entries].flatMap(([prior, found]) =>
         found.map(({ planned, decision }) => ({ prior, planned, decision: serializeDecision(decision) })),
       ),

@@ -2,33 +2,33 @@ import { describe, expect, test } from "vitest";
 import { containsMark, unmarkDeep } from "../../../values/marks.ts";
 import { toPlain } from "../../../values/plain.ts";
 import type { Event } from "../../event.ts";
-import { keptEvents } from "../plan/kept.ts";
+import { annotateApplyEvents } from "../plan/kept.ts";
 import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
 import { type CapturedEngine, capturedApply, capturedEngines, capturedPlan } from "../testing/captured.ts";
-import { applyOutcome } from "./apply-outcome.ts";
+import { computeApplyOutcome } from "./apply-outcome.ts";
 
-function outcomeOf(
+function replayOutcome(
   engine: CapturedEngine,
   name: "replace" | "create" | "destroy",
   status: number,
   until?: number,
 ) {
   const { events, streamed } = capturedApply(engine, name, status);
-  return applyOutcome(capturedPlan(engine, name), events.slice(0, until), streamed);
+  return computeApplyOutcome(capturedPlan(engine, name), events.slice(0, until), streamed);
 }
 
 describe.each(capturedEngines)("%s", (engine) => {
   test("counts each replacement once, and counts forgotten and imported instances", () => {
-    const outcome = outcomeOf(engine, "replace", 0);
+    const outcome = replayOutcome(engine, "replace", 0);
     expect(outcome).toMatchObject({ created: 0, updated: 1, replaced: 2, deleted: 0, kept: 1, imported: 1 });
     expect([outcome.failed, outcome.notDone]).toEqual([[], []]);
-    const { secret, seen } = Object.fromEntries(outcome.outputs);
+    const { secret, seen: received } = Object.fromEntries(outcome.outputs);
     expect(containsMark(secret!, "sensitive")).toBe(true);
-    expect(toPlain(unmarkDeep(seen!).value)).toMatch(/^[0-9a-f]{16}$/);
+    expect(toPlain(unmarkDeep(received!).value)).toMatch(/^[0-9a-f]{16}$/);
   });
 
   test("reports each failed instance with its reason", () => {
-    const outcome = outcomeOf(engine, "create", 1);
+    const outcome = replayOutcome(engine, "create", 1);
     expect(outcome).toMatchObject({ created: 1, replaced: 0 });
     expect(outcome.failed).toEqual([
       {
@@ -43,7 +43,7 @@ describe.each(capturedEngines)("%s", (engine) => {
 
   test("reports the remaining changes of an interrupted run as not done, and counts a half-finished replacement as deleted", () => {
     // At this point, the old handler and the old file have been deleted, but nothing has been created.
-    const outcome = outcomeOf(engine, "replace", 1, 4);
+    const outcome = replayOutcome(engine, "replace", 1, 4);
     expect(outcome).toMatchObject({ replaced: 0, updated: 0, deleted: 1, kept: 0 });
     expect(outcome.imported).toBeUndefined();
     expect(outcome.notDone).toEqual([
@@ -58,12 +58,12 @@ describe.each(capturedEngines)("%s", (engine) => {
     const plan = capturedPlan(engine, "destroy");
     const { events, streamed } = capturedApply(engine, "destroy");
     const log: ProviderLog = { ...createProviderLog(), wasKept: (type) => /directory|link/.test(type) };
-    const seen: Event[] = [];
-    const sink = keptEvents(plan, log, (event) => seen.push(event));
+    const received: Event[] = [];
+    const sink = annotateApplyEvents(plan, log, (event) => received.push(event));
     for (const event of events) sink(event);
-    expect(applyOutcome(plan, seen, streamed)).toMatchObject({ deleted: 3, kept: 2 });
+    expect(computeApplyOutcome(plan, received, streamed)).toMatchObject({ deleted: 3, kept: 2 });
     expect(
-      seen
+      received
         .filter((event) => event.kind === "apply_complete" && event.kept)
         .map((event) => "subject" in event && event.subject.member),
     ).toEqual(["page", "kept"]);

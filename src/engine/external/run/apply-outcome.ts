@@ -10,21 +10,21 @@ import { nullValue, type Value } from "../../../values/value.ts";
 import type { ApplyOutcome, FailedInstance } from "../../apply-outcome.ts";
 import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { Streamed } from "../program/program-runner.ts";
+import type { StreamResult } from "../program/program-runner.ts";
 
 /**
  * Counts the completed changes of an apply, and lists the changes that failed or were not done.
  *
  * @param events the events of the apply, in chronological order
  */
-export function applyOutcome(
+export function computeApplyOutcome(
   plan: Plan,
   events: readonly Event[],
-  streamed: Pick<Streamed, "status" | "diagnostics" | "outputs">,
+  streamed: Pick<StreamResult, "status" | "diagnostics" | "outputs">,
 ): ApplyOutcome {
-  const acting = plan.changes.filter(({ decision }) => decision.action !== "none");
+  const activeChanges = plan.changes.filter(({ decision }) => decision.action !== "none");
   const failures = events.filter((event) => event.kind === "apply_errored");
-  const reasons = reasonsOf(streamed.diagnostics);
+  const reasons = collectFailureReasons(streamed.diagnostics);
   const failed = new Map(failures.map(({ subject }) => [subject.address, subject]));
   const done = new Set(
     events.flatMap((event) =>
@@ -32,40 +32,45 @@ export function applyOutcome(
     ),
   );
   // The engine emits no events for an instance that it only removes from the state.
-  const isSilent = ({ decision }: PlannedChange): boolean =>
+  const isForgotten = ({ decision }: PlannedChange): boolean =>
     decision.keeps === "forgotten" && streamed.status === 0;
-  const completed = (change: PlannedChange): boolean =>
-    isSilent(change) || (done.has(`${lastAction(change)} ${change.address}`) && !failed.has(change.address));
+  const isCompleted = (change: PlannedChange): boolean =>
+    isForgotten(change) ||
+    (done.has(`${getFinalAction(change)} ${change.address}`) && !failed.has(change.address));
   const count = (action: PlannedChange["decision"]["action"]): number =>
-    acting.filter((change) => change.decision.action === action && completed(change)).length;
+    activeChanges.filter((change) => change.decision.action === action && isCompleted(change)).length;
   const kept = new Set(
     events.flatMap((event) =>
       event.kind === "apply_complete" && event.kept === true ? [event.subject.address] : [],
     ),
   );
-  const isKept = (change: PlannedChange): boolean => kept.has(change.address) || isSilent(change);
+  const isKept = (change: PlannedChange): boolean => kept.has(change.address) || isForgotten(change);
   // A replacement counts as a deletion if the old object was deleted but the new one was not created.
-  const halves = acting.filter(
+  const partialReplacements = activeChanges.filter(
     (change) =>
       change.decision.action === "replace" &&
       change.role !== "handler" &&
       done.has(`delete ${change.address}`) &&
       !kept.has(change.address) &&
-      !completed(change),
+      !isCompleted(change),
   );
-  const ended = acting.filter((change) => change.decision.action === "delete" && completed(change));
+  const deletions = activeChanges.filter(
+    (change) => change.decision.action === "delete" && isCompleted(change),
+  );
   // The engine emits no events for an update that turns out to be a no-op. A change without events therefore only
   // counts as not done if the apply failed.
   const missing =
-    streamed.status === 0 ? [] : acting.filter((change) => !completed(change) && !failed.has(change.address));
+    streamed.status === 0
+      ? []
+      : activeChanges.filter((change) => !isCompleted(change) && !failed.has(change.address));
   return {
     created: count("create"),
     updated: count("update"),
     replaced: count("replace"),
-    deleted: ended.filter((change) => !isKept(change)).length + halves.length,
-    kept: ended.filter(isKept).length,
+    deleted: deletions.filter((change) => !isKept(change)).length + partialReplacements.length,
+    kept: deletions.filter(isKept).length,
     // After a failure, the engine does not report which imports completed.
-    ...(streamed.status === 0 ? { imported: importedBy(plan) } : {}),
+    ...(streamed.status === 0 ? { imported: countImports(plan) } : {}),
     failed: [...failed.values()].map(({ address, host, member }) => ({
       address,
       host,
@@ -73,19 +78,22 @@ export function applyOutcome(
       reason: reasons.get(address) ?? "failed",
     })),
     notDone: missing.map(({ address }) => address),
-    outputs: outputValues(streamed.outputs),
+    outputs: decodeOutputs(streamed.outputs),
     diagnostics: streamed.diagnostics,
   };
 }
 
-const importedBy = ({ changes }: Plan): number =>
+const countImports = ({ changes }: Plan): number =>
   changes.filter(({ importing }) => importing !== undefined).length;
 
 /** Returns the action whose completion finishes a change. For a replacement, this is the creation. */
-const lastAction = ({ decision: { action } }: PlannedChange) => (action === "replace" ? "create" : action);
+const getFinalAction = ({ decision: { action } }: PlannedChange) =>
+  action === "replace" ? "create" : action;
 
 /** Maps each address to the failure reason from its first error. */
-function reasonsOf(diagnostics: readonly Diagnostic[]): ReadonlyMap<string, FailedInstance["reason"]> {
+function collectFailureReasons(
+  diagnostics: readonly Diagnostic[],
+): ReadonlyMap<string, FailedInstance["reason"]> {
   const reasons = new Map<string, string>();
   for (const diagnostic of diagnostics) {
     const { severity, address } = diagnostic;
@@ -95,7 +103,7 @@ function reasonsOf(diagnostics: readonly Diagnostic[]): ReadonlyMap<string, Fail
   return reasons;
 }
 
-function outputValues(outputs: JsonObject): ReadonlyMap<string, Value> {
+function decodeOutputs(outputs: JsonObject): ReadonlyMap<string, Value> {
   const values = new Map<string, Value>();
   for (const [name, output] of Object.entries(outputs)) {
     // The engine omits the values of sensitive outputs.

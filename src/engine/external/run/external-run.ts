@@ -17,47 +17,58 @@ import { narrowPlan, type Plan } from "../../plan.ts";
 import type { Run } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
-import { type Chosen, chosenTargets, leftOut, missedRemovals } from "../plan/chosen-targets.ts";
-import { contradictionsIn } from "../plan/contradictions.ts";
-import { engineInventory } from "../plan/engine-inventory.ts";
-import { type KnownConfiguration, knownWhenAsked } from "../plan/known-configuration.ts";
-import { withHostsFolded, withLocatedErrors } from "../plan/located-errors.ts";
-import { keepingShared } from "../plan/shared.ts";
-import { beyondTargets } from "../plan/targets.ts";
-import { preparation } from "../program/prepare.ts";
+import {
+  checkUnselectedRemovals,
+  listUnselectedInstances,
+  type ResolvedSelection,
+  resolveSelection,
+} from "../plan/chosen-targets.ts";
+import { findPlanConflicts } from "../plan/contradictions.ts";
+import { loadEngineInventory } from "../plan/engine-inventory.ts";
+import { type KnownConfiguration, lazyKnownConfiguration } from "../plan/known-configuration.ts";
+import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
+import { keepSharedObjects } from "../plan/shared.ts";
+import { checkPlanWithinSelection } from "../plan/targets.ts";
+import { createPrepareStep } from "../program/prepare.ts";
 import { type EngineSession, openSession } from "../program/session.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
-import { forgettingGone } from "../state/gone-hosts.ts";
-import { type ImportSource, importSource } from "../state/import-logins.ts";
-import { readLogins } from "../state/stored-logins.ts";
-import { type ExternalRunOptions, enginePlan, type PlanFacts, planFrom, planJsonOf } from "./plan-run.ts";
-import { appliedOnce, closingOnFailure, endedRun } from "./planned-run.ts";
-import { stagesOf } from "./rollout.ts";
+import { handleGoneHosts } from "../state/gone-hosts.ts";
+import { createImportSource, type ImportSource } from "../state/import-logins.ts";
+import { createReadLoginResolver } from "../state/stored-logins.ts";
+import {
+  convertEnginePlan,
+  type ExternalRunOptions,
+  type PlanMetadata,
+  readPlanJson,
+  runEnginePlan,
+} from "./plan-run.ts";
+import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./planned-run.ts";
+import { splitIntoStages } from "./rollout.ts";
 import { saveEnginePlan } from "./saved-run.ts";
-import { applyStaged } from "./staged-run.ts";
+import { applyRollout } from "./staged-run.ts";
 
 /**
  * Starts a run by writing the compiled files, attaching the provider and running the engine's `plan`. Problems with the
  * engine, the configuration, the state or a host are returned in the run's diagnostics instead of being thrown.
  */
 export async function startExternalRun(options: ExternalRunOptions): Promise<Run> {
-  const known = knownWhenAsked(options.configuration, options.inputs);
+  const known = lazyKnownConfiguration(options.configuration, options.inputs);
   const imports = (): ImportSource => {
     const { loaded } = known();
     // Errors in import blocks are discarded here because the engine reports them.
-    return importSource(importTargets(loaded, new Problems(), "passed"), loaded);
+    return createImportSource(importTargets(loaded, new Problems(), "passed"), loaded);
   };
   const { session, problems } = await openSession(options, {
-    prepare: preparation(options),
+    prepare: createPrepareStep(options),
     reads: options.refresh,
-    logins: (stored) => readLogins(known().loaded, options.mode === "destroy")(stored),
+    logins: (stored) => createReadLoginResolver(known().loaded, options.mode === "destroy")(stored),
     imports,
   });
-  if (session === undefined) return endedRun(problems);
-  return closingOnFailure(session, () => plannedRun(session, options, known()));
+  if (session === undefined) return createRunWithoutPlan(problems);
+  return closeOnFailure(session, () => planInSession(session, options, known()));
 }
 
-async function plannedRun(
+async function planInSession(
   session: EngineSession,
   options: ExternalRunOptions,
   known: KnownConfiguration,
@@ -65,39 +76,46 @@ async function plannedRun(
   const { mode, refresh, replace = [], events } = options;
   const { engine } = session;
   const { log } = session.attached;
-  const chosen = await chosenTargets(session, known, options);
-  if (hasErrors(chosen.problems) || engine.isStopped()) return endedRun(chosen.problems, session);
-  const { targets, coverage } = chosen.targets ?? {};
+  const selection = await resolveSelection(session, known, options);
+  if (hasErrors(selection.problems) || engine.isStopped())
+    return createRunWithoutPlan(selection.problems, session);
+  const { targets, coverage } = selection.targets ?? {};
   const file = session.file("plan");
-  const streamed = await enginePlan(engine, file, { mode, refresh, replace, targets }, options, (event) => {
-    // Diagnostics are reported later with the plan, where duplicates from several hosts are merged.
-    if (event.kind !== "diagnostic") events(event);
-  });
-  const ineffective = mode === "normal" ? noEffectIn(options.configuration) : [];
+  const streamed = await runEnginePlan(
+    engine,
+    file,
+    { mode, refresh, replace, targets },
+    options,
+    (event) => {
+      // Diagnostics are reported later with the plan, where duplicates from several hosts are merged.
+      if (event.kind !== "diagnostic") events(event);
+    },
+  );
+  const ineffective = mode === "normal" ? findIneffectiveSettings(options.configuration) : [];
   const diagnostics = [...ineffective, ...streamed.diagnostics];
   if (streamed.status !== 0)
-    return endedRun(withHostsFolded(withLocatedErrors(diagnostics, options)), session);
-  const { json, problems: unshown } = await planJsonOf(engine, file, mode);
-  if (unshown !== undefined) return endedRun([...diagnostics, ...unshown], session);
-  const facts: PlanFacts = { mode, refresh, isPartial: targets !== undefined, coverage, diagnostics };
-  const made = await withConfiguredDrift(planFrom(json, facts, log, known.loaded), known.loaded);
-  const { plan, taken, refusals } = chosenPlan(made, chosen, options, known.loaded, log);
-  if (plan === undefined) return endedRun([...diagnostics, ...refusals], session);
+    return createRunWithoutPlan(mergeErrorsAcrossHosts(withLocatedErrors(diagnostics, options)), session);
+  const { json, problems: showProblems } = await readPlanJson(engine, file, mode);
+  if (showProblems !== undefined) return createRunWithoutPlan([...diagnostics, ...showProblems], session);
+  const facts: PlanMetadata = { mode, refresh, isPartial: targets !== undefined, coverage, diagnostics };
+  const fullPlan = await withConfiguredDrift(convertEnginePlan(json, facts, log, known.loaded), known.loaded);
+  const { plan, taken, refusals } = checkAndNarrowPlan(fullPlan, selection, options, known.loaded, log);
+  if (plan === undefined) return createRunWithoutPlan([...diagnostics, ...refusals], session);
   const { loaded, scope } = known;
-  const inventory = chosen.inventory ?? (await engineInventory(engine, loaded, options));
-  const { stages, problems, ...rollouts } = stagesOf(taken, { configured: loaded, scope, inventory });
-  if (hasErrors(problems)) return endedRun([...diagnostics, ...problems], session);
-  const run = appliedOnce(session, options, file, { ...plan, ...rollouts }, loaded);
+  const inventory = selection.inventory ?? (await loadEngineInventory(engine, loaded, options));
+  const { stages, problems, ...rollouts } = splitIntoStages(taken, { configured: loaded, scope, inventory });
+  if (hasErrors(problems)) return createRunWithoutPlan([...diagnostics, ...problems], session);
+  const run = createSinglePassRun(session, options, file, { ...plan, ...rollouts }, loaded);
   return stages.length > 1
     ? {
         ...run,
-        save: async () => [noFileForRollout],
-        apply: () => applyStaged(session, options, loaded, plan, stages),
+        save: async () => [rolloutNotSavableError],
+        apply: () => applyRollout(session, options, loaded, plan, stages),
       }
     : {
         ...run,
         save: (path) =>
-          saveEnginePlan(file, path, { ...facts, log: log.texts(), plugins: pluginChecksums() }),
+          saveEnginePlan(file, path, { ...facts, log: log.serialise(), plugins: pluginChecksums() }),
       };
 }
 
@@ -107,39 +125,39 @@ async function plannedRun(
  * @returns either `refusals`, the errors that prevent an apply, or two plans. `plan` contains the selected changes.
  *   `taken` contains every change that the engine included, all of which a rollout must target.
  */
-function chosenPlan(
-  made: Plan,
-  { targets, everything }: Chosen,
+function checkAndNarrowPlan(
+  fullPlan: Plan,
+  { targets, fullPlan: everything }: ResolvedSelection,
   options: ExternalRunOptions,
   loaded: Loaded,
   log: ProviderLog,
 ) {
-  const beyond = targets === undefined ? [] : beyondTargets(made, options, targets);
-  if (hasErrors(beyond)) return { refusals: beyond };
-  const changes = [...made.changes, ...leftOut(made, everything)];
+  const selectionErrors = targets === undefined ? [] : checkPlanWithinSelection(fullPlan, options, targets);
+  if (hasErrors(selectionErrors)) return { refusals: selectionErrors };
+  const changes = [...fullPlan.changes, ...listUnselectedInstances(fullPlan, everything)];
   const stored = changes.filter(({ before }) => !isNull(before)).map(({ address }) => address);
   const refusals = [
-    ...(made.mode === "normal" ? lostHosts(options.configuration, made.changes) : []),
-    ...contradictionsIn(changes, log, loaded),
-    ...missedRemovals(made, everything),
+    ...(fullPlan.mode === "normal" ? lostHosts(options.configuration, fullPlan.changes) : []),
+    ...findPlanConflicts(changes, log, loaded),
+    ...checkUnselectedRemovals(fullPlan, everything),
     ...unknownReplacements(options.replace ?? [], stored),
   ];
   if (hasErrors(refusals)) return { refusals };
-  const shared = keepingShared({ ...made, changes }, log);
-  const whole = options.refresh ? forgettingGone(shared, loaded, log) : shared;
+  const shared = keepSharedObjects({ ...fullPlan, changes }, log);
+  const whole = options.refresh ? handleGoneHosts(shared, loaded, log) : shared;
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
   return {
     plan: { ...plan, diagnostics: [...plan.diagnostics, ...runOnceWarnings(plan, loaded, options)] },
-    taken: { ...whole, changes: whole.changes.slice(0, made.changes.length) },
+    taken: { ...whole, changes: whole.changes.slice(0, fullPlan.changes.length) },
   };
 }
 
-const noEffectIn = (configuration: Configuration): readonly Diagnostic[] =>
+const findIneffectiveSettings = (configuration: Configuration): readonly Diagnostic[] =>
   [...configurationsOf(configuration)].flatMap((one) =>
     findSettingsIgnoredByExternalEngines(one.configuration),
   );
 
-const noFileForRollout = errorDiagnostic(
+const rolloutNotSavableError = errorDiagnostic(
   "rollout-plan-not-savable",
   "Cannot save a plan with a rollout",
   "With an external engine, each host batch is planned separately just before it is applied, so a rollout cannot be saved as one plan. Run conn3x apply without a plan file.",

@@ -18,17 +18,17 @@ import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
 import type { Coverage, Plan } from "../../plan.ts";
 import type { SelectionNames } from "../../select/names.ts";
 import { buildPlan } from "../plan/build-plan.ts";
-import { planParts } from "../plan/plan-facts.ts";
-import { isOurType, resourceOf, subjectsOf } from "../plan/subjects.ts";
-import { plainComplaint } from "../program/complaint.ts";
-import { parsedPart } from "../program/engine-process.ts";
-import type { ProgramRunner, Streamed } from "../program/program-runner.ts";
+import { selectPlanFields } from "../plan/plan-facts.ts";
+import { createSubjectResolver, getResourceAddress, isConn3xType } from "../plan/subjects.ts";
+import { stripErrorFormatting } from "../program/complaint.ts";
+import { parseJsonOutput } from "../program/engine-process.ts";
+import type { ProgramRunner, StreamResult } from "../program/program-runner.ts";
 import type { SessionOptions } from "../program/session.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
-import { type StoredLogins, storedLogins } from "../state/stored-logins.ts";
+import { createStoredLoginResolver, type StoredLoginResolver } from "../state/stored-logins.ts";
 
 /** The options for one invocation of the engine's `plan`. */
-export interface Wanted {
+export interface EnginePlanOptions {
   readonly mode: Plan["mode"];
   readonly refresh: boolean;
   /** The addresses of the instances to replace even if they are up to date. */
@@ -58,15 +58,15 @@ export interface RunSettings {
  * @param file the path to write the plan file to
  * @param lock whether to lock the state while planning
  */
-export async function enginePlan(
+export async function runEnginePlan(
   engine: ProgramRunner,
   file: string,
-  wanted: Wanted,
+  planOptions: EnginePlanOptions,
   settings: RunSettings,
   events: EventSink,
   lock: "locked" | "unlocked" = "locked",
-): Promise<Streamed> {
-  const { mode, refresh, replace, targets = [] } = wanted;
+): Promise<StreamResult> {
+  const { mode, refresh, replace, targets = [] } = planOptions;
   const args = [
     "plan",
     "-input=false",
@@ -81,15 +81,15 @@ export async function enginePlan(
     ...commonArguments(settings),
   ];
   const streamed = await engine.stream(args, events);
-  return streamed.status === notStarted && targets.length > 0
-    ? { ...streamed, diagnostics: [...streamed.diagnostics, perhapsTooMany(engine.program, targets)] }
+  return streamed.status === startFailureStatus && targets.length > 0
+    ? { ...streamed, diagnostics: [...streamed.diagnostics, tooManyTargetsError(engine.program, targets)] }
     : streamed;
 }
 
 /** The exit status that indicates that the operating system could not start the engine. */
-const notStarted = 127;
+const startFailureStatus = 127;
 
-const perhapsTooMany = ({ product }: ProgramRunner["program"], targets: readonly string[]): Diagnostic =>
+const tooManyTargetsError = ({ product }: ProgramRunner["program"], targets: readonly string[]): Diagnostic =>
   errorDiagnostic(
     "too-many-targets",
     "Too many targets for the command line",
@@ -117,14 +117,21 @@ export const variableArguments = ({ variables }: Pick<RunSettings, "variables">)
   variables.map(({ name, value }) => `-${name}=${value}`);
 
 /** Runs the engine's `apply` on a plan file and streams its events. */
-export const engineApply = (
+export const runEngineApply = (
   engine: ProgramRunner,
   file: string,
   settings: RunSettings,
   events: EventSink,
-): Promise<Streamed> =>
+): Promise<StreamResult> =>
   engine.stream(
-    ["apply", "-input=false", "-json", ...ephemeralAgain(settings), ...commonArguments(settings), file],
+    [
+      "apply",
+      "-input=false",
+      "-json",
+      ...ephemeralVariableArguments(settings),
+      ...commonArguments(settings),
+      file,
+    ],
     events,
   );
 
@@ -132,7 +139,7 @@ export const engineApply = (
  * Returns the variable arguments for an apply if any variable is ephemeral, because plans do not store ephemeral
  * values. The engine accepts the other variables again as long as they match the plan.
  */
-const ephemeralAgain = (settings: RunSettings): readonly string[] =>
+const ephemeralVariableArguments = (settings: RunSettings): readonly string[] =>
   [...settings.configuration.variables.values()].some(({ ephemeral }) => ephemeral)
     ? variableArguments(settings)
     : [];
@@ -149,10 +156,14 @@ export type PlanJson =
   | { readonly json?: undefined; readonly problems: readonly Diagnostic[] };
 
 /** Runs `show -json` on a plan file and parses the fields that are needed for a plan in the given mode. */
-export async function planJsonOf(engine: ProgramRunner, file: string, mode: Plan["mode"]): Promise<PlanJson> {
-  const { status, stdout, stderr } = await engine.ask(["show", "-json", file]);
+export async function readPlanJson(
+  engine: ProgramRunner,
+  file: string,
+  mode: Plan["mode"],
+): Promise<PlanJson> {
+  const { status, stdout, stderr } = await engine.query(["show", "-json", file]);
   if (engine.isStopped()) return { problems: [] };
-  const json = status === 0 ? parsedPart(stdout, planParts(mode)) : undefined;
+  const json = status === 0 ? parseJsonOutput(stdout, selectPlanFields(mode)) : undefined;
   if (hasSupportedFormatVersion(json)) return { json };
   const { product, path } = engine.program;
   const how = status === 0 ? "did not print a plan in a supported format" : `exited with status ${status}`;
@@ -161,14 +172,14 @@ export async function planJsonOf(engine: ProgramRunner, file: string, mode: Plan
       errorDiagnostic(
         "engine-show-failed",
         `Failed to read the plan from ${product}`,
-        `"${path} show -json" ${how}.\n\n${plainComplaint(stderr)}`.trim(),
+        `"${path} show -json" ${how}.\n\n${stripErrorFormatting(stderr)}`.trim(),
       ),
     ],
   };
 }
 
 /** The properties of a plan that the engine's JSON output does not include. */
-export interface PlanFacts {
+export interface PlanMetadata {
   readonly mode: Plan["mode"];
   readonly isPartial: boolean;
   readonly coverage?: Coverage | undefined;
@@ -181,25 +192,30 @@ export interface PlanFacts {
  * Converts the engine's JSON plan to a Conn3x plan with its diagnostics. It also records the plan's sensitive objects,
  * adoptions and deletion logins in the provider log for the apply.
  */
-export function planFrom(json: Json, facts: PlanFacts, log: ProviderLog, loaded: Loaded): Plan {
+export function convertEnginePlan(
+  json: Json,
+  metadata: PlanMetadata,
+  log: ProviderLog,
+  loaded: Loaded,
+): Plan {
   const plan = buildPlan(json, {
     configured: loaded,
     configuration: loaded.configuration,
-    mode: facts.mode,
+    mode: metadata.mode,
     schema: providerSchema,
     log,
-    subjects: subjectsOf(loaded.configuration),
+    subjects: createSubjectResolver(loaded.configuration),
   });
-  holdBackSecrets(plan.changes, log);
+  hideSensitiveOutput(plan.changes, log);
   for (const { type, decision, after } of plan.changes)
     if (plansAdoption(decision)) log.adopt(type, unmarkDeep(after).value);
-  logInToDelete(plan, log, storedLogins(loaded, facts.mode === "destroy"));
+  recordDeletionLogins(plan, log, createStoredLoginResolver(loaded, metadata.mode === "destroy"));
   return {
     ...plan,
-    ...(facts.isPartial ? { isPartial: true } : {}),
-    ...(facts.coverage === undefined ? {} : { coverage: facts.coverage }),
-    changes: withKept(withUnread(plan.changes, facts, log), log),
-    diagnostics: [...facts.diagnostics, ...plan.diagnostics],
+    ...(metadata.isPartial ? { isPartial: true } : {}),
+    ...(metadata.coverage === undefined ? {} : { coverage: metadata.coverage }),
+    changes: markKeptObjects(markUnreadInstances(plan.changes, metadata, log), log),
+    diagnostics: [...metadata.diagnostics, ...plan.diagnostics],
   };
 }
 
@@ -207,16 +223,16 @@ export function planFrom(json: Json, facts: PlanFacts, log: ProviderLog, loaded:
  * Records the objects that the engine marks as sensitive, so that the provider hides command and host output that could
  * contain their values.
  */
-function holdBackSecrets(changes: Plan["changes"], log: ProviderLog): void {
+function hideSensitiveOutput(changes: Plan["changes"], log: ProviderLog): void {
   for (const { type, decision, before, after } of changes) {
     const schema = providerSchema.resources.get(type);
     if (schema === undefined || decision.action === "none") continue;
     const [prior, planned] = [unmarkDeep(before), unmarkDeep(after)];
     const known = { sensitive: schemaMarks(schema) };
     if (!hasUndeclaredSecrets(known, [...prior.paths, ...planned.paths])) continue;
-    if (!isNull(before)) log.holdBack(type, prior.value, planned.value);
+    if (!isNull(before)) log.hideOutput(type, prior.value, planned.value);
     // The new object of a replacement is created with a null prior object.
-    if (!isNull(after)) log.holdBack(type, nullValue(planned.value.type), planned.value);
+    if (!isNull(after)) log.hideOutput(type, nullValue(planned.value.type), planned.value);
   }
 }
 
@@ -224,14 +240,14 @@ function holdBackSecrets(changes: Plan["changes"], log: ProviderLog): void {
  * Records the configured login for each deletion, so that an object is deleted with the same login that was used to
  * read it.
  */
-function logInToDelete({ changes }: Plan, log: ProviderLog, logins: StoredLogins): void {
+function recordDeletionLogins({ changes }: Plan, log: ProviderLog, logins: StoredLoginResolver): void {
   for (const change of changes) {
     const { type, key, decision, before } = change;
-    const ends = decision.action === "delete" || decision.action === "replace";
-    if (!ends || !isOurType(type) || isNull(before)) continue;
+    const deletesObject = decision.action === "delete" || decision.action === "replace";
+    if (!deletesObject || !isConn3xType(type) || isNull(before)) continue;
     const prior = unmarkDeep(before).value;
-    const configured = logins({ resource: resourceOf(change), key }, prior);
-    if (configured !== undefined) log.logIn(type, prior, configured.login);
+    const configured = logins({ resource: getResourceAddress(change), key }, prior);
+    if (configured !== undefined) log.setDeletionLogin(type, prior, configured.login);
   }
 }
 
@@ -239,11 +255,11 @@ function logInToDelete({ changes }: Plan, log: ProviderLog, logins: StoredLogins
  * Marks the objects that must stay on their hosts according to an earlier plan in the same run, or according to the
  * saved plan.
  */
-const withKept = (changes: Plan["changes"], log: ProviderLog): Plan["changes"] =>
+const markKeptObjects = (changes: Plan["changes"], log: ProviderLog): Plan["changes"] =>
   changes.map((change) => {
     const { type, before, decision } = change;
     if (removesObject(change) === "no" || decision.keeps !== undefined) return change;
-    const keeps = log.keeps(type, unmarkDeep(before).value);
+    const keeps = log.keepReason(type, unmarkDeep(before).value);
     return keeps === undefined ? change : { ...change, decision: keepObject(change, keeps) };
   });
 
@@ -252,21 +268,22 @@ const withKept = (changes: Plan["changes"], log: ProviderLog): Plan["changes"] =
  * disabled or its read failed. A new instance is unread if its host was unreachable. A partial refresh-only plan lists
  * all stored instances, so those that the engine skipped are also unread.
  */
-function withUnread(
+function markUnreadInstances(
   changes: Plan["changes"],
-  { mode, isPartial, refresh }: PlanFacts,
+  { mode, isPartial, refresh }: PlanMetadata,
   log: ProviderLog,
 ): Plan["changes"] {
-  const ofPart = isPartial && mode === "refresh-only";
+  const isPartialRefresh = isPartial && mode === "refresh-only";
   return changes.map((change) => {
     const { type, before, after, role } = change;
-    if (!isOurType(type) || role === "handler") return change;
+    if (!isConn3xType(type) || role === "handler") return change;
     if (isNull(before))
       return log.wasUnread(type, unmarkDeep(after).value)
         ? { ...change, unread: true, unreached: true }
         : change;
     const stored = unmarkDeep(before).value;
-    const unread = !refresh || log.wasUnread(type, stored) || (ofPart && !log.wasRead(type, stored));
+    const unread =
+      !refresh || log.wasUnread(type, stored) || (isPartialRefresh && !log.wasRead(type, stored));
     const unreached = refresh && log.wasUnread(type, stored) ? { unreached: true } : {};
     return unread ? { ...change, unread, ...unreached } : change;
   });

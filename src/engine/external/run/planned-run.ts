@@ -9,17 +9,17 @@ import type { Loaded } from "../../evaluate/load.ts";
 import type { Event } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
 import type { Run } from "../../run.ts";
-import { keptEvents } from "../plan/kept.ts";
+import { annotateApplyEvents } from "../plan/kept.ts";
 import type { EngineSession } from "../program/session.ts";
-import { applyOutcome } from "./apply-outcome.ts";
-import { type ExternalRunOptions, engineApply } from "./plan-run.ts";
+import { computeApplyOutcome } from "./apply-outcome.ts";
+import { type ExternalRunOptions, runEngineApply } from "./plan-run.ts";
 
 /**
  * Creates a run that applies the whole plan with a single invocation of the engine.
  *
  * @param file the path of the engine's plan file
  */
-export function appliedOnce(
+export function createSinglePassRun(
   session: EngineSession,
   options: ExternalRunOptions,
   file: string,
@@ -30,22 +30,22 @@ export function appliedOnce(
     plan,
     diagnostics: plan.diagnostics,
     async apply() {
-      const seen: Event[] = [];
-      const events = keptEvents(plan, session.attached.log, (event) => {
-        seen.push(event);
+      const received: Event[] = [];
+      const events = annotateApplyEvents(plan, session.attached.log, (event) => {
+        received.push(event);
         options.events(event);
       });
       session.attached.beginApply();
-      const streamed = await engineApply(session.engine, file, options, events);
-      const outcome = withPendingHandlers(applyOutcome(plan, seen, streamed), plan, loaded);
-      return withLateReads(outcome, plan, session.attached.log.readAgain);
+      const streamed = await runEngineApply(session.engine, file, options, events);
+      const outcome = withPendingHandlers(computeApplyOutcome(plan, received, streamed), plan, loaded);
+      return withLateReads(outcome, plan, session.attached.log.retryRead);
     },
     close: () => session.close().then(() => []),
   };
 }
 
 /** Closes the session, if any, and returns a run that has diagnostics but no plan to apply. */
-export async function endedRun(
+export async function createRunWithoutPlan(
   diagnostics: readonly Diagnostic[],
   session?: Pick<EngineSession, "close">,
 ): Promise<Run> {
@@ -61,7 +61,7 @@ export async function endedRun(
 /**
  * Calls `work` and closes the session if it throws. On success, the caller closes the session through the returned run.
  */
-export async function closingOnFailure(
+export async function closeOnFailure(
   session: Pick<EngineSession, "close">,
   work: () => Promise<Run>,
 ): Promise<Run> {

@@ -15,7 +15,7 @@ import { arrayAt, keyAt, objectAt, textAt } from "../../../values/json/json-tree
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 
 /** The `@message` of the output line that contains the dumped state. */
-export const stateDump = "Emergency state dump";
+export const stateDumpMessage = "Emergency state dump";
 
 /**
  * Writes a dumped state to a fallback file in the first directory that is writable.
@@ -48,12 +48,12 @@ export async function rescueState(
   return errorDiagnostic(
     "changes-not-recorded",
     "Failed to record applied changes",
-    `The state could not be written to any location. The next run will repeat the changes of this run, including commands. The lost state contained these instances:\n${instancesIn(state).join("\n")}`,
+    `The state could not be written to any location. The next run will repeat the changes of this run, including commands. The lost state contained these instances:\n${formatInstances(state).join("\n")}`,
   );
 }
 
 /** Formats each instance in a state as an indented line, such as `conn3x_file.web__page["web1"] on 10.0.1.5`. */
-const instancesIn = (state: Json): readonly string[] =>
+const formatInstances = (state: Json): readonly string[] =>
   arrayAt(state, "resources").flatMap((resource) => {
     const module = textAt(resource, "module") ?? "";
     const [type, name] = [textAt(resource, "type") ?? "", textAt(resource, "name") ?? ""];

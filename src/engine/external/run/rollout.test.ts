@@ -4,9 +4,15 @@ import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
 import { inventoryOf } from "../../evaluate/hosts/inventory.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
-import { knownConfiguration } from "../plan/known-configuration.ts";
-import { changeOf, planOf } from "../testing/changes.ts";
-import { deviation, outOfTurn, type Stage, stagesOf, whyNot } from "./rollout.ts";
+import { loadKnownConfiguration } from "../plan/known-configuration.ts";
+import { fakeChange, fakePlan } from "../testing/changes.ts";
+import {
+  checkAgainstApprovedPlan,
+  checkBatchHosts,
+  findSkipReason,
+  type Stage,
+  splitIntoStages,
+} from "./rollout.ts";
 
 const resources = parseTestConfiguration(`
 resource "conn3x_file" "db__a" {
@@ -52,29 +58,29 @@ const circuit = (name: string, batch: string | undefined, maxFailures?: string):
 });
 const configured = (...circuits: readonly Circuit[]): Configuration => ({ ...resources, circuits });
 
-const stages = (plan: ReturnType<typeof planOf>, ...circuits: readonly Circuit[]) => {
+const stages = (plan: ReturnType<typeof fakePlan>, ...circuits: readonly Circuit[]) => {
   const configuration = configured(...circuits);
-  const { loaded, scope } = knownConfiguration(configuration, []);
-  return stagesOf(plan, { configured: loaded, scope, inventory: inventoryOf(loaded) });
+  const { loaded, scope } = loadKnownConfiguration(configuration, []);
+  return splitIntoStages(plan, { configured: loaded, scope, inventory: inventoryOf(loaded) });
 };
 /** Formats each stage as `CIRCUIT BATCH: MEMBER@HOST ...`. */
-const shown = (all: readonly Stage[]) =>
+const formatStages = (all: readonly Stage[]) =>
   all.map(
     ({ circuit: name, batch, changes }) =>
       `${name} ${batch}: ${changes.map(({ member, host }) => `${member}@${host}`).join(" ")}`,
   );
 const web = (actions: Readonly<Record<string, "none" | "create">>) =>
   ["a", "b"].flatMap((step) =>
-    Object.entries(actions).map(([host, action]) => changeOf("web", step, host, action)),
+    Object.entries(actions).map(([host, action]) => fakeChange("web", step, host, action)),
   );
 
 describe("splitIntoStages", () => {
   test("divides the hosts that have changes into batches that contain all of their instances", () => {
-    const plan = planOf([
+    const plan = fakePlan([
       ...web({ h1: "create", h2: "none", h3: "create" }),
-      changeOf("db", "a", "d1", "create"),
+      fakeChange("db", "a", "d1", "create"),
     ]);
-    expect(shown(stages(plan, circuit("web", "1"), circuit("db", undefined)).stages)).toEqual([
+    expect(formatStages(stages(plan, circuit("web", "1"), circuit("db", undefined)).stages)).toEqual([
       "web 0: a@h1 b@h1",
       "web 1: a@h3 b@h3",
       "undefined 0: a@d1",
@@ -82,12 +88,12 @@ describe("splitIntoStages", () => {
   });
 
   test("orders a circuit after its dependencies, regardless of the declaration order", () => {
-    const plan = planOf([
-      changeOf("db", "a", "d1", "create"),
-      changeOf("db", "a", "d2", "create"),
+    const plan = fakePlan([
+      fakeChange("db", "a", "d1", "create"),
+      fakeChange("db", "a", "d2", "create"),
       ...web({ h1: "create", h2: "create" }),
     ]);
-    expect(shown(stages(plan, circuit("db", "1"), circuit("web", "1")).stages)).toEqual([
+    expect(formatStages(stages(plan, circuit("db", "1"), circuit("web", "1")).stages)).toEqual([
       "web 0: a@h1 b@h1",
       "web 1: a@h2 b@h2",
       "db 0: a@d1",
@@ -97,21 +103,21 @@ describe("splitIntoStages", () => {
   });
 
   test("creates no stages for a single batch or a destroy plan", () => {
-    const one = planOf(web({ h1: "create", h2: "none" }));
+    const one = fakePlan(web({ h1: "create", h2: "none" }));
     expect(stages(one, circuit("web", "1")).stages).toEqual([]);
     const both = web({ h1: "create", h2: "create" });
-    expect(stages(planOf(both), circuit("web", "5")).stages).toEqual([]);
-    expect(stages(planOf(both, "destroy"), circuit("web", "1")).stages).toEqual([]);
+    expect(stages(fakePlan(both), circuit("web", "5")).stages).toEqual([]);
+    expect(stages(fakePlan(both, "destroy"), circuit("web", "1")).stages).toEqual([]);
   });
 
   test("reports a batch size that is not a number of hosts", () => {
-    const plan = planOf(web({ h1: "create", h2: "create" }));
+    const plan = fakePlan(web({ h1: "create", h2: "create" }));
     expect(stages(plan, circuit("web", '"many"')).problems).toHaveLength(1);
   });
 });
 
 describe("findSkipReason", () => {
-  const [first, second] = stages(planOf(web({ h1: "create", h2: "create" })), circuit("web", "1", "1"))
+  const [first, second] = stages(fakePlan(web({ h1: "create", h2: "create" })), circuit("web", "1", "1"))
     .stages as readonly [Stage, Stage];
   const failures = (...hosts: readonly string[]) => ({
     failedHosts: new Map([["web", new Set(hosts)]]),
@@ -119,52 +125,59 @@ describe("findSkipReason", () => {
   });
 
   test("skips the next batch if more hosts failed than the rollout allows", () => {
-    expect(whyNot(first, first.changes[0]!, { failedHosts: new Map(), stopped: new Map() })).toBeUndefined();
-    expect(whyNot(second, second.changes[0]!, failures("h1"))).toBeUndefined();
-    expect(whyNot(second, second.changes[0]!, failures("h1", "h9"))).toBe(
+    expect(
+      findSkipReason(first, first.changes[0]!, { failedHosts: new Map(), stopped: new Map() }),
+    ).toBeUndefined();
+    expect(findSkipReason(second, second.changes[0]!, failures("h1"))).toBeUndefined();
+    expect(findSkipReason(second, second.changes[0]!, failures("h1", "h9"))).toBe(
       "the rollout stopped before batch 2 because 2 hosts failed",
     );
   });
 
   test("skips a dependent circuit if the preceding circuit failed on any host", () => {
-    const change = changeOf("db", "a", "d1", "create");
+    const change = fakeChange("db", "a", "d1", "create");
     const last: Stage = { ...first, circuit: undefined };
-    expect(whyNot(last, change, failures("h1"))).toBe(
+    expect(findSkipReason(last, change, failures("h1"))).toBe(
       "the preceding circuit web did not complete on every host",
     );
   });
 });
 
 describe("checkAgainstApprovedPlan", () => {
-  const shownPlan = planOf([changeOf("web", "a", "h1", "update"), changeOf("web", "b", "h1", "none")]);
+  const approvedPlan = fakePlan([
+    fakeChange("web", "a", "h1", "update"),
+    fakeChange("web", "b", "h1", "none"),
+  ]);
 
   test("accepts a batch with the approved changes or a subset of them", () => {
-    expect(deviation(shownPlan, shownPlan, new Set())).toBeUndefined();
-    expect(deviation(planOf([changeOf("web", "a", "h1", "none")]), shownPlan, new Set())).toBeUndefined();
+    expect(checkAgainstApprovedPlan(approvedPlan, approvedPlan, new Set())).toBeUndefined();
+    expect(
+      checkAgainstApprovedPlan(fakePlan([fakeChange("web", "a", "h1", "none")]), approvedPlan, new Set()),
+    ).toBeUndefined();
   });
 
   test.each([
-    ["a different action", changeOf("web", "a", "h1", "replace")],
-    ["a change to an instance that was up to date", changeOf("web", "b", "h1", "update")],
-    ["an instance that was not in the approved plan", changeOf("web", "c", "h1", "create")],
+    ["a different action", fakeChange("web", "a", "h1", "replace")],
+    ["a change to an instance that was up to date", fakeChange("web", "b", "h1", "update")],
+    ["an instance that was not in the approved plan", fakeChange("web", "c", "h1", "create")],
   ])("rejects %s", (_, change) => {
-    expect(deviation(planOf([change]), shownPlan, new Set())).toMatchObject({
+    expect(checkAgainstApprovedPlan(fakePlan([change]), approvedPlan, new Set())).toMatchObject({
       summary: "Plan changed during the rollout",
       address: change.address,
     });
   });
 
   test("rejects a change that failed in an earlier batch", () => {
-    const change = changeOf("web", "a", "h1", "update");
-    expect(deviation(planOf([change]), shownPlan, new Set([change.address]))?.summary).toBe(
-      "Rollout blocked by an earlier failure",
-    );
+    const change = fakeChange("web", "a", "h1", "update");
+    expect(
+      checkAgainstApprovedPlan(fakePlan([change]), approvedPlan, new Set([change.address]))?.summary,
+    ).toBe("Rollout blocked by an earlier failure");
   });
 });
 
 test("allows a batch's plan to change other circuits, but not other hosts of the same circuit", () => {
-  const [own, later] = [changeOf("web", "a", "h1", "create"), changeOf("web", "a", "h2", "create")];
-  const [first] = stages(planOf([own, later]), circuit("web", "1")).stages;
-  expect(outOfTurn(planOf([own, changeOf("db", "a", "d1", "create")]), first!)).toBeUndefined();
-  expect(outOfTurn(planOf([own, later]), first!)?.address).toBe(later.address);
+  const [own, later] = [fakeChange("web", "a", "h1", "create"), fakeChange("web", "a", "h2", "create")];
+  const [first] = stages(fakePlan([own, later]), circuit("web", "1")).stages;
+  expect(checkBatchHosts(fakePlan([own, fakeChange("db", "a", "d1", "create")]), first!)).toBeUndefined();
+  expect(checkBatchHosts(fakePlan([own, later]), first!)?.address).toBe(later.address);
 });

@@ -44,30 +44,32 @@ export interface RolloutSource {
  *
  * @returns the stages in execution order, or no stages if no circuit has more than one batch
  */
-export function stagesOf(
+export function splitIntoStages(
   plan: Plan,
   source: RolloutSource,
 ): { readonly stages: readonly Stage[]; readonly problems: readonly Diagnostic[] } & Pick<Plan, "rollouts"> {
   const problems = new Problems();
   if (plan.mode !== "normal") return { stages: [], problems: [] };
-  const rolled = [...source.configured.circuits.values()].flatMap(({ circuit, module }) => {
+  const batchedCircuits = [...source.configured.circuits.values()].flatMap(({ circuit, module }) => {
     if (circuit.rollout === undefined) return [];
     const scope = source.scope((problem) => problems.report(problem), module);
-    const own = plan.changes.filter((change) => change.circuit === circuit.name && change.host !== undefined);
+    const circuitChanges = plan.changes.filter(
+      (change) => change.circuit === circuit.name && change.host !== undefined,
+    );
     const hosts = (of: readonly PlannedChange[]) => [...new Set(of.map(({ host }) => host!))];
-    const changing = hosts(own.filter(isChanging));
+    const changing = hosts(circuitChanges.filter(isChanging));
     const fleet = readFleet(
       circuit,
-      { planned: hosts(own), changing, inventory: source.inventory },
+      { planned: hosts(circuitChanges), changing, inventory: source.inventory },
       scope,
       problems,
     );
-    return fleet.batches > 1 ? [{ circuit: circuit.name, own, fleet }] : [];
+    return fleet.batches > 1 ? [{ circuit: circuit.name, own: circuitChanges, fleet }] : [];
   });
-  if (problems.failed || rolled.length === 0) return { stages: [], problems: problems.all };
-  const before = circuitsBefore(source);
-  const stages = inOrder(rolled, before).flatMap(({ circuit, own, fleet }) => {
-    const batches = groupBy(own, ({ host }) => fleet.batchOf.get(host!));
+  if (problems.failed || batchedCircuits.length === 0) return { stages: [], problems: problems.all };
+  const before = findCircuitDependencies(source);
+  const stages = sortCircuits(batchedCircuits, before).flatMap(({ circuit, own: circuitChanges, fleet }) => {
+    const batches = groupBy(circuitChanges, ({ host }) => fleet.batchOf.get(host!));
     return Array.from(
       { length: fleet.batches },
       (_, batch): Stage => ({
@@ -93,7 +95,7 @@ export function stagesOf(
   return {
     stages: [...stages, last],
     problems: problems.all,
-    ...rolloutsOf(rolled.map(({ fleet }) => fleet)),
+    ...rolloutsOf(batchedCircuits.map(({ fleet }) => fleet)),
   };
 }
 
@@ -101,7 +103,7 @@ export const isChanging = ({ decision, movedFrom }: PlannedChange): boolean =>
   decision.action !== "none" || movedFrom !== undefined;
 
 /** Returns a function that lists the circuits that a given circuit's resources depend on. */
-function circuitsBefore({ configured }: RolloutSource): Stage["after"] {
+function findCircuitDependencies({ configured }: RolloutSource): Stage["after"] {
   const circuitOf = (resource: string) => configured.resources.get(resource)?.resource.origin?.circuit;
   const before = new Map<string, Set<string>>();
   for (const [address, { allAfter }] of configured.resources) {
@@ -116,7 +118,7 @@ function circuitsBefore({ configured }: RolloutSource): Stage["after"] {
 }
 
 /** Sorts circuits so that each one follows its dependencies, and otherwise preserves the configuration order. */
-function inOrder<T extends { readonly circuit: string }>(
+function sortCircuits<T extends { readonly circuit: string }>(
   all: readonly T[],
   before: Stage["after"],
 ): readonly T[] {
@@ -131,7 +133,7 @@ function inOrder<T extends { readonly circuit: string }>(
 }
 
 /** The failures in the stages that have run so far. */
-export interface Progress {
+export interface RolloutProgress {
   /** The hosts on which a change failed, keyed by circuit. */
   readonly failedHosts: ReadonlyMap<string | undefined, ReadonlySet<string | undefined>>;
   /** The reason why each stopped circuit was stopped, keyed by circuit. */
@@ -139,10 +141,10 @@ export interface Progress {
 }
 
 /** Returns the reason why a change in a stage must be skipped, or undefined if it can be applied. */
-export function whyNot(
+export function findSkipReason(
   { circuit, batch, maxFailures, after }: Stage,
   change: PlannedChange,
-  { failedHosts, stopped }: Progress,
+  { failedHosts, stopped }: RolloutProgress,
 ): string | undefined {
   const earlier = circuit === undefined ? undefined : stopped.get(circuit);
   if (earlier !== undefined) return earlier;
@@ -163,8 +165,12 @@ export async function pauseBefore({ pause }: Stage, signal: AbortSignal | undefi
  * Returns an error if a batch's plan contains an action that the user did not approve, or retries a change that has
  * already failed.
  */
-export function deviation(batch: Plan, shown: Plan, failed: ReadonlySet<string>): Diagnostic | undefined {
-  const actions = new Map(shown.changes.map(({ address, decision }) => [address, decision.action]));
+export function checkAgainstApprovedPlan(
+  batch: Plan,
+  approved: Plan,
+  failed: ReadonlySet<string>,
+): Diagnostic | undefined {
+  const actions = new Map(approved.changes.map(({ address, decision }) => [address, decision.action]));
   for (const change of batch.changes) {
     const { address, decision } = change;
     if (decision.action === "none") continue;
@@ -179,7 +185,7 @@ export function deviation(batch: Plan, shown: Plan, failed: ReadonlySet<string>)
     return errorDiagnostic(
       "rollout-plan-changed",
       "Plan changed during the rollout",
-      `${displayName(change)} would now be ${doing[decision.action]}, but the approved plan did not include this action. The hosts in this batch and in later batches were not changed. Create a new plan and apply it.`,
+      `${displayName(change)} would now be ${actionParticiples[decision.action]}, but the approved plan did not include this action. The hosts in this batch and in later batches were not changed. Create a new plan and apply it.`,
       concerned(change),
     );
   }
@@ -189,7 +195,7 @@ export function deviation(batch: Plan, shown: Plan, failed: ReadonlySet<string>)
 /**
  * Returns an error if a batch's plan would create or change an object of the same circuit on a host in another batch.
  */
-export function outOfTurn(batch: Plan, { circuit, changes }: Stage): Diagnostic | undefined {
+export function checkBatchHosts(batch: Plan, { circuit, changes }: Stage): Diagnostic | undefined {
   if (circuit === undefined) return undefined;
   const hosts = new Set(changes.map(({ host }) => host));
   const early = batch.changes.find(
@@ -209,4 +215,9 @@ export function outOfTurn(batch: Plan, { circuit, changes }: Stage): Diagnostic 
   );
 }
 
-const doing = { create: "created", update: "updated", replace: "replaced", delete: "deleted" } as const;
+const actionParticiples = {
+  create: "created",
+  update: "updated",
+  replace: "replaced",
+  delete: "deleted",
+} as const;

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { SourceFile } from "../../../diagnostics/source.ts";
-import { readEnginePlan, type SavedFacts, saveEnginePlan } from "./saved-run.ts";
-import { withZipEntry, zipEntry } from "./zip.ts";
+import { readEnginePlan, type SavedPlanMetadata, saveEnginePlan } from "./saved-run.ts";
+import { readZipEntry, withZipEntry } from "./zip.ts";
 
 /** A minimal ZIP archive that stands in for an engine's plan file. */
 const archive = withZipEntry(
@@ -13,7 +13,7 @@ const archive = withZipEntry(
   "tfplan",
   Buffer.from("plan"),
 )!;
-const facts: SavedFacts = {
+const facts: SavedPlanMetadata = {
   mode: "destroy",
   isPartial: true,
   refresh: false,
@@ -27,50 +27,53 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 const path = (name: string) => join(directory, name);
-const put = (name: string, content: Buffer | string) => {
+const writeTestFile = (name: string, content: Buffer | string) => {
   writeFileSync(path(name), content);
   return path(name);
 };
 
 test("restores the saved metadata and leaves the engine's entry unchanged", async () => {
   const range = { file: new SourceFile("main.circuit.hcl", "x"), start: 0, end: 1 };
-  const said = { ...facts, diagnostics: facts.diagnostics.map((diagnostic) => ({ ...diagnostic, range })) };
-  expect(await saveEnginePlan(put("plan", archive), path("saved"), said)).toEqual([]);
+  const withRanges = {
+    ...facts,
+    diagnostics: facts.diagnostics.map((diagnostic) => ({ ...diagnostic, range })),
+  };
+  expect(await saveEnginePlan(writeTestFile("plan", archive), path("saved"), withRanges)).toEqual([]);
   const read = await readEnginePlan(path("saved"));
   // Source ranges are dropped, because the files may change before the plan is read.
   expect(read).toEqual({ facts: { version: 2, ...facts } });
-  expect(zipEntry(readFileSync(path("saved")), "tfplan")?.toString()).toBe("plan");
+  expect(readZipEntry(readFileSync(path("saved")), "tfplan")?.toString()).toBe("plan");
   // The file contains values in clear text.
   expect(statSync(path("saved")).mode & 0o777).toBe(0o600);
 });
 
 test("copies an encrypted plan unchanged, without adding metadata in clear text", async () => {
   const encrypted = Buffer.from('{"meta":{},"encrypted_data":"x"}');
-  expect(await saveEnginePlan(put("plan", encrypted), path("saved"), facts)).toEqual([]);
+  expect(await saveEnginePlan(writeTestFile("plan", encrypted), path("saved"), facts)).toEqual([]);
   expect(readFileSync(path("saved"))).toEqual(encrypted);
   expect(await readEnginePlan(path("saved"))).toEqual({ facts: undefined });
 });
 
 test("returns no metadata if the entry is missing, damaged or from another format version", async () => {
-  expect(await readEnginePlan(put("own", archive))).toEqual({ facts: undefined });
+  expect(await readEnginePlan(writeTestFile("own", archive))).toEqual({ facts: undefined });
   for (const entry of ['{"version": 1, "mode": "normal"}', '{"version": 2, "mode": "?"}', "{", ""])
     expect(
-      await readEnginePlan(put("odd", withZipEntry(archive, "conn3x.json", Buffer.from(entry))!)),
+      await readEnginePlan(writeTestFile("odd", withZipEntry(archive, "conn3x.json", Buffer.from(entry))!)),
     ).toEqual({
       facts: undefined,
     });
 });
 
 test("reports a missing file or a plan from the embedded engine", async () => {
-  expect((await readEnginePlan(put("ours", gzipSync("{}")))).problem?.summary).toContain(
+  expect((await readEnginePlan(writeTestFile("ours", gzipSync("{}")))).problem?.summary).toContain(
     "Plan file was created by a different engine",
   );
   expect((await readEnginePlan(path("missing"))).problem?.detail).toContain("missing");
-  expect(await readEnginePlan(put("empty", ""))).toEqual({ facts: undefined });
+  expect(await readEnginePlan(writeTestFile("empty", ""))).toEqual({ facts: undefined });
 });
 
 test("reports a path that cannot be written and leaves no files behind", async () => {
-  const [problem] = await saveEnginePlan(put("plan", archive), path("no/where"), facts);
+  const [problem] = await saveEnginePlan(writeTestFile("plan", archive), path("no/where"), facts);
   expect(problem).toMatchObject({ severity: "error", summary: "Failed to write plan file" });
   expect(existsSync(path("no"))).toBe(false);
 });

@@ -8,16 +8,16 @@ import { systemErrorSentence, systemErrorText } from "../../../diagnostics/syste
 import { readRegular } from "../../../platform/files/read-regular.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import type { Plan } from "../../plan.ts";
-import type { LogTexts } from "../provider/provider-log.ts";
-import type { PlanFacts } from "./plan-run.ts";
-import { isZip, withZipEntry, zipEntry } from "./zip.ts";
+import type { SerialisedLog } from "../provider/provider-log.ts";
+import type { PlanMetadata } from "./plan-run.ts";
+import { isZip, readZipEntry, withZipEntry } from "./zip.ts";
 
 const entryName = "conn3x.json";
 const version = 2;
 
 /** The metadata that Conn3x adds to an engine's plan file. */
-export interface SavedFacts extends PlanFacts {
-  readonly log: LogTexts;
+export interface SavedPlanMetadata extends PlanMetadata {
+  readonly log: SerialisedLog;
   /**
    * The result of `pluginChecksums` when the plan was created. The engine itself only verifies the checksum of the
    * provider.
@@ -25,9 +25,9 @@ export interface SavedFacts extends PlanFacts {
   readonly plugins?: string;
 }
 
-export type ReadEnginePlan =
+export type ReadEnginePlanResult =
   /** `facts` is undefined if the plan is encrypted or was created without Conn3x. */
-  | { readonly facts: SavedFacts | undefined; readonly problem?: undefined }
+  | { readonly facts: SavedPlanMetadata | undefined; readonly problem?: undefined }
   | { readonly facts?: undefined; readonly problem: Diagnostic };
 
 /**
@@ -39,11 +39,11 @@ export type ReadEnginePlan =
 export async function saveEnginePlan(
   from: string,
   path: string,
-  facts: SavedFacts,
+  facts: SavedPlanMetadata,
 ): Promise<readonly Diagnostic[]> {
   try {
     const plan = await readRegular(from);
-    const text = JSON.stringify({ version, ...facts, diagnostics: facts.diagnostics.map(lasting) });
+    const text = JSON.stringify({ version, ...facts, diagnostics: facts.diagnostics.map(withoutRange) });
     // An encrypted plan is not an archive. It is saved without metadata, which would expose values in clear text.
     const file = withZipEntry(plan, entryName, Buffer.from(text)) ?? plan;
     await replaceFile(path, file, { mode: 0o600 });
@@ -61,13 +61,13 @@ export async function saveEnginePlan(
 }
 
 /** Removes the source range from a diagnostic, because the file may change before the saved plan is read. */
-const lasting = ({ range: _, ...diagnostic }: Diagnostic): Diagnostic => diagnostic;
+const withoutRange = ({ range: _, ...diagnostic }: Diagnostic): Diagnostic => diagnostic;
 
 /**
  * Reads Conn3x's metadata from an engine's plan file. Returns a problem if the file is unreadable or was created by the
  * embedded engine.
  */
-export async function readEnginePlan(path: string): Promise<ReadEnginePlan> {
+export async function readEnginePlan(path: string): Promise<ReadEnginePlanResult> {
   let file: Buffer;
   try {
     file = await readRegular(path);
@@ -80,18 +80,18 @@ export async function readEnginePlan(path: string): Promise<ReadEnginePlan> {
       ),
     };
   }
-  if (file.length > 1 && file.readUInt16BE(0) === gzipMagic) return { problem: ofEmbedded(path) };
+  if (file.length > 1 && file.readUInt16BE(0) === gzipMagic) return { problem: embeddedPlanError(path) };
   if (!isZip(file)) return { facts: undefined };
-  return { facts: factsFrom(zipEntry(file, entryName)) };
+  return { facts: parseMetadata(readZipEntry(file, entryName)) };
 }
 
 /** The gzip magic number, which identifies a plan file from the embedded engine. */
 const gzipMagic = 0x1f8b;
 
-function factsFrom(entry: Buffer | undefined): SavedFacts | undefined {
+function parseMetadata(entry: Buffer | undefined): SavedPlanMetadata | undefined {
   if (entry === undefined) return undefined;
   try {
-    const facts = JSON.parse(entry.toString("utf8")) as SavedFacts & { readonly version: number };
+    const facts = JSON.parse(entry.toString("utf8")) as SavedPlanMetadata & { readonly version: number };
     if (facts.version !== version || !isMode(facts.mode)) return undefined;
     return { ...facts, diagnostics: facts.diagnostics.map(withStoredCode) };
   } catch {
@@ -102,7 +102,7 @@ function factsFrom(entry: Buffer | undefined): SavedFacts | undefined {
 const isMode = (mode: unknown): mode is Plan["mode"] =>
   mode === "normal" || mode === "destroy" || mode === "refresh-only";
 
-const ofEmbedded = (path: string): Diagnostic =>
+const embeddedPlanError = (path: string): Diagnostic =>
   errorDiagnostic(
     "plan-engine-mismatch",
     "Plan file was created by a different engine",

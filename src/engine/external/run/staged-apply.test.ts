@@ -3,15 +3,16 @@ import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Action } from "../../../revision/decision.ts";
 import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import type { Streamed } from "../program/program-runner.ts";
-import { changeOf, planOf } from "../testing/changes.ts";
+import type { StreamResult } from "../program/program-runner.ts";
+import { fakeChange, fakePlan } from "../testing/changes.ts";
 import type { Stage } from "./rollout.ts";
 import { applyInStages } from "./staged-apply.ts";
 
-const fine: Streamed = { status: 0, diagnostics: [], outputs: {} };
-const change = (step: string, host: string, action: Action = "create") => changeOf("web", step, host, action);
+const success: StreamResult = { status: 0, diagnostics: [], outputs: {} };
+const change = (step: string, host: string, action: Action = "create") =>
+  fakeChange("web", step, host, action);
 const all = ["h1", "h2", "h3"].flatMap((host) => [change("a", host), change("b", host)]);
-const of = (...hosts: readonly string[]) => all.filter(({ host }) => hosts.includes(host ?? ""));
+const changesOnHosts = (...hosts: readonly string[]) => all.filter(({ host }) => hosts.includes(host ?? ""));
 const stage = (batch: number, changes: readonly PlannedChange[], more: Partial<Stage> = {}): Stage => ({
   circuit: "web",
   batch,
@@ -21,26 +22,26 @@ const stage = (batch: number, changes: readonly PlannedChange[], more: Partial<S
   after: () => new Set(),
   ...more,
 });
-const rest = (...changes: readonly PlannedChange[]) => stage(0, changes, { circuit: undefined });
+const finalStage = (...changes: readonly PlannedChange[]) => stage(0, changes, { circuit: undefined });
 
-const subjectOf = ({ address, circuit, member, host }: PlannedChange) => ({ address, circuit, member, host });
-const done = (changed: PlannedChange): Event => ({
+const toSubject = ({ address, circuit, member, host }: PlannedChange) => ({ address, circuit, member, host });
+const completeEvent = (changed: PlannedChange): Event => ({
   kind: "apply_complete",
-  subject: subjectOf(changed),
+  subject: toSubject(changed),
   id: undefined,
   action: "create",
   at: 0,
   elapsed: 0,
 });
-const failing = (changed: PlannedChange): Event => ({
+const errorEvent = (changed: PlannedChange): Event => ({
   kind: "apply_errored",
-  subject: subjectOf(changed),
+  subject: toSubject(changed),
   action: "create",
   at: 0,
   elapsed: 0,
 });
 
-interface Story {
+interface Scenario {
   readonly plan?: Plan;
   readonly stages: readonly Stage[];
   /** The addresses of the instances that fail to apply. */
@@ -52,16 +53,16 @@ interface Story {
 }
 
 /** Runs a staged apply with a fake engine, and returns the engine calls, the events and the outcome. */
-async function lived({ plan = planOf(all), stages, fails = [], planned, stopAfter }: Story) {
+async function runScenario({ plan = fakePlan(all), stages, fails = [], planned, stopAfter }: Scenario) {
   const calls: string[] = [];
   const events: Event[] = [];
   const stop = new AbortController();
-  const called = (text: string): void => {
+  const recordCall = (text: string): void => {
     calls.push(text);
     if (calls.length === stopAfter) stop.abort();
   };
-  const meant = (targets: readonly string[] | undefined) =>
-    planOf(
+  const planTargets = (targets: readonly string[] | undefined) =>
+    fakePlan(
       plan.changes.filter(
         ({ address }) => targets === undefined || targets.some((target) => address.startsWith(target)),
       ),
@@ -72,19 +73,19 @@ async function lived({ plan = planOf(all), stages, fails = [], planned, stopAfte
     events: (event) => events.push(event),
     signal: stop.signal,
     async planStage(targets) {
-      called(`plan ${targets?.join(" ") ?? "everything"}`);
-      const own = planned === undefined ? meant(targets) : planned(targets);
+      recordCall(`plan ${targets?.join(" ") ?? "everything"}`);
+      const own = planned === undefined ? planTargets(targets) : planned(targets);
       return {
         plan: own,
-        streamed: own === undefined ? { ...fine, status: 1, diagnostics: [broken] } : fine,
+        streamed: own === undefined ? { ...success, status: 1, diagnostics: [planError] } : success,
       };
     },
     async applyStage(own, sink) {
-      called("apply");
+      recordCall("apply");
       const acting = own.changes.filter(({ decision }) => decision.action !== "none");
       const failed = acting.filter(({ address }) => fails.includes(address));
-      for (const one of acting) sink(fails.includes(one.address) ? failing(one) : done(one));
-      return failed.length === 0 ? fine : { ...fine, status: 1 };
+      for (const one of acting) sink(fails.includes(one.address) ? errorEvent(one) : completeEvent(one));
+      return failed.length === 0 ? success : { ...success, status: 1 };
     },
   });
   const skipped = events.flatMap((event) =>
@@ -93,14 +94,14 @@ async function lived({ plan = planOf(all), stages, fails = [], planned, stopAfte
   return { calls, outcome, skipped, events };
 }
 
-const broken = errorDiagnostic("test-problem", "Broken", "");
-const [a1, b1, a2, b2] = of("h1", "h2").map(({ address }) => address);
-const batches = [stage(0, of("h1")), stage(1, of("h2", "h3"))];
+const planError = errorDiagnostic("test-problem", "Broken", "");
+const [a1, b1, a2, b2] = changesOnHosts("h1", "h2").map(({ address }) => address);
+const batches = [stage(0, changesOnHosts("h1")), stage(1, changesOnHosts("h2", "h3"))];
 
 describe("batches", () => {
   test("are planned and applied one after the other, with every instance as a target", async () => {
-    const { calls, outcome } = await lived({ stages: [...batches, rest()] });
-    const [, , a3, b3] = of("h2", "h3").map(({ address }) => address);
+    const { calls, outcome } = await runScenario({ stages: [...batches, finalStage()] });
+    const [, , a3, b3] = changesOnHosts("h2", "h3").map(({ address }) => address);
     expect(calls).toEqual([
       `plan ${a1} ${b1}`,
       "apply",
@@ -113,12 +114,12 @@ describe("batches", () => {
   });
 
   test("target a whole resource if they contain all of its instances, to keep the command line short", async () => {
-    const { calls } = await lived({ stages: [stage(0, of("h1", "h2", "h3"))] });
+    const { calls } = await runScenario({ stages: [stage(0, changesOnHosts("h1", "h2", "h3"))] });
     expect(calls).toEqual(["plan conn3x_file.web__a conn3x_file.web__b", "apply"]);
     // A partial plan does not list all instances, so each one must be targeted individually.
-    const part = await lived({
-      plan: { ...planOf(of("h1")), isPartial: true },
-      stages: [stage(0, of("h1"))],
+    const part = await runScenario({
+      plan: { ...fakePlan(changesOnHosts("h1")), isPartial: true },
+      stages: [stage(0, changesOnHosts("h1"))],
     });
     expect(part.calls).toEqual([`plan ${a1} ${b1}`, "apply"]);
   });
@@ -126,7 +127,10 @@ describe("batches", () => {
 
 describe("a failure", () => {
   test("prevents the next batch from starting and reports the remaining changes as not done", async () => {
-    const { calls, outcome, skipped } = await lived({ stages: [...batches, rest()], fails: [b1!] });
+    const { calls, outcome, skipped } = await runScenario({
+      stages: [...batches, finalStage()],
+      fails: [b1!],
+    });
     expect(calls).toEqual([`plan ${a1} ${b1}`, "apply"]);
     expect(outcome).toMatchObject({ created: 1, failed: [{ address: b1 }] });
     expect(outcome.notDone).toHaveLength(4);
@@ -135,23 +139,23 @@ describe("a failure", () => {
 
   test("within the allowed limit lets the rollout continue without retrying the failed change", async () => {
     const lenient = batches.map((one) => ({ ...one, maxFailures: 1 }));
-    const { calls, outcome } = await lived({ stages: lenient, fails: [b1!] });
+    const { calls, outcome } = await runScenario({ stages: lenient, fails: [b1!] });
     expect(calls).toHaveLength(4);
     expect(outcome).toMatchObject({ created: 5, failed: [{ address: b1 }], notDone: [] });
   });
 
   test("during planning stops the rollout regardless of the failure limit", async () => {
     const lenient = batches.map((one) => ({ ...one, maxFailures: 3 }));
-    const { calls, outcome } = await lived({ stages: lenient, planned: () => undefined });
+    const { calls, outcome } = await runScenario({ stages: lenient, planned: () => undefined });
     expect(calls).toEqual([`plan ${a1} ${b1}`]);
-    expect(outcome.diagnostics).toEqual([broken]);
+    expect(outcome.diagnostics).toEqual([planError]);
     expect(outcome.notDone).toHaveLength(6);
   });
 });
 
 test("stops the rollout before a batch whose plan contains an unapproved action", async () => {
-  const other = changeOf("web", "a", "h1", "delete");
-  const { calls, outcome } = await lived({ stages: batches, planned: () => planOf([other]) });
+  const other = fakeChange("web", "a", "h1", "delete");
+  const { calls, outcome } = await runScenario({ stages: batches, planned: () => fakePlan([other]) });
   expect(calls).toEqual([`plan ${a1} ${b1}`]);
   expect(outcome.diagnostics).toMatchObject([
     { severity: "error", summary: "Plan changed during the rollout" },
@@ -159,16 +163,16 @@ test("stops the rollout before a batch whose plan contains an unapproved action"
 });
 
 test("does not report a change as not done if its instance turns out to be up to date", async () => {
-  const { outcome } = await lived({
-    stages: [stage(0, of("h1", "h2", "h3"))],
-    planned: () => planOf(all.map((one) => ({ ...one, decision: { ...one.decision, action: "none" } }))),
+  const { outcome } = await runScenario({
+    stages: [stage(0, changesOnHosts("h1", "h2", "h3"))],
+    planned: () => fakePlan(all.map((one) => ({ ...one, decision: { ...one.decision, action: "none" } }))),
     fails: [],
   });
   expect(outcome).toMatchObject({ created: 0, failed: [], notDone: [] });
 });
 
 test("starts no further batch after Ctrl-C", async () => {
-  const { calls, outcome } = await lived({ stages: batches, stopAfter: 2 });
+  const { calls, outcome } = await runScenario({ stages: batches, stopAfter: 2 });
   expect(calls).toEqual([`plan ${a1} ${b1}`, "apply"]);
   expect(outcome).toMatchObject({ created: 2 });
   expect(outcome.notDone).toHaveLength(4);

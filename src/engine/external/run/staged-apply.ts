@@ -3,13 +3,20 @@ import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
 import { type Event, type EventSink, now } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import { resourceOf } from "../plan/subjects.ts";
-import { targetsFor } from "../plan/targets.ts";
-import type { Streamed } from "../program/program-runner.ts";
-import { applyOutcome } from "./apply-outcome.ts";
-import { deviation, isChanging, outOfTurn, pauseBefore, type Stage, whyNot } from "./rollout.ts";
+import { getResourceAddress } from "../plan/subjects.ts";
+import { toTargetAddresses } from "../plan/targets.ts";
+import type { StreamResult } from "../program/program-runner.ts";
+import { computeApplyOutcome } from "./apply-outcome.ts";
+import {
+  checkAgainstApprovedPlan,
+  checkBatchHosts,
+  findSkipReason,
+  isChanging,
+  pauseBefore,
+  type Stage,
+} from "./rollout.ts";
 
-export interface StagedApply {
+export interface StagedApplyOptions {
   /** The plan that was shown and approved. */
   readonly plan: Plan;
   readonly stages: readonly Stage[];
@@ -24,43 +31,43 @@ export interface StagedApply {
   planStage(
     targets: readonly string[] | undefined,
     events: EventSink,
-  ): Promise<{ readonly plan: Plan | undefined; readonly streamed: Streamed }>;
+  ): Promise<{ readonly plan: Plan | undefined; readonly streamed: StreamResult }>;
   /** Applies the plan from the most recent call to `planStage`. */
-  applyStage(plan: Plan, events: EventSink): Promise<Streamed>;
+  applyStage(plan: Plan, events: EventSink): Promise<StreamResult>;
 }
 
 /**
  * Plans and applies the stages in order and returns their combined outcome. Changes that earlier failures block are
  * skipped.
  */
-export async function applyInStages(options: StagedApply): Promise<ApplyOutcome> {
+export async function applyInStages(options: StagedApplyOptions): Promise<ApplyOutcome> {
   const { plan, stages, signal } = options;
-  const seen: Event[] = [];
+  const received: Event[] = [];
   const events: EventSink = (event) => {
-    seen.push(event);
+    received.push(event);
     options.events(event);
   };
   const failed = new Set<string>();
   const failedHosts = new Map<string | undefined, Set<string | undefined>>();
   const stopped = new Map<string | undefined, string>();
   const settled = new Set<string>();
-  const results: Streamed[] = [];
+  const results: StreamResult[] = [];
   for (const stage of stages) {
     const ready: PlannedChange[] = [];
     for (const change of stage.changes) {
-      const why = whyNot(stage, change, { failedHosts, stopped });
-      if (why === undefined) ready.push(change);
-      else if (isChanging(change)) skipped(change, why, events);
-      if (why !== undefined) stopped.set(change.circuit, why);
+      const skipReason = findSkipReason(stage, change, { failedHosts, stopped });
+      if (skipReason === undefined) ready.push(change);
+      else if (isChanging(change)) emitSkippedEvent(change, skipReason, events);
+      if (skipReason !== undefined) stopped.set(change.circuit, skipReason);
     }
     if (stage.circuit !== undefined && ready.length === 0) continue;
     await pauseBefore(stage, signal);
     if (signal?.aborted) break;
-    const begun = seen.length;
+    const firstEventIndex = received.length;
     const done = await runStage(options, { ...stage, changes: ready }, failed, events);
     results.push(...done.results);
     for (const address of done.settled) settled.add(address);
-    for (const event of seen.slice(begun)) {
+    for (const event of received.slice(firstEventIndex)) {
       if (event.kind !== "apply_errored") continue;
       failed.add(event.subject.address);
       const hosts = failedHosts.get(event.subject.circuit) ?? new Set();
@@ -68,12 +75,12 @@ export async function applyInStages(options: StagedApply): Promise<ApplyOutcome>
     }
     // A failure that is not tied to an instance indicates a problem with the state or the configuration, so later
     // stages cannot run.
-    if (done.failed && !seen.slice(begun).some(({ kind }) => kind === "apply_errored")) break;
+    if (done.failed && !received.slice(firstEventIndex).some(({ kind }) => kind === "apply_errored")) break;
   }
-  return outcomeOf(plan, seen, results, settled, stopped.size > 0 || signal?.aborted === true);
+  return combineOutcomes(plan, received, results, settled, stopped.size > 0 || signal?.aborted === true);
 }
 
-function skipped(
+function emitSkippedEvent(
   { address, host, circuit, member, ownKey }: PlannedChange,
   because: string,
   events: EventSink,
@@ -83,14 +90,14 @@ function skipped(
 }
 
 interface StageResult {
-  readonly results: readonly Streamed[];
+  readonly results: readonly StreamResult[];
   /** The addresses of the instances that turned out to need no change. */
   readonly settled: readonly string[];
   readonly failed: boolean;
 }
 
 async function runStage(
-  { plan, planStage, applyStage }: StagedApply,
+  { plan, planStage, applyStage }: StagedApplyOptions,
   stage: Stage,
   failed: ReadonlySet<string>,
   events: EventSink,
@@ -100,17 +107,18 @@ async function runStage(
   if (stage.circuit === undefined && !everything && addresses.size === 0)
     return { results: [], settled: [], failed: false };
   // A partial plan may not list all instances of a resource, so the targets cannot be shortened to resource addresses.
-  const targets = plan.isPartial === true ? [...addresses] : targetsFor(plan.changes.map(named), addresses);
-  const { plan: own, streamed } = await planStage(everything ? undefined : targets, events);
-  if (own === undefined) return { results: [streamed], settled: [], failed: true };
-  const problem = deviation(own, plan, failed) ?? outOfTurn(own, stage);
+  const targets =
+    plan.isPartial === true ? [...addresses] : toTargetAddresses(plan.changes.map(toAddressPair), addresses);
+  const { plan: stagePlan, streamed } = await planStage(everything ? undefined : targets, events);
+  if (stagePlan === undefined) return { results: [streamed], settled: [], failed: true };
+  const problem = checkAgainstApprovedPlan(stagePlan, plan, failed) ?? checkBatchHosts(stagePlan, stage);
   if (problem !== undefined) {
     events({ kind: "diagnostic", diagnostic: problem, at: now() });
     const refused = { ...streamed, status: 1, diagnostics: [...streamed.diagnostics, problem] };
     return { results: [refused], settled: [], failed: true };
   }
-  const applied = await applyStage(own, events);
-  const settled = own.changes.filter(({ decision }) => decision.action === "none");
+  const applied = await applyStage(stagePlan, events);
+  const settled = stagePlan.changes.filter(({ decision }) => decision.action === "none");
   return {
     results: [streamed, applied],
     settled: settled.map(({ address }) => address),
@@ -118,18 +126,21 @@ async function runStage(
   };
 }
 
-const named = (change: PlannedChange) => ({ resource: resourceOf(change), address: change.address });
+const toAddressPair = (change: PlannedChange) => ({
+  resource: getResourceAddress(change),
+  address: change.address,
+});
 
 /** Combines the results of all stages into one outcome. */
-function outcomeOf(
+function combineOutcomes(
   plan: Plan,
-  seen: readonly Event[],
-  results: readonly Streamed[],
+  received: readonly Event[],
+  results: readonly StreamResult[],
   settled: ReadonlySet<string>,
   stopped: boolean,
 ): ApplyOutcome {
   const last = results.at(-1);
-  const outcome = applyOutcome(plan, seen, {
+  const outcome = computeApplyOutcome(plan, received, {
     status: stopped ? 1 : (results.find(({ status }) => status !== 0)?.status ?? 0),
     diagnostics: results.flatMap(({ diagnostics }) => diagnostics),
     outputs: last?.outputs ?? {},

@@ -9,15 +9,21 @@ import type { ApplyOutcome } from "../../apply-outcome.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import { withoutReads } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
-import { keptEvents } from "../plan/kept.ts";
+import { annotateApplyEvents } from "../plan/kept.ts";
 import { isTargeted, withEmptyTargets } from "../plan/targets.ts";
 import type { EngineSession } from "../program/session.ts";
-import { type ExternalRunOptions, engineApply, enginePlan, planFrom, planJsonOf } from "./plan-run.ts";
+import {
+  convertEnginePlan,
+  type ExternalRunOptions,
+  readPlanJson,
+  runEngineApply,
+  runEnginePlan,
+} from "./plan-run.ts";
 import type { Stage } from "./rollout.ts";
 import { applyInStages } from "./staged-apply.ts";
 
 /** Applies the stages of an approved plan with the session's engine. */
-export async function applyStaged(
+export async function applyRollout(
   { attached, engine, file }: EngineSession,
   options: ExternalRunOptions,
   loaded: Loaded,
@@ -33,25 +39,26 @@ export async function applyStaged(
     events,
     signal,
     async planStage(targets, sink) {
-      const looks = refresh && targets !== undefined;
+      const shouldRefresh = refresh && targets !== undefined;
       const replaced = replace.filter((address) => targets !== undefined && isTargeted(address, targets));
-      const wanted = {
+      const planOptions = {
         mode,
-        refresh: looks,
+        refresh: shouldRefresh,
         replace: replaced,
         targets: targets && withEmptyTargets(targets, loaded),
       };
-      const streamed = await enginePlan(engine, path, wanted, options, withoutReads(sink));
+      const streamed = await runEnginePlan(engine, path, planOptions, options, withoutReads(sink));
       if (streamed.status !== 0) return { plan: undefined, streamed };
-      const { json, problems } = await planJsonOf(engine, path, mode);
+      const { json, problems } = await readPlanJson(engine, path, mode);
       if (problems !== undefined) {
         const diagnostics = [...streamed.diagnostics, ...problems];
         return { plan: undefined, streamed: { ...streamed, status: 1, diagnostics } };
       }
-      const facts = { mode, refresh: looks, isPartial: true, diagnostics: streamed.diagnostics };
-      return { plan: planFrom(json, facts, log, loaded), streamed };
+      const facts = { mode, refresh: shouldRefresh, isPartial: true, diagnostics: streamed.diagnostics };
+      return { plan: convertEnginePlan(json, facts, log, loaded), streamed };
     },
-    applyStage: (own, sink) => engineApply(engine, path, options, keptEvents(own, log, sink)),
+    applyStage: (stagePlan, sink) =>
+      runEngineApply(engine, path, options, annotateApplyEvents(stagePlan, log, sink)),
   });
-  return withLateReads(withPendingHandlers(outcome, plan, loaded), plan, log.readAgain);
+  return withLateReads(withPendingHandlers(outcome, plan, loaded), plan, log.retryRead);
 }

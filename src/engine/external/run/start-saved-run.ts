@@ -4,12 +4,12 @@ import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
 import type { Run } from "../../run.ts";
 import { stalePlanError } from "../../saved/recording.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
-import { knownConfiguration } from "../plan/known-configuration.ts";
-import { keepingShared } from "../plan/shared.ts";
+import { loadKnownConfiguration } from "../plan/known-configuration.ts";
+import { keepSharedObjects } from "../plan/shared.ts";
 import { openSession } from "../program/session.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
-import { type ExternalRunOptions, type PlanFacts, planFrom, planJsonOf } from "./plan-run.ts";
-import { appliedOnce, closingOnFailure, endedRun } from "./planned-run.ts";
+import { convertEnginePlan, type ExternalRunOptions, type PlanMetadata, readPlanJson } from "./plan-run.ts";
+import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./planned-run.ts";
 import { readEnginePlan } from "./saved-run.ts";
 
 /**
@@ -20,26 +20,26 @@ import { readEnginePlan } from "./saved-run.ts";
  */
 export async function startSavedRun(options: ExternalRunOptions, path: string): Promise<Run> {
   const { facts, problem } = await readEnginePlan(path);
-  if (problem !== undefined) return endedRun([problem]);
+  if (problem !== undefined) return createRunWithoutPlan([problem]);
   if (facts?.plugins !== undefined && facts.plugins !== pluginChecksums())
-    return endedRun([stalePlanError("The plug-ins have changed since the plan was created.")]);
+    return createRunWithoutPlan([stalePlanError("The plug-ins have changed since the plan was created.")]);
   const log = createProviderLog(facts?.log);
   const { session, problems } = await openSession(options, { reads: false, log });
-  if (session === undefined) return endedRun(problems);
-  return closingOnFailure(session, async () => {
-    const known: PlanFacts = facts ?? { mode: "normal", isPartial: false, refresh: true, diagnostics: [] };
-    const { json, problems } = await planJsonOf(session.engine, path, known.mode);
+  if (session === undefined) return createRunWithoutPlan(problems);
+  return closeOnFailure(session, async () => {
+    const known: PlanMetadata = facts ?? { mode: "normal", isPartial: false, refresh: true, diagnostics: [] };
+    const { json, problems } = await readPlanJson(session.engine, path, known.mode);
     if (problems !== undefined) {
       const summary = `Invalid plan file ${path}`;
-      return endedRun(
+      return createRunWithoutPlan(
         problems.map((problem) => ({ ...problem, summary })),
         session,
       );
     }
-    const { loaded } = knownConfiguration(options.configuration, options.inputs);
-    const saved = await withConfiguredDrift(planFrom(json, known, log, loaded), loaded);
+    const { loaded } = loadKnownConfiguration(options.configuration, options.inputs);
+    const saved = await withConfiguredDrift(convertEnginePlan(json, known, log, loaded), loaded);
     // A plan that is encrypted or was created without Conn3x does not record which objects are shared.
-    const plan = facts === undefined ? keepingShared(saved, log) : saved;
-    return appliedOnce(session, options, path, plan, loaded);
+    const plan = facts === undefined ? keepSharedObjects(saved, log) : saved;
+    return createSinglePassRun(session, options, path, plan, loaded);
   });
 }

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Event } from "../../event.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
-import { subjectsOf } from "../plan/subjects.ts";
-import { diagnosticReader } from "../program/diagnostics.ts";
-import { readUiLines } from "./ui-lines.ts";
+import { createSubjectResolver } from "../plan/subjects.ts";
+import { createDiagnosticReader } from "../program/diagnostics.ts";
+import { createJsonOutputParser } from "./ui-lines.ts";
 
 const configuration = parseTestConfiguration(`
 resource "conn3x_file" "web__a" {
@@ -21,12 +21,12 @@ const sentCodes = new Map([
 
 function read(...lines: readonly unknown[]) {
   const events: Event[] = [];
-  const subjects = subjectsOf(configuration);
+  const subjects = createSubjectResolver(configuration);
   const isOfHost = ({ summary }: { readonly summary: string }) => summary === "Host is unreachable";
   const findUnsentFields = (summary: string) => sentCodes.get(summary);
-  const ui = readUiLines({
+  const ui = createJsonOutputParser({
     subjects,
-    read: diagnosticReader(configuration, subjects, { isOfHost, findUnsentFields }),
+    read: createDiagnosticReader(configuration, subjects, { isHostDiagnostic: isOfHost, findUnsentFields }),
     events: (event) => events.push(event),
   });
   for (const line of lines) ui.add(typeof line === "string" ? line : JSON.stringify(line));
@@ -100,7 +100,7 @@ test("collects the outputs and keeps lines that are not valid messages", () => {
   const outputs = { a: { sensitive: false, type: "string", value: "x" } };
   const { ui } = read({ type: "outputs", outputs }, "panic: no", '{"type": 3}');
   expect(JSON.stringify(ui.outputs)).toBe(JSON.stringify(outputs));
-  expect(ui.other).toEqual(["panic: no", '{"type": 3}']);
+  expect(ui.unparsedLines).toEqual(["panic: no", '{"type": 3}']);
 });
 
 test("maps a line in a compiled file to the setting in the circuit, and gives a host-level diagnostic no location", () => {

@@ -7,12 +7,12 @@ import { parseJson } from "../../../values/json/json-text.ts";
 import type { Json, JsonObject } from "../../../values/json/json-tree.ts";
 import { keyAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { type Event, type EventSink, now } from "../../event.ts";
-import type { Subjects } from "../plan/subjects.ts";
+import type { SubjectResolver } from "../plan/subjects.ts";
 import type { ReadDiagnostic } from "../program/diagnostics.ts";
-import { stateDump } from "./rescued-state.ts";
+import { stateDumpMessage } from "./rescued-state.ts";
 
 /** A parser for an engine's JSON output, together with the results that it has collected. */
-export interface UiLines {
+export interface JsonOutputParser {
   /**
    * Processes the next line of output. A line that is not JSON is kept, because it may describe a failure that occurred
    * before the engine switched to JSON output.
@@ -22,23 +22,23 @@ export interface UiLines {
   /** The outputs that the engine reports at the end of an apply, in the form `{ name: { sensitive, type, value } }`. */
   readonly outputs: JsonObject;
   /** The state that the engine dumped because it could not save it, in the format of a state file. */
-  readonly dumped: Json | undefined;
+  readonly dumpedState: Json | undefined;
   /** The lines that were not valid JSON messages. */
-  readonly other: readonly string[];
+  readonly unparsedLines: readonly string[];
 }
 
-export interface UiOptions {
-  readonly subjects: Subjects;
+export interface JsonOutputOptions {
+  readonly subjects: SubjectResolver;
   readonly read: ReadDiagnostic;
   readonly events: EventSink;
 }
 
-type Acting = "create" | "update" | "delete";
+type ModifyingAction = "create" | "update" | "delete";
 
-export function readUiLines({ subjects, read, events }: UiOptions): UiLines {
+export function createJsonOutputParser({ subjects, read, events }: JsonOutputOptions): JsonOutputParser {
   const diagnostics: Diagnostic[] = [];
   const other: string[] = [];
-  const begun = new Map<string, number>();
+  const startTimes = new Map<string, number>();
   let outputs: JsonObject = {};
   let dumped: Json | undefined;
 
@@ -52,43 +52,43 @@ export function readUiLines({ subjects, read, events }: UiOptions): UiLines {
       name: textAt(resource, "resource_name") ?? "",
       key: keyAt(resource, "resource_key"),
     });
-    const action = actingOf(textAt(json, "action"));
+    const action = toModifyingAction(textAt(json, "action"));
     // IDs are omitted because they contain setting values, and these messages do not indicate which values are
     // sensitive.
     if (type === "refresh_start" || type === "refresh_complete") return { kind: type, subject, at };
     if (action === undefined) return undefined;
     if (type === "apply_start") {
-      begun.set(`${action} ${address}`, at);
+      startTimes.set(`${action} ${address}`, at);
       return { kind: type, subject, action, at };
     }
-    const elapsed = at - (begun.get(`${action} ${address}`) ?? at);
+    const elapsed = at - (startTimes.get(`${action} ${address}`) ?? at);
     if (type === "apply_complete") return { kind: type, subject, action, at, elapsed };
     return type === "apply_errored" ? { kind: type, subject, action, at, elapsed } : undefined;
   };
 
   /** The host-level diagnostics that have been reported. The engine repeats them for every instance on the host. */
-  const ofHosts = new Set<string>();
-  const wasReportedOfHost = ({ address, severity, summary, detail, host }: Diagnostic): boolean => {
+  const reportedHostDiagnostics = new Set<string>();
+  const isRepeatedHostDiagnostic = ({ address, severity, summary, detail, host }: Diagnostic): boolean => {
     if (address !== undefined || host === undefined) return false;
     const key = JSON.stringify([severity, summary, detail, host]);
-    const reported = ofHosts.has(key);
-    ofHosts.add(key);
+    const reported = reportedHostDiagnostics.has(key);
+    reportedHostDiagnostics.add(key);
     return reported;
   };
 
   return {
     diagnostics,
-    other,
+    unparsedLines: other,
     get outputs() {
       return outputs;
     },
-    get dumped() {
+    get dumpedState() {
       return dumped;
     },
     add(line) {
       const json = tryParse(line);
       const type = textAt(json, "type");
-      if (textAt(json, "@message") === stateDump) {
+      if (textAt(json, "@message") === stateDumpMessage) {
         dumped = objectAt(json, "state");
         return;
       }
@@ -98,7 +98,7 @@ export function readUiLines({ subjects, read, events }: UiOptions): UiLines {
       }
       if (type === "diagnostic") {
         const diagnostic = read(objectAt(json, "diagnostic"));
-        if (isNoNews(diagnostic) || wasReportedOfHost(diagnostic)) return;
+        if (isRedundantDiagnostic(diagnostic) || isRepeatedHostDiagnostic(diagnostic)) return;
         diagnostics.push(diagnostic);
         events({ kind: "diagnostic", diagnostic, at: now() });
       } else if (type === "outputs") {
@@ -112,7 +112,7 @@ export function readUiLines({ subjects, read, events }: UiOptions): UiLines {
 }
 
 /** Returns the action if it modifies an object, or undefined for `read` and other actions. */
-function actingOf(action: string | undefined): Acting | undefined {
+function toModifyingAction(action: string | undefined): ModifyingAction | undefined {
   return action === "create" || action === "update" || action === "delete" ? action : undefined;
 }
 
@@ -120,10 +120,10 @@ function actingOf(action: string | undefined): Acting | undefined {
  * Checks whether an engine diagnostic is redundant. Development overrides and interrupts are the user's own actions,
  * and Conn3x already reports that a plan is partial.
  */
-const isNoNews = ({ severity, summary }: Diagnostic): boolean =>
-  severity === "warning" ? oldNews.has(summary) : summary === "execution halted";
+const isRedundantDiagnostic = ({ severity, summary }: Diagnostic): boolean =>
+  severity === "warning" ? redundantWarnings.has(summary) : summary === "execution halted";
 
-const oldNews: ReadonlySet<string> = new Set([
+const redundantWarnings: ReadonlySet<string> = new Set([
   "Provider development overrides are in effect",
   "Resource targeting is in effect",
   "Applied changes may be incomplete",

@@ -1,7 +1,7 @@
 /** @module Reads and adds entries in an external engine's plan files, which are ZIP archives. */
 import type AdmZip from "adm-zip";
 
-function open(file: Buffer): AdmZip | undefined {
+function openArchive(file: Buffer): AdmZip | undefined {
   // The library is loaded lazily so that commands without a plan file do not pay for it.
   const Archive: typeof import("adm-zip") = require("adm-zip");
   try {
@@ -14,19 +14,19 @@ function open(file: Buffer): AdmZip | undefined {
   }
 }
 
-export const isZip = (file: Buffer): boolean => open(file) !== undefined;
+export const isZip = (file: Buffer): boolean => openArchive(file) !== undefined;
 
 /**
  * The maximum uncompressed size of an entry, in bytes. It is far larger than any entry that Conn3x writes, and guards
  * against small files that expand to gigabytes.
  */
-const longestEntry = 256 * 2 ** 20;
+const maxEntrySize = 256 * 2 ** 20;
 
 /** Returns the content of a ZIP entry, or undefined if the entry is missing, damaged or too large. */
-export function zipEntry(file: Buffer, name: string): Buffer | undefined {
+export function readZipEntry(file: Buffer, name: string): Buffer | undefined {
   try {
-    const entry = open(file)?.getEntry(name);
-    return entry == null || entry.header.size > longestEntry ? undefined : entry.getData();
+    const entry = openArchive(file)?.getEntry(name);
+    return entry == null || entry.header.size > maxEntrySize ? undefined : entry.getData();
   } catch {
     return undefined;
   }
@@ -38,7 +38,7 @@ export function zipEntry(file: Buffer, name: string): Buffer | undefined {
  * @param name the name of the new entry, which must not exist yet
  */
 export function withZipEntry(file: Buffer, name: string, content: Buffer): Buffer | undefined {
-  const archive = open(file);
+  const archive = openArchive(file);
   if (archive === undefined) return undefined;
   // A fixed timestamp, the earliest that ZIP supports, makes identical plans produce identical entries.
   archive.addFile(name, content).header.time = new Date(1980, 0, 1);

@@ -2,7 +2,7 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { runOnTerminal } from "../program/engine-process.ts";
-import { preparation } from "../program/prepare.ts";
+import { createPrepareStep } from "../program/prepare.ts";
 import { openSession, type SessionOptions } from "../program/session.ts";
 import { type RunSettings, variableArguments } from "../run/plan-run.ts";
 
@@ -11,14 +11,14 @@ export interface ExternalConsoleOptions extends SessionOptions, Omit<RunSettings
   readonly inputs: readonly VariableInput[];
 }
 
-export interface ConsoleEnd {
+export interface ConsoleResult {
   /** The exit status of the engine's console, or 1 if the session could not be opened. */
   readonly status: number;
   readonly diagnostics: readonly Diagnostic[];
 }
 
-export async function consoleOfEngine(options: ExternalConsoleOptions): Promise<ConsoleEnd> {
-  const opened = await openSession(options, { prepare: preparation(options), reads: false });
+export async function runEngineConsole(options: ExternalConsoleOptions): Promise<ConsoleResult> {
+  const opened = await openSession(options, { prepare: createPrepareStep(options), reads: false });
   if (opened.session === undefined) return { status: 1, diagnostics: opened.problems };
   const { session } = opened;
   try {

@@ -8,15 +8,15 @@ import { Problems } from "../../evaluate/problems.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { checkConfigured, parseImportTarget } from "../../import-instance.ts";
 import type { ImportTarget } from "../../plan/stored/imports.ts";
-import { knownConfiguration } from "../plan/known-configuration.ts";
-import { isOurType } from "../plan/subjects.ts";
-import { ownWords } from "../program/engine-commands.ts";
-import { preparation } from "../program/prepare.ts";
+import { loadKnownConfiguration } from "../plan/known-configuration.ts";
+import { isConn3xType } from "../plan/subjects.ts";
+import { commandFailureErrors } from "../program/engine-commands.ts";
+import { createPrepareStep } from "../program/prepare.ts";
 import type { EngineProgram } from "../program/program.ts";
 import { openSession, type SessionOptions } from "../program/session.ts";
 import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
 import { type RunSettings, variableArguments } from "../run/plan-run.ts";
-import { importSource } from "./import-logins.ts";
+import { createImportSource } from "./import-logins.ts";
 
 export interface ExternalImportOptions extends SessionOptions, Omit<RunSettings, "parallelism"> {
   /** The variable values, lowest precedence first. */
@@ -32,15 +32,15 @@ export async function importWithEngine(options: ExternalImportOptions): Promise<
   const problems = new Problems();
   const target = parseImportTarget(options, problems);
   if (target === undefined) return problems.all;
-  const { loaded } = knownConfiguration(configuration, inputs);
-  if (isOurs(target)) checkConfigured(target, loaded, problems);
+  const { loaded } = loadKnownConfiguration(configuration, inputs);
+  if (isConn3xTarget(target)) checkConfigured(target, loaded, problems);
   if (problems.failed) return problems.all;
-  const heard = listening();
+  const recorder = createImportRecorder();
   const opened = await openSession(options, {
-    prepare: preparation(options),
+    prepare: createPrepareStep(options),
     reads: false,
-    log: heard.log,
-    imports: () => importSource([target], loaded),
+    log: recorder.log,
+    imports: () => createImportSource([target], loaded),
   });
   if (opened.session === undefined) return opened.problems;
   const { session } = opened;
@@ -55,42 +55,42 @@ export async function importWithEngine(options: ExternalImportOptions): Promise<
       id,
     ];
     const { status, stderr } = await session.engine.run(args);
-    const reported = heard.warnings;
-    if (status !== 0) return [...reported, ...ownWords(session, "import", { status, stderr })];
-    return isOurs(target) && !heard.isAsked()
-      ? [...reported, nothingImported(session.engine.program)]
+    const reported = recorder.warnings;
+    if (status !== 0) return [...reported, ...commandFailureErrors(session, "import", { status, stderr })];
+    return isConn3xTarget(target) && !recorder.isAsked()
+      ? [...reported, nothingImportedError(session.engine.program)]
       : reported;
   } finally {
     await session.close();
   }
 }
 
-const isOurs = ({ resource }: ImportTarget): boolean => isOurType(resourceNameOf(resource).type);
+const isConn3xTarget = ({ resource }: ImportTarget): boolean => isConn3xType(resourceNameOf(resource).type);
 
 /**
  * Creates a provider log that records whether an import was requested and which warnings it produced. The engine's
  * errors can be parsed from its output, but its warnings cannot.
  */
-function listening() {
+function createImportRecorder() {
   const log = createProviderLog();
   const warnings: Diagnostic[] = [];
-  let asked = false;
+  let requested = false;
   const watch: ProviderLog["watch"] = (provider) => {
     const watched = log.watch(provider);
     return {
       ...watched,
       async importResource(type, id, login) {
-        asked = true;
-        const answer = await watched.importResource(type, id, login);
-        warnings.push(...answer.diagnostics.filter(({ severity }) => severity === "warning"));
-        return answer;
+        requested = true;
+        const response = await watched.importResource(type, id, login);
+        warnings.push(...response.diagnostics.filter(({ severity }) => severity === "warning"));
+        return response;
       },
     };
   };
-  return { log: { ...log, watch }, warnings, isAsked: () => asked };
+  return { log: { ...log, watch }, warnings, isAsked: () => requested };
 }
 
-const nothingImported = ({ product, path }: EngineProgram): Diagnostic =>
+const nothingImportedError = ({ product, path }: EngineProgram): Diagnostic =>
   errorDiagnostic(
     "engine-import-failed",
     `${product} did not import the object`,

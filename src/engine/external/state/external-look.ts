@@ -19,26 +19,26 @@ import type { SelectionNames } from "../../select/names.ts";
 import { readState } from "../../state/read-state.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
-import { chosenTargets } from "../plan/chosen-targets.ts";
-import { knownWhenAsked } from "../plan/known-configuration.ts";
-import { type Subjects, subjectsOf } from "../plan/subjects.ts";
+import { resolveSelection } from "../plan/chosen-targets.ts";
+import { lazyKnownConfiguration } from "../plan/known-configuration.ts";
+import { createSubjectResolver, type SubjectResolver } from "../plan/subjects.ts";
 import type { Targets } from "../plan/targets.ts";
-import { refreshOutputs } from "../program/prepare.ts";
+import { writeCompiledFiles } from "../program/prepare.ts";
 import type { EngineProgram } from "../program/program.ts";
 import { openSession, type SessionOptions } from "../program/session.ts";
 import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
-import { enginePlan, type RunSettings } from "../run/plan-run.ts";
-import { backendWithJournal, stateText } from "./external-state.ts";
-import { type StoredForRead, storedForReads } from "./stored-for-reads.ts";
-import { addressesNow, type ReadLogins, readLogins } from "./stored-logins.ts";
+import { type RunSettings, runEnginePlan } from "../run/plan-run.ts";
+import { findBackendWithJournal, readStateText } from "./external-state.ts";
+import { type EngineStateInstance, parseStateInstances } from "./stored-for-reads.ts";
+import { createMoveResolver, createReadLoginResolver, type ReadLoginResolver } from "./stored-logins.ts";
 
 /** The options for drift detection. A selection limits it to the selected instances and their dependencies. */
-export interface ExternalLookOptions extends SessionOptions, RunSettings, SelectionNames {
+export interface ExternalDriftOptions extends SessionOptions, RunSettings, SelectionNames {
   /** The variable values, lowest precedence first. */
   readonly inputs: readonly VariableInput[];
 }
 
-export interface Looked {
+export interface ExternalDriftResult {
   readonly plan: Plan | undefined;
   readonly diagnostics: readonly Diagnostic[];
 }
@@ -48,28 +48,34 @@ export interface Looked {
  *
  * @returns the diagnostics and a plan whose changes describe the drift. The plan is undefined if there were errors.
  */
-export async function externalLook(options: ExternalLookOptions): Promise<Looked> {
+export async function detectDriftWithEngine(options: ExternalDriftOptions): Promise<ExternalDriftResult> {
   const { configuration, statePath } = options;
-  const left = await backendWithJournal({ configuration, statePath });
-  if (left !== undefined) return { plan: undefined, diagnostics: [interrupted(left)] };
-  const prepare = () => refreshOutputs(configuration, options.inputs);
+  const journalBackend = await findBackendWithJournal({ configuration, statePath });
+  if (journalBackend !== undefined)
+    return { plan: undefined, diagnostics: [leftoverJournalError(journalBackend)] };
+  const prepare = () => writeCompiledFiles(configuration, options.inputs);
   const log = createProviderLog();
   const reads = new Map<string, Value>();
-  const known = knownWhenAsked(configuration, options.inputs);
-  const logins: ReadLogins = (stored) => readLogins(known().loaded, false)(stored);
-  const use = { prepare, reads: true, logins, log: alsoKeeping(log, reads) };
-  const { session, problems } = await openSession(options, use);
+  const known = lazyKnownConfiguration(configuration, options.inputs);
+  const logins: ReadLoginResolver = (stored) => createReadLoginResolver(known().loaded, false)(stored);
+  const setup = { prepare, reads: true, logins, log: withReadRecording(log, reads) };
+  const { session, problems } = await openSession(options, setup);
   if (session === undefined) return { plan: undefined, diagnostics: problems };
   try {
-    const chosen = await chosenTargets(session, known(), { ...options, mode: "refresh-only" }, "unlocked");
-    if (hasErrors(chosen.problems)) return { plan: undefined, diagnostics: chosen.problems };
-    const targets = chosen.targets?.targets;
-    const wanted = { mode: "refresh-only", refresh: true, replace: [], targets } as const;
+    const selection = await resolveSelection(
+      session,
+      known(),
+      { ...options, mode: "refresh-only" },
+      "unlocked",
+    );
+    if (hasErrors(selection.problems)) return { plan: undefined, diagnostics: selection.problems };
+    const targets = selection.targets?.targets;
+    const planOptions = { mode: "refresh-only", refresh: true, replace: [], targets } as const;
     const ignored = (): void => undefined;
-    const streamed = await enginePlan(
+    const streamed = await runEnginePlan(
       session.engine,
       session.file("plan"),
-      wanted,
+      planOptions,
       options,
       ignored,
       "unlocked",
@@ -77,12 +83,17 @@ export async function externalLook(options: ExternalLookOptions): Promise<Looked
     const { diagnostics } = streamed;
     if (streamed.status !== 0) return { plan: undefined, diagnostics };
     const { loaded } = known();
-    const { stored, problem } = await storedOf(session.engine.program, options);
+    const { stored, problem } = await readStoredInstances(session.engine.program, options);
     if (problem !== undefined) return { plan: undefined, diagnostics: [...diagnostics, problem] };
-    const found = { loaded, subjects: subjectsOf(configuration), log, reads };
-    const { meant, isMissing } = chosenOf(stored, loaded, chosen.targets);
-    const plan = await buildDriftPlan(refreshedFrom(meant, found), loaded, isMissing, diagnostics);
-    return { plan: narrowPlan(plan, chosen.targets?.coverage, () => true), diagnostics };
+    const context = { loaded, subjects: createSubjectResolver(configuration), log, reads };
+    const { meant, isMissing } = selectStoredInstances(stored, loaded, selection.targets);
+    const plan = await buildDriftPlan(
+      groupRefreshedInstances(meant, context),
+      loaded,
+      isMissing,
+      diagnostics,
+    );
+    return { plan: narrowPlan(plan, selection.targets?.coverage, () => true), diagnostics };
   } finally {
     await session.close();
   }
@@ -93,7 +104,7 @@ export async function externalLook(options: ExternalLookOptions): Promise<Looked
  *
  * @param reads receives the refreshed objects, keyed by the type and value of the stored object
  */
-function alsoKeeping(log: ProviderLog, reads: Map<string, Value>): ProviderLog {
+function withReadRecording(log: ProviderLog, reads: Map<string, Value>): ProviderLog {
   return {
     ...log,
     watch(provider): Provider {
@@ -112,31 +123,35 @@ function alsoKeeping(log: ProviderLog, reads: Map<string, Value>): ProviderLog {
 
 const readKey = (type: string, stored: Value): string => `${type} ${valueKey(stored)}`;
 
-type Stored =
-  | { readonly stored: readonly StoredForRead[]; readonly problem?: undefined }
+type StoredInstancesResult =
+  | { readonly stored: readonly EngineStateInstance[]; readonly problem?: undefined }
   | { readonly stored?: undefined; readonly problem: Diagnostic };
 
 /**
  * Reads the stored instances. An unreadable state is returned as a problem, so that it is not mistaken for an absence
  * of drift.
  */
-async function storedOf(
+async function readStoredInstances(
   program: EngineProgram,
   { statePath, signal, hurry }: SessionOptions,
-): Promise<Stored> {
-  const { text, problem: unread } = await stateText({ program, statePath, signal, hurry });
+): Promise<StoredInstancesResult> {
+  const { text, problem: unread } = await readStateText({ program, statePath, signal, hurry });
   if (unread !== undefined) return { problem: unread };
   const { problem } = readState(text, statePath ?? `Output of ${program.path} state pull`);
-  return problem === undefined ? { stored: storedForReads(text) } : { problem };
+  return problem === undefined ? { stored: parseStateInstances(text) } : { problem };
 }
 
 /**
  * Returns the selected stored instances, and a predicate for selected instances that are missing from the state.
  * Addresses are compared after `moved` blocks have been applied.
  */
-function chosenOf(stored: readonly StoredForRead[], loaded: Loaded, targets: Targets | undefined) {
-  const now = addressesNow(stored, loaded);
-  const addressOf = (one: StoredForRead): string => {
+function selectStoredInstances(
+  stored: readonly EngineStateInstance[],
+  loaded: Loaded,
+  targets: Targets | undefined,
+) {
+  const now = createMoveResolver(stored, loaded);
+  const addressOf = (one: EngineStateInstance): string => {
     const { resource, key } = now(one);
     return instanceAddress(resource, key);
   };
@@ -148,21 +163,21 @@ function chosenOf(stored: readonly StoredForRead[], loaded: Loaded, targets: Tar
   };
 }
 
-interface FoundThings {
+interface RefreshContext {
   readonly loaded: Loaded;
-  readonly subjects: Subjects;
+  readonly subjects: SubjectResolver;
   readonly log: ProviderLog;
   readonly reads: ReadonlyMap<string, Value>;
 }
 
-function refreshedFrom(
-  instances: readonly StoredForRead[],
-  found: FoundThings,
+function groupRefreshedInstances(
+  instances: readonly EngineStateInstance[],
+  context: RefreshContext,
 ): ReadonlyMap<string, ReadonlyMap<InstanceKey, Refreshed>> {
   const all = new Map<string, Map<InstanceKey, Refreshed>>();
   for (const instance of instances) {
     if (instance.deposed !== undefined) continue;
-    const refreshed = refreshedInstance(instance, found);
+    const refreshed = buildRefreshedInstance(instance, context);
     if (refreshed === undefined) continue;
     const resource = all.get(instance.resource) ?? new Map<InstanceKey, Refreshed>();
     all.set(instance.resource, resource.set(instance.key, refreshed));
@@ -170,9 +185,9 @@ function refreshedFrom(
   return all;
 }
 
-function refreshedInstance(
-  { type: typeName, resource, name, key, ...stored }: StoredForRead,
-  { loaded, subjects, log, reads }: FoundThings,
+function buildRefreshedInstance(
+  { type: typeName, resource, name, key, ...stored }: EngineStateInstance,
+  { loaded, subjects, log, reads }: RefreshContext,
 ): Refreshed | undefined {
   const type = loaded.types.get(typeName);
   const before = type && upgradeState(typeName, type.schema, stored.schemaVersion, stored.attributes).value;
@@ -199,7 +214,7 @@ function refreshedInstance(
   };
 }
 
-const interrupted = ({ journal }: StateBackend): Diagnostic =>
+const leftoverJournalError = ({ journal }: StateBackend): Diagnostic =>
   errorDiagnostic(
     "run-in-progress",
     "Another run is in progress or was interrupted",

@@ -13,11 +13,11 @@ import type { Peeked } from "../../state/peek.ts";
 import { readState } from "../../state/read-state.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
 import { textIfThere } from "../../state/state-file-text.ts";
-import { plainComplaint } from "../program/complaint.ts";
-import { jsonPart, runEngine } from "../program/engine-process.ts";
-import { type EngineProgram, findProgram, questionEnvironment } from "../program/program.ts";
+import { stripErrorFormatting } from "../program/complaint.ts";
+import { extractJson, runEngine } from "../program/engine-process.ts";
+import { type EngineProgram, findProgram, queryEnvironment } from "../program/program.ts";
 
-export interface EngineState {
+export interface EngineStateSource {
   readonly program: EngineProgram;
   /** The path of the state file, or undefined to use the engine's configured backend. */
   readonly statePath?: string | undefined;
@@ -30,16 +30,21 @@ export type StateText =
   | { readonly text?: undefined; readonly problem: Diagnostic };
 
 /** Returns the state as JSON text, which is empty if no state exists yet. The state is neither locked nor written. */
-export async function stateText({ program, statePath, signal, hurry }: EngineState): Promise<StateText> {
-  if (statePath !== undefined) return fileText(statePath);
-  const pulling = { program, args: ["state", "pull"], environment: questionEnvironment(), signal, hurry };
-  const pulled = await runEngine(pulling);
+export async function readStateText({
+  program,
+  statePath,
+  signal,
+  hurry,
+}: EngineStateSource): Promise<StateText> {
+  if (statePath !== undefined) return readStateFileText(statePath);
+  const command = { program, args: ["state", "pull"], environment: queryEnvironment(), signal, hurry };
+  const pulled = await runEngine(command);
   return pulled.status === 0
-    ? { text: jsonPart(pulled.stdout) }
-    : { problem: cannotPull(program.path, plainComplaint(pulled.stderr)) };
+    ? { text: extractJson(pulled.stdout) }
+    : { problem: statePullError(program.path, stripErrorFormatting(pulled.stderr)) };
 }
 
-async function fileText(path: string): Promise<StateText> {
+async function readStateFileText(path: string): Promise<StateText> {
   try {
     return { text: (await textIfThere(path)) ?? "" };
   } catch (error) {
@@ -62,23 +67,23 @@ export async function pullState(engine: string): Promise<Peeked> {
   const found = findProgram(engine);
   if ("problem" in found) return { problem: found.problem };
   const { program } = found;
-  const { text, problem: unread } = await stateText({ program });
+  const { text, problem: unread } = await readStateText({ program });
   if (unread !== undefined) return { problem: unread };
   const { state, problem } = readState(text, `Output of ${program.path} state pull`);
   return state === undefined ? { problem } : { file: state };
 }
 
-export interface JournalBackend {
+export interface JournalLocation {
   readonly configuration: Pick<Configuration, "backend" | "incomplete">;
   /** The path of the state file, or undefined to use the configured backend. */
   readonly statePath: string | undefined;
 }
 
 /** Returns the embedded engine's state backend if a journal exists for it, and otherwise undefined. */
-export async function backendWithJournal({
+export async function findBackendWithJournal({
   configuration,
   statePath,
-}: JournalBackend): Promise<StateBackend | undefined> {
+}: JournalLocation): Promise<StateBackend | undefined> {
   const backend =
     statePath === undefined
       ? (await configuredBackend(configuration, process.env)).usable
@@ -86,8 +91,8 @@ export async function backendWithJournal({
   return backend !== undefined && existsSync(backend.journal) ? backend : undefined;
 }
 
-const cannotPull = (path: string, complaint: string): Diagnostic =>
-  errorDiagnostic("state-read-failed", "Failed to read state", `${path} state pull failed:\n\n${complaint}`);
+const statePullError = (path: string, stderr: string): Diagnostic =>
+  errorDiagnostic("state-read-failed", "Failed to read state", `${path} state pull failed:\n\n${stderr}`);
 
 /**
  * Merges the journal of a killed run of the embedded engine into the state, because external engines cannot read
@@ -96,8 +101,8 @@ const cannotPull = (path: string, complaint: string): Diagnostic =>
  * @param timeout the time to wait for the state lock, in milliseconds
  * @returns any warnings, and the errors that prevented the merge
  */
-export async function takeInJournal(where: JournalBackend, timeout: number): Promise<readonly Diagnostic[]> {
-  const backend = await backendWithJournal(where);
+export async function mergeJournal(where: JournalLocation, timeout: number): Promise<readonly Diagnostic[]> {
+  const backend = await findBackendWithJournal(where);
   if (backend === undefined) return [];
   try {
     const { lock, problem } = await backend.lock({ operation: "OperationTypeApply", timeout });

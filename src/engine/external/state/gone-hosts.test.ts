@@ -3,15 +3,19 @@ import type { Circuit } from "../../../compiler/model.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
-import { changeOf, planOf } from "../testing/changes.ts";
-import { forgettingGone } from "./gone-hosts.ts";
+import { fakeChange, fakePlan } from "../testing/changes.ts";
+import { handleGoneHosts } from "./gone-hosts.ts";
 
 const loaded = (onHostGone: Circuit["onHostGone"]) =>
   ({ circuits: new Map([["web", { circuit: { onHostGone } }]]) }) as unknown as Loaded;
 
 /** Builds the deletion of an instance whose host was removed from the circuit and is unreachable. */
-const going = (step: string, host: string, more: Partial<PlannedChange> = {}): PlannedChange => {
-  const change = changeOf("web", step, host, "delete");
+const removedHostDeletion = (
+  step: string,
+  host: string,
+  more: Partial<PlannedChange> = {},
+): PlannedChange => {
+  const change = fakeChange("web", step, host, "delete");
   return {
     ...change,
     decision: { ...change.decision, reasons: [{ kind: "host_removed" }] },
@@ -20,10 +24,10 @@ const going = (step: string, host: string, more: Partial<PlannedChange> = {}): P
   };
 };
 
-function gone(onHostGone: Circuit["onHostGone"], ...changes: readonly PlannedChange[]) {
+function planGoneHosts(onHostGone: Circuit["onHostGone"], ...changes: readonly PlannedChange[]) {
   const log = createProviderLog();
-  const plan = forgettingGone(planOf(changes), loaded(onHostGone), log);
-  const kept = changes.map(({ type, before }) => log.keeps(type, before));
+  const plan = handleGoneHosts(fakePlan(changes), loaded(onHostGone), log);
+  const kept = changes.map(({ type, before }) => log.keepReason(type, before));
   return {
     keeps: plan.changes.map(({ decision }) => decision.keeps),
     said: plan.diagnostics.map(({ severity, summary, host }) => [severity, summary, host]),
@@ -32,15 +36,17 @@ function gone(onHostGone: Circuit["onHostGone"], ...changes: readonly PlannedCha
 }
 
 test("forgets the objects on an unreachable removed host if on_host_gone is forget", () => {
-  expect(gone("forget", going("a", "web2"), going("b", "web2"))).toEqual({
-    keeps: ["host_gone", "host_gone"],
-    said: [["warning", "Unreachable host will be removed from the state", "web2"]],
-    kept: ["host_gone", "host_gone"],
-  });
+  expect(planGoneHosts("forget", removedHostDeletion("a", "web2"), removedHostDeletion("b", "web2"))).toEqual(
+    {
+      keeps: ["host_gone", "host_gone"],
+      said: [["warning", "Unreachable host will be removed from the state", "web2"]],
+      kept: ["host_gone", "host_gone"],
+    },
+  );
 });
 
 test("warns about each unreachable removed host if on_host_gone is fail", () => {
-  expect(gone("fail", going("a", "web2"), going("a", "web3"))).toEqual({
+  expect(planGoneHosts("fail", removedHostDeletion("a", "web2"), removedHostDeletion("a", "web3"))).toEqual({
     keeps: [undefined, undefined],
     said: [
       ["warning", "Removed host is unreachable", "web2"],
@@ -52,14 +58,16 @@ test("warns about each unreachable removed host if on_host_gone is fail", () => 
 
 test.each([
   ["a reachable host", { unread: false }],
-  ["an update", changeOf("web", "a", "web2", "update")],
-  ["a replacement", changeOf("web", "a", "web2", "replace")],
+  ["an update", fakeChange("web", "a", "web2", "update")],
+  ["a replacement", fakeChange("web", "a", "web2", "replace")],
   [
     "a deletion in destroy mode",
-    { decision: { ...changeOf("web", "a", "web2", "delete").decision, reasons: [{ kind: "destroy" }] } },
+    { decision: { ...fakeChange("web", "a", "web2", "delete").decision, reasons: [{ kind: "destroy" }] } },
   ],
 ] as const)("does not forget objects for %s", (_, more) => {
-  expect(gone("forget", going("a", "web2", more as Partial<PlannedChange>))).toMatchObject({
+  expect(
+    planGoneHosts("forget", removedHostDeletion("a", "web2", more as Partial<PlannedChange>)),
+  ).toMatchObject({
     keeps: [undefined],
     said: [],
   });

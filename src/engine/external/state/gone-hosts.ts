@@ -13,7 +13,7 @@ import type { ProviderLog } from "../provider/provider-log.ts";
  * Adds one warning to the plan for each removed host that is unreachable. If the circuit is set to forget such hosts,
  * the attached provider is instructed to remove their objects from the state only.
  */
-export function forgettingGone(plan: Plan, loaded: Pick<Loaded, "circuits">, log: ProviderLog): Plan {
+export function handleGoneHosts(plan: Plan, loaded: Pick<Loaded, "circuits">, log: ProviderLog): Plan {
   if (plan.mode !== "normal") return plan;
   const reported = new Map<string, Diagnostic>();
   const changes = plan.changes.map((change): PlannedChange => {

@@ -9,8 +9,8 @@ import { objectValue, stringValue, type Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import { importTargets } from "../../plan/stored/imports.ts";
-import { knownConfiguration } from "../plan/known-configuration.ts";
-import { importSource, withImportLogins } from "./import-logins.ts";
+import { loadKnownConfiguration } from "../plan/known-configuration.ts";
+import { createImportSource, withImportLogins } from "./import-logins.ts";
 
 const text = `
 locals {
@@ -48,8 +48,8 @@ import {
 const configuration = compileFiles([new SourceFile("main.circuit.hcl", text)], { kinds, directory: "." });
 
 /** Imports the given IDs, and returns the logins that the provider received and the resulting diagnostics. */
-async function imported(...ids: readonly string[]) {
-  const { loaded } = knownConfiguration(configuration, []);
+async function importIds(...ids: readonly string[]) {
+  const { loaded } = loadKnownConfiguration(configuration, []);
   const logins: (Value | undefined)[] = [];
   const provider = withImportLogins(
     {
@@ -61,29 +61,29 @@ async function imported(...ids: readonly string[]) {
         return { imported: [{ type, state, private: new Uint8Array() }], diagnostics: [] };
       },
     },
-    () => importSource(importTargets(loaded, new Problems(), "passed"), loaded),
+    () => createImportSource(importTargets(loaded, new Problems(), "passed"), loaded),
   );
-  const answers = [];
-  for (const id of ids) answers.push(await provider.importResource("conn3x_file", id));
+  const responses = [];
+  for (const id of ids) responses.push(await provider.importResource("conn3x_file", id));
   const users = logins.map((login) => login && getPath(login, at("user"))?.data);
   const addresses = logins.map((login) => login && getPath(login, at("address"))?.data);
-  return { users, addresses, said: answers.map(({ diagnostics }) => diagnostics) };
+  return { users, addresses, said: responses.map(({ diagnostics }) => diagnostics) };
 }
 
 test("imports the ID of an import block with the login of its step", async () => {
-  const { users, addresses, said } = await imported("ssh://10.0.1.5/srv/other");
+  const { users, addresses, said } = await importIds("ssh://10.0.1.5/srv/other");
   expect([users, addresses, said]).toEqual([["other"], ["10.0.1.5"], [[]]]);
 });
 
 test("uses the login of the host that the ID names, and warns if it differs from the target's host", async () => {
-  const { users, addresses, said } = await imported("web/web2:/srv/note");
+  const { users, addresses, said } = await importIds("web/web2:/srv/note");
   expect([users, addresses]).toEqual([["deploy"], ["10.0.1.6"]]);
   expect(said[0]).toMatchObject([{ severity: "warning", summary: "Object imported from a different host" }]);
 });
 
 test("derives the login from the ID alone if no import block matches", async () => {
   expect(
-    await imported("ssh://10.0.1.5/srv/else", "web/web1:/srv/else", "web/web9:/x", "db/web1:/x"),
+    await importIds("ssh://10.0.1.5/srv/else", "web/web1:/srv/else", "web/web9:/x", "db/web1:/x"),
   ).toEqual({
     users: [undefined, "deploy", undefined, undefined],
     addresses: [undefined, "10.0.1.5", undefined, undefined],

@@ -14,7 +14,7 @@ export interface ImportSource {
   readonly logins: Logins;
 }
 
-export const importSource = (targets: readonly ImportTarget[], loaded: Loaded): ImportSource => ({
+export const createImportSource = (targets: readonly ImportTarget[], loaded: Loaded): ImportSource => ({
   targets,
   logins: configuredLogins(loaded),
 });
@@ -37,12 +37,12 @@ export function withImportLogins(provider: Provider, source: () => ImportSource)
         target !== undefined
           ? importLogin(target, logins)
           : named && logins.ofHost(named.circuit, named.host);
-      const answer = await provider.importResource(type, id, login);
-      const [first] = answer.imported;
-      const elsewhere = target && first && fromElsewhere(target, logins, first);
-      return elsewhere === undefined
-        ? answer
-        : { ...answer, diagnostics: [...answer.diagnostics, elsewhere] };
+      const response = await provider.importResource(type, id, login);
+      const [first] = response.imported;
+      const otherHostWarning = target && first && fromElsewhere(target, logins, first);
+      return otherHostWarning === undefined
+        ? response
+        : { ...response, diagnostics: [...response.diagnostics, otherHostWarning] };
     },
   };
 }

@@ -7,10 +7,10 @@ import { jsonText } from "../../../values/json/json.ts";
 import { parseJson } from "../../../values/json/json-text.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
 import { arrayAt, keyAt, numberAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
-import { isOurType } from "../plan/subjects.ts";
+import { isConn3xType } from "../plan/subjects.ts";
 
 /** A Conn3x instance in an external engine's state, with the fields that are needed to read it from its host. */
-export interface StoredForRead {
+export interface EngineStateInstance {
   /** The address of the instance's provider configuration, including its module and alias. */
   readonly provider: string;
   /** The resource address, such as `module.a.conn3x_file.web__config`. */
@@ -34,10 +34,10 @@ export interface StoredForRead {
  * @param text a state in format version 4, as printed by `state pull`
  * @returns the instances, or an empty list if the text is not a valid state
  */
-export function storedForReads(text: string): readonly StoredForRead[] {
+export function parseStateInstances(text: string): readonly EngineStateInstance[] {
   return arrayAt(parse(text), "resources").flatMap((resource) => {
     const type = textAt(resource, "type") ?? "";
-    if (textAt(resource, "mode") !== "managed" || !isOurType(type)) return [];
+    if (textAt(resource, "mode") !== "managed" || !isConn3xType(type)) return [];
     const provider = textAt(resource, "provider") ?? "";
     const name = textAt(resource, "name") ?? "";
     const module = textAt(resource, "module");

@@ -8,9 +8,9 @@ import { at } from "../../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../../values/plain.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import { getPath } from "../../../values/walk.ts";
-import { knownConfiguration } from "../plan/known-configuration.ts";
-import type { StoredForRead } from "./stored-for-reads.ts";
-import { readLogins } from "./stored-logins.ts";
+import { loadKnownConfiguration } from "../plan/known-configuration.ts";
+import type { EngineStateInstance } from "./stored-for-reads.ts";
+import { createReadLoginResolver } from "./stored-logins.ts";
 
 const circuit = `
 circuit "web" {
@@ -45,7 +45,7 @@ resource "conn3x_file" "counted" {
   }
 }
 `;
-const { loaded } = knownConfiguration(
+const { loaded } = loadKnownConfiguration(
   compileFiles([new SourceFile("main.circuit.hcl", circuit)], { kinds, directory: "." }),
   [],
 );
@@ -54,10 +54,10 @@ const { loaded } = knownConfiguration(
  * Resolves the login for an instance that is stored with the given `ssh` settings. Returns undefined if the stored
  * login applies.
  */
-function loginTo(place: string, ssh: PlainObject, ends = false) {
-  const [, resource, , key] = /^(.*?)(\["?(.*?)"?\])?$/.exec(place)!;
+function resolveLogin(address: string, ssh: PlainObject, isDestroy = false) {
+  const [, resource, , key] = /^(.*?)(\["?(.*?)"?\])?$/.exec(address)!;
   const [type, name] = resource!.split(".") as [string, string];
-  const stored: StoredForRead = {
+  const stored: EngineStateInstance = {
     provider: "",
     resource: resource!,
     type,
@@ -69,7 +69,7 @@ function loginTo(place: string, ssh: PlainObject, ends = false) {
     private: new Uint8Array(),
   };
   const object = fromPlain({ ssh: { bastion: [], ...ssh } }, schemaType(providerSchema.resources.get(type)!));
-  const found = readLogins(loaded, ends)([stored])(stored, object);
+  const found = createReadLoginResolver(loaded, isDestroy)([stored])(stored, object);
   if (found === undefined) return undefined;
   const setting = (name: string) => getPath(found.login, at(name))?.data ?? undefined;
   const reported = found.moved === undefined ? {} : { moved: found.moved.summary };
@@ -80,7 +80,7 @@ describe("the login for a stored object", () => {
   const web1 = { address: "10.0.1.5", user: "deploy", host_key: "ssh-ed25519 new" };
 
   test("is the stored login if it matches the configuration", () => {
-    expect(loginTo('conn3x_file.web__note["web1"]', web1)).toBeUndefined();
+    expect(resolveLogin('conn3x_file.web__note["web1"]', web1)).toBeUndefined();
   });
 
   test.each([
@@ -88,40 +88,40 @@ describe("the login for a stored object", () => {
     ["user", { ...web1, user: "root" }],
     ["port", { ...web1, host_key: "ssh-ed25519 old", port: 22 }],
   ])("is the configured login if the stored %s differs", (_, stored) => {
-    expect(loginTo('conn3x_file.web__note["web1"]', stored)).toEqual(web1);
+    expect(resolveLogin('conn3x_file.web__note["web1"]', stored)).toEqual(web1);
   });
 
   test("is the host's login in the circuit if the step is no longer configured", () => {
     const stored = { ...web1, host_key: "ssh-ed25519 old" };
-    expect(loginTo('conn3x_file.web__gone["web1"]', stored)).toEqual(web1);
+    expect(resolveLogin('conn3x_file.web__gone["web1"]', stored)).toEqual(web1);
   });
 
   test("is the stored login if the host is no longer configured or its address is unknown", () => {
     const stored = { ...web1, address: "10.0.9.9", host_key: "ssh-ed25519 old" };
-    for (const place of ['web__note["web9"]', 'web__note["web2"]', 'db__note["web1"]', "elsewhere"])
-      expect(loginTo(`conn3x_file.${place}`, stored)).toBeUndefined();
+    for (const address of ['web__note["web9"]', 'web__note["web2"]', 'db__note["web1"]', "elsewhere"])
+      expect(resolveLogin(`conn3x_file.${address}`, stored)).toBeUndefined();
   });
 
   test("is the login of a renamed host with the same address", () => {
     const stored = { ...web1, host_key: "ssh-ed25519 old" };
-    expect(loginTo('conn3x_file.web__note["web9"]', stored)).toEqual(web1);
-    expect(loginTo('conn3x_file.db__note["web1"]', stored)).toBeUndefined();
+    expect(resolveLogin('conn3x_file.web__note["web9"]', stored)).toEqual(web1);
+    expect(resolveLogin('conn3x_file.db__note["web1"]', stored)).toBeUndefined();
   });
 
   test("uses the host's new address and includes a warning", () => {
     const stored = { ...web1, address: "10.0.1.4" };
     const moved = "Host address changed";
-    expect(loginTo('conn3x_file.web__note["web1"]', stored)).toEqual({ ...web1, moved });
+    expect(resolveLogin('conn3x_file.web__note["web1"]', stored)).toEqual({ ...web1, moved });
     // Handlers leave no objects on the old host, so they need no warning.
-    expect(loginTo('conn3x_command_action.web__again["web1"]', stored)).toEqual(web1);
+    expect(resolveLogin('conn3x_command_action.web__again["web1"]', stored)).toEqual(web1);
     // In destroy mode, an object is deleted at the address where it was created.
-    expect(loginTo('conn3x_file.web__note["web1"]', stored, true)).toBeUndefined();
+    expect(resolveLogin('conn3x_file.web__note["web1"]', stored, true)).toBeUndefined();
   });
 
   test("follows a moved host and a removed count argument", () => {
     const stored = { address: "10.0.1.7", user: "old" };
-    expect(loginTo('conn3x_file.web__note["web3"]', stored)).toMatchObject({ user: "deploy" });
+    expect(resolveLogin('conn3x_file.web__note["web3"]', stored)).toMatchObject({ user: "deploy" });
     const counted = { address: "10.0.1.9", user: "old" };
-    expect(loginTo("conn3x_file.counted[0]", counted)).toMatchObject({ user: "new" });
+    expect(resolveLogin("conn3x_file.counted[0]", counted)).toMatchObject({ user: "new" });
   });
 });

@@ -23,7 +23,7 @@ import { loginKey, sharedValues } from "../../plan/objects/shared-values.ts";
 import { leftBehind, movedFrom } from "../../plan/stored/moved-host.ts";
 import { followCounts, followMoves, movesOf } from "../../plan/stored/moves.ts";
 import { emptyStateFile, State } from "../../state/state.ts";
-import type { StoredForRead } from "./stored-for-reads.ts";
+import type { EngineStateInstance } from "./stored-for-reads.ts";
 
 /** The address of an instance in the state. */
 export interface StoredAddress {
@@ -46,24 +46,25 @@ export interface StoredLogin {
  * @param object the stored object, without marks
  * @returns the login, or undefined if the stored login should be used
  */
-export type StoredLogins = (address: StoredAddress, object: Value) => StoredLogin | undefined;
+export type StoredLoginResolver = (address: StoredAddress, object: Value) => StoredLogin | undefined;
 
 /**
  * Creates a function that resolves the configured logins for stored objects.
  *
- * @param ends whether the plan is in destroy mode. If so, objects on a host whose address has changed keep their stored
+ * @param isDestroy whether the plan is in destroy mode. If so, objects on a host whose address has changed keep their stored
  *   login.
  */
-export function storedLogins(loaded: Loaded, ends: boolean): StoredLogins {
+export function createStoredLoginResolver(loaded: Loaded, isDestroy: boolean): StoredLoginResolver {
   const logins = configuredLogins(loaded);
   const share = sharedValues();
   return ({ resource, key }, object) => {
     const subject = subjectOf(loaded.resources.get(resource)?.resource, resource, key);
     const configured = logins.of(resource, key) ?? logins.besides(subject, object);
-    const own = getPath(object, at("ssh"));
-    if (configured === undefined || (own !== undefined && valuesEqual(configured, own))) return undefined;
+    const storedLogin = getPath(object, at("ssh"));
+    if (configured === undefined || (storedLogin !== undefined && valuesEqual(configured, storedLogin)))
+      return undefined;
     const from = movedFrom(object, configured);
-    if (ends && from !== undefined) return undefined;
+    if (isDestroy && from !== undefined) return undefined;
     const login = share(loginKey(subject.host), configured);
     const moved = leftBehind({ subject, login, movedFrom: from });
     return moved === undefined ? { login } : { login, moved };
@@ -74,8 +75,8 @@ export function storedLogins(loaded: Loaded, ends: boolean): StoredLogins {
  * Creates a function that maps a stored address to its address after `moved` blocks have been applied. The engine
  * applies these moves before it reads any instance.
  */
-export function addressesNow(
-  stored: readonly StoredForRead[],
+export function createMoveResolver(
+  stored: readonly EngineStateInstance[],
   loaded: Loaded,
 ): (address: StoredAddress) => StoredAddress {
   const state = new State(emptyStateFile);
@@ -89,25 +90,25 @@ export function addressesNow(
   const blocks = movesOf(loaded.configuration);
   // Errors in the blocks are discarded here because the engine reports them.
   const { moves } = followCounts(followMoves(state, blocks, new Problems()), loaded);
-  const now = new Map(
+  const currentAddresses = new Map(
     [...moves.values()].map(({ from, to }) => [
       instanceAddress(from.resource, from.key),
       { resource: resourceAddress(to), key: to.key },
     ]),
   );
-  return (address) => now.get(instanceAddress(address.resource, address.key)) ?? address;
+  return (address) => currentAddresses.get(instanceAddress(address.resource, address.key)) ?? address;
 }
 
 /** A function that receives all stored instances and returns a resolver for the login of each one. */
-export type ReadLogins = (
-  stored: readonly StoredForRead[],
-) => (one: StoredForRead, object: Value) => StoredLogin | undefined;
+export type ReadLoginResolver = (
+  stored: readonly EngineStateInstance[],
+) => (one: EngineStateInstance, object: Value) => StoredLogin | undefined;
 
 /** Creates the login resolver for reads, which applies `moved` blocks before it looks up the configured login. */
-export const readLogins =
-  (loaded: Loaded, ends: boolean): ReadLogins =>
+export const createReadLoginResolver =
+  (loaded: Loaded, isDestroy: boolean): ReadLoginResolver =>
   (stored) => {
-    const logins = storedLogins(loaded, ends);
-    const now = addressesNow(stored, loaded);
-    return (one, object) => logins(now(one), object);
+    const logins = createStoredLoginResolver(loaded, isDestroy);
+    const currentAddresses = createMoveResolver(stored, loaded);
+    return (one, object) => logins(currentAddresses(one), object);
   };

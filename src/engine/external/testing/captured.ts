@@ -18,13 +18,13 @@ import { parseJsonParts } from "../../../values/json/json-text.ts";
 import type { Event } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
 import { buildPlan } from "../plan/build-plan.ts";
-import { knownConfiguration } from "../plan/known-configuration.ts";
-import { planParts } from "../plan/plan-facts.ts";
-import { subjectsOf } from "../plan/subjects.ts";
-import { diagnosticReader } from "../program/diagnostics.ts";
-import type { Streamed } from "../program/program-runner.ts";
+import { loadKnownConfiguration } from "../plan/known-configuration.ts";
+import { selectPlanFields } from "../plan/plan-facts.ts";
+import { createSubjectResolver } from "../plan/subjects.ts";
+import { createDiagnosticReader } from "../program/diagnostics.ts";
+import type { StreamResult } from "../program/program-runner.ts";
 import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
-import { readUiLines } from "../run/ui-lines.ts";
+import { createJsonOutputParser } from "../run/ui-lines.ts";
 
 export const capturedEngines = ["tofu", "terraform"] as const;
 export type CapturedEngine = (typeof capturedEngines)[number];
@@ -59,10 +59,11 @@ circuit "web" {
 }
 `;
 const configuration = compileFiles([new SourceFile("main.circuit.hcl", circuit)], { kinds, directory: "." });
-const { loaded } = knownConfiguration(configuration, []);
-const subjects = subjectsOf(configuration);
+const { loaded } = loadKnownConfiguration(configuration, []);
+const subjects = createSubjectResolver(configuration);
 
-const read = (name: string): string => readFileSync(join(import.meta.dirname, "captured", name), "utf8");
+const readFixture = (name: string): string =>
+  readFileSync(join(import.meta.dirname, "captured", name), "utf8");
 
 export function capturedPlan(
   engine: CapturedEngine,
@@ -70,7 +71,7 @@ export function capturedPlan(
   log: ProviderLog = createProviderLog(),
 ): Plan {
   const mode = name === "drift" ? "refresh-only" : name === "destroy" ? "destroy" : "normal";
-  const json = parseJsonParts(read(`${engine}-${name}-plan.json`), planParts(mode));
+  const json = parseJsonParts(readFixture(`${engine}-${name}-plan.json`), selectPlanFields(mode));
   const source = { configured: loaded, configuration: loaded.configuration, schema: providerSchema };
   return buildPlan(json, { ...source, mode, log, subjects });
 }
@@ -84,13 +85,13 @@ export function capturedApply(
   engine: CapturedEngine,
   name: "replace" | "create" | "destroy",
   status = 0,
-): { readonly events: readonly Event[]; readonly streamed: Streamed } {
+): { readonly events: readonly Event[]; readonly streamed: StreamResult } {
   const events: Event[] = [];
-  const lines = readUiLines({
+  const lines = createJsonOutputParser({
     subjects,
-    read: diagnosticReader(configuration, subjects),
+    read: createDiagnosticReader(configuration, subjects),
     events: (event) => events.push(event),
   });
-  for (const line of read(`${engine}-${name}-apply.jsonl`).trim().split("\n")) lines.add(line);
+  for (const line of readFixture(`${engine}-${name}-apply.jsonl`).trim().split("\n")) lines.add(line);
   return { events, streamed: { status, diagnostics: lines.diagnostics, outputs: lines.outputs } };
 }

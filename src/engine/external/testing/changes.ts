@@ -8,7 +8,7 @@ import { nullValue } from "../../../values/value.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 
 /** Builds a planned change for `conn3x_file.CIRCUIT__STEP["HOST"]`. */
-export const changeOf = (circuit: string, step: string, host: string, action: Action): PlannedChange => ({
+export const fakeChange = (circuit: string, step: string, host: string, action: Action): PlannedChange => ({
   address: `conn3x_file.${circuit}__${step}["${host}"]`,
   type: "conn3x_file",
   name: `${circuit}__${step}`,
@@ -22,7 +22,7 @@ export const changeOf = (circuit: string, step: string, host: string, action: Ac
   after: nullValue(dynamicType),
 });
 
-export const planOf = (changes: readonly PlannedChange[], mode: Plan["mode"] = "normal"): Plan => ({
+export const fakePlan = (changes: readonly PlannedChange[], mode: Plan["mode"] = "normal"): Plan => ({
   mode,
   changes,
   outputs: [],
