@@ -53,9 +53,9 @@ const allowedMatches: Readonly<Record<string, string>> = {
   "src/core/hosts/host-diagnostics.ts": "It searches for messages of the C library, systemd and polkit.",
   "src/engine/external/plan/located-errors.ts":
     "It searches the engine's error for a string that identifies a module in compiled HCL.",
-  "src/engine/external/program/complaint.ts": "It splits the engine's summaries into lines.",
+  "src/engine/external/program/stderr-parser.ts": "It splits the engine's summaries into lines.",
   "src/engine/external/program/engine-commands.ts": "It drops a warning of the engine, which has no code.",
-  "src/engine/external/run/ui-lines.ts": "It drops messages of the engine, which have no codes.",
+  "src/engine/external/run/json-output-parser.ts": "It drops messages of the engine, which have no codes.",
   "src/engine/plan/left-out.ts": "It uses the summary as a key to remove duplicates.",
   "src/host/ssh/auth/offer.ts": "It removes duplicates from a list of notes.",
   "src/resources/access/firewall_rule/check.ts":

@@ -31,7 +31,7 @@ import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { validateHosts } from "../validate.ts";
 import type { StateCommand } from "./program/engine-commands.ts";
 import type { SessionOptions } from "./program/session.ts";
-import type { ExternalRunOptions } from "./run/plan-run.ts";
+import type { ExternalRunOptions } from "./run/plan-and-apply.ts";
 
 /**
  * Creates an engine for a program. The program is located and its version is checked by each operation that runs it.
@@ -75,7 +75,7 @@ export function createExternalEngine(program: string, selectingOptions: readonly
 
     async detectDrift({ project, connections, selection }) {
       const names = await skipUnreachableHosts(project, selection, connections);
-      const { detectDriftWithEngine } = await import("./state/external-look.ts");
+      const { detectDriftWithEngine } = await import("./state/external-drift.ts");
       const options = buildProjectOptions(program, project, connections);
       return detectDriftWithEngine({ ...names, ...options, lockTimeout: 0, parallelism: defaultParallelism });
     },

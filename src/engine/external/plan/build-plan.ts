@@ -46,7 +46,7 @@ import {
   readPlanTime,
   readPriorInstances,
   readVariables,
-} from "./plan-facts.ts";
+} from "./plan-fields.ts";
 import { isForgotten, readActions, toPlannedAction } from "./planned-action.ts";
 import { getResourceAddress, isConn3xType, type SubjectResolver } from "./subjects.ts";
 

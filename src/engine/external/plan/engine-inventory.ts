@@ -8,7 +8,7 @@ import { Inventory, inventoryOf } from "../../evaluate/hosts/inventory.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import type { SelectionNames } from "../../select/names.ts";
 import type { ProgramRunner } from "../program/program-runner.ts";
-import { type RunSettings, variableArguments } from "../run/plan-run.ts";
+import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
 
 /** The group names of each host, keyed by circuit and then by host. */
 type HostGroups = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;

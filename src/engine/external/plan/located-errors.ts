@@ -10,7 +10,7 @@ import { createOverlapTest } from "../../../diagnostics/range-overlap.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import { validateConfiguration } from "../../validate.ts";
-import type { ExternalRunOptions } from "../run/plan-run.ts";
+import type { ExternalRunOptions } from "../run/plan-and-apply.ts";
 import { isSameError } from "./same-error.ts";
 
 /**

@@ -3,7 +3,7 @@
 import type { Json } from "../../../values/json/json-tree.ts";
 import { objectAt } from "../../../values/json/json-tree.ts";
 import type { PlannedAction } from "./decision.ts";
-import { joinActions } from "./plan-facts.ts";
+import { joinActions } from "./plan-fields.ts";
 
 export const readActions = (change: Json): string => joinActions(objectAt(change, "change"));
 

@@ -13,7 +13,7 @@ import { settingRange } from "../../evaluate/resources/setting-range.ts";
 import { concerned } from "../../plan/instance-reporter.ts";
 import { getResourceAddress, parseAddressParts, type SubjectResolver } from "../plan/subjects.ts";
 import type { FindUnsentFields } from "../provider/diagnostic-codes.ts";
-import { normaliseEngineMessage } from "./complaint.ts";
+import { normaliseEngineMessage } from "./stderr-parser.ts";
 
 export type ReadDiagnostic = (json: Json) => Diagnostic;
 

@@ -4,12 +4,12 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { arrayAt, isJsonObject } from "../../../values/json/json-tree.ts";
 import { createSubjectResolver } from "../plan/subjects.ts";
 import { mergeJournal } from "../state/external-state.ts";
-import { parseEngineErrors } from "./complaint.ts";
 import { createDiagnosticReader } from "./diagnostics.ts";
 import { parseJsonOutput } from "./engine-process.ts";
 import { createPrepareStep, initialise, needsInitialising, writeCompiledFiles } from "./prepare.ts";
 import type { EngineProgram } from "./program.ts";
 import { type EngineSession, openSession, type SessionOptions, type SessionSetup } from "./session.ts";
+import { parseEngineErrors } from "./stderr-parser.ts";
 
 /**
  * Compiles the circuits and runs the engine's `init`. If the configuration has errors, they are returned and `init`

@@ -4,12 +4,12 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostic
 import type { EventSink } from "../../event.ts";
 import { createSubjectResolver } from "../plan/subjects.ts";
 import type { FindUnsentFields } from "../provider/diagnostic-codes.ts";
+import { createJsonOutputParser, type JsonOutputParser } from "../run/json-output-parser.ts";
 import { rescueState } from "../run/rescued-state.ts";
-import { createJsonOutputParser, type JsonOutputParser } from "../run/ui-lines.ts";
-import { stripErrorFormatting } from "./complaint.ts";
 import { createDiagnosticReader } from "./diagnostics.ts";
 import { type ProcessResult, runEngine } from "./engine-process.ts";
 import { type EngineProgram, engineEnvironment, queryEnvironment } from "./program.ts";
+import { stripErrorFormatting } from "./stderr-parser.ts";
 
 /** Runs the engine commands that belong to one Conn3x command. */
 export interface ProgramRunner {

@@ -13,7 +13,7 @@ import { type AttachedProvider, attachProvider } from "../provider/attach.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { readStateText } from "../state/external-state.ts";
 import type { ImportSource } from "../state/import-logins.ts";
-import { type EngineStateInstance, parseStateInstances } from "../state/stored-for-reads.ts";
+import { type EngineStateInstance, parseStateInstances } from "../state/state-instances.ts";
 import type { ReadLoginResolver } from "../state/stored-logins.ts";
 import { initialise, needsInitialising } from "./prepare.ts";
 import { type EngineProgram, findProgram } from "./program.ts";

@@ -15,7 +15,7 @@ import {
 import { createSessionPool, HostError, type SessionPool } from "../../../host/ssh/index.ts";
 import { createSocketDirectory } from "../../../platform/grpc/socket.ts";
 import { type ImportSource, withImportLogins } from "../state/import-logins.ts";
-import type { EngineStateInstance } from "../state/stored-for-reads.ts";
+import type { EngineStateInstance } from "../state/state-instances.ts";
 import type { ReadLoginResolver } from "../state/stored-logins.ts";
 import { type FindUnsentFields, recordDiagnosticCodes } from "./diagnostic-codes.ts";
 import { withPrefetch } from "./prefetch.ts";

@@ -12,7 +12,7 @@ import { schemaType } from "../../../values/schema/schema.ts";
 import { objectOf, stringType } from "../../../values/type.ts";
 import type { Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import type { EngineStateInstance } from "../state/stored-for-reads.ts";
+import type { EngineStateInstance } from "../state/state-instances.ts";
 import type { ReadLoginResolver } from "../state/stored-logins.ts";
 import { withPrefetch } from "./prefetch.ts";
 

@@ -11,7 +11,7 @@ import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { getPath } from "../../../values/walk.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
-import type { EngineStateInstance } from "../state/stored-for-reads.ts";
+import type { EngineStateInstance } from "../state/state-instances.ts";
 import type { ReadLoginResolver, StoredLogin } from "../state/stored-logins.ts";
 
 /**

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { containsMark, unmarkDeep } from "../../../values/marks.ts";
 import { toPlain } from "../../../values/plain.ts";
 import type { Event } from "../../event.ts";
-import { annotateApplyEvents } from "../plan/kept.ts";
+import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
 import { type CapturedEngine, capturedApply, capturedEngines, capturedPlan } from "../testing/captured.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";

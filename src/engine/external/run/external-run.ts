@@ -17,17 +17,17 @@ import { narrowPlan, type Plan } from "../../plan.ts";
 import type { Run } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
+import { findPlanConflicts } from "../plan/contradictions.ts";
+import { loadEngineInventory } from "../plan/engine-inventory.ts";
+import { type KnownConfiguration, lazyKnownConfiguration } from "../plan/known-configuration.ts";
+import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
 import {
   checkUnselectedRemovals,
   listUnselectedInstances,
   type ResolvedSelection,
   resolveSelection,
-} from "../plan/chosen-targets.ts";
-import { findPlanConflicts } from "../plan/contradictions.ts";
-import { loadEngineInventory } from "../plan/engine-inventory.ts";
-import { type KnownConfiguration, lazyKnownConfiguration } from "../plan/known-configuration.ts";
-import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
-import { keepSharedObjects } from "../plan/shared.ts";
+} from "../plan/resolve-selection.ts";
+import { keepSharedObjects } from "../plan/shared-objects.ts";
 import { checkPlanWithinSelection } from "../plan/targets.ts";
 import { createPrepareStep } from "../program/prepare.ts";
 import { type EngineSession, openSession } from "../program/session.ts";
@@ -35,17 +35,17 @@ import type { ProviderLog } from "../provider/provider-log.ts";
 import { handleGoneHosts } from "../state/gone-hosts.ts";
 import { createImportSource, type ImportSource } from "../state/import-logins.ts";
 import { createReadLoginResolver } from "../state/stored-logins.ts";
+import { applyRollout } from "./apply-rollout.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,
   type PlanMetadata,
   readPlanJson,
   runEnginePlan,
-} from "./plan-run.ts";
+} from "./plan-and-apply.ts";
+import { saveEnginePlan } from "./plan-file.ts";
 import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./planned-run.ts";
 import { splitIntoStages } from "./rollout.ts";
-import { saveEnginePlan } from "./saved-run.ts";
-import { applyRollout } from "./staged-run.ts";
 
 /**
  * Starts a run by writing the compiled files, attaching the provider and running the engine's `plan`. Problems with the

@@ -9,10 +9,10 @@ import type { Loaded } from "../../evaluate/load.ts";
 import type { Event } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
 import type { Run } from "../../run.ts";
-import { annotateApplyEvents } from "../plan/kept.ts";
+import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import type { EngineSession } from "../program/session.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
-import { type ExternalRunOptions, runEngineApply } from "./plan-run.ts";
+import { type ExternalRunOptions, runEngineApply } from "./plan-and-apply.ts";
 
 /**
  * Creates a run that applies the whole plan with a single invocation of the engine.

@@ -6,8 +6,8 @@ import { parseJson } from "../../../values/json/json-text.ts";
 import type { JsonObject } from "../../../values/json/json-tree.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
 import { createSubjectResolver } from "../plan/subjects.ts";
+import { createJsonOutputParser } from "./json-output-parser.ts";
 import { rescueState } from "./rescued-state.ts";
-import { createJsonOutputParser } from "./ui-lines.ts";
 
 const state = `{"version":4,"serial":12345678901234567890,"resources":[{"mode":"managed","type":"conn3x_command","name":"web__run","instances":[{"index_key":"h1","attributes":{"ssh":{"address":"10.0.0.1"},"run":"x"}}]}]}`;
 /** A state dump message in the format of OpenTofu 1.12 and Terraform 1.11. */

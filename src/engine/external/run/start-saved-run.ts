@@ -5,12 +5,17 @@ import type { Run } from "../../run.ts";
 import { stalePlanError } from "../../saved/recording.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { loadKnownConfiguration } from "../plan/known-configuration.ts";
-import { keepSharedObjects } from "../plan/shared.ts";
+import { keepSharedObjects } from "../plan/shared-objects.ts";
 import { openSession } from "../program/session.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
-import { convertEnginePlan, type ExternalRunOptions, type PlanMetadata, readPlanJson } from "./plan-run.ts";
+import {
+  convertEnginePlan,
+  type ExternalRunOptions,
+  type PlanMetadata,
+  readPlanJson,
+} from "./plan-and-apply.ts";
+import { readEnginePlan } from "./plan-file.ts";
 import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./planned-run.ts";
-import { readEnginePlan } from "./saved-run.ts";
 
 /**
  * Opens a saved plan and returns a run that applies it. The run has no plan if the file is invalid or the plug-ins have

@@ -4,7 +4,7 @@ import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { runOnTerminal } from "../program/engine-process.ts";
 import { createPrepareStep } from "../program/prepare.ts";
 import { openSession, type SessionOptions } from "../program/session.ts";
-import { type RunSettings, variableArguments } from "../run/plan-run.ts";
+import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
 
 export interface ExternalConsoleOptions extends SessionOptions, Omit<RunSettings, "parallelism"> {
   /** The variable values, lowest precedence first. */

@@ -15,7 +15,7 @@ import { createPrepareStep } from "../program/prepare.ts";
 import type { EngineProgram } from "../program/program.ts";
 import { openSession, type SessionOptions } from "../program/session.ts";
 import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
-import { type RunSettings, variableArguments } from "../run/plan-run.ts";
+import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
 import { createImportSource } from "./import-logins.ts";
 
 export interface ExternalImportOptions extends SessionOptions, Omit<RunSettings, "parallelism"> {

@@ -13,9 +13,9 @@ import type { Peeked } from "../../state/peek.ts";
 import { readState } from "../../state/read-state.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
 import { textIfThere } from "../../state/state-file-text.ts";
-import { stripErrorFormatting } from "../program/complaint.ts";
 import { extractJson, runEngine } from "../program/engine-process.ts";
 import { type EngineProgram, findProgram, queryEnvironment } from "../program/program.ts";
+import { stripErrorFormatting } from "../program/stderr-parser.ts";
 
 export interface EngineStateSource {
   readonly program: EngineProgram;

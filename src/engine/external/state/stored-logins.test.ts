@@ -9,7 +9,7 @@ import { fromPlain, type PlainObject } from "../../../values/plain.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import { getPath } from "../../../values/walk.ts";
 import { loadKnownConfiguration } from "../plan/known-configuration.ts";
-import type { EngineStateInstance } from "./stored-for-reads.ts";
+import type { EngineStateInstance } from "./state-instances.ts";
 import { createReadLoginResolver } from "./stored-logins.ts";
 
 const circuit = `

@@ -23,7 +23,7 @@ import { loginKey, sharedValues } from "../../plan/objects/shared-values.ts";
 import { leftBehind, movedFrom } from "../../plan/stored/moved-host.ts";
 import { followCounts, followMoves, movesOf } from "../../plan/stored/moves.ts";
 import { emptyStateFile, State } from "../../state/state.ts";
-import type { EngineStateInstance } from "./stored-for-reads.ts";
+import type { EngineStateInstance } from "./state-instances.ts";
 
 /** The address of an instance in the state. */
 export interface StoredAddress {

@@ -19,12 +19,12 @@ import type { Event } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
 import { buildPlan } from "../plan/build-plan.ts";
 import { loadKnownConfiguration } from "../plan/known-configuration.ts";
-import { selectPlanFields } from "../plan/plan-facts.ts";
+import { selectPlanFields } from "../plan/plan-fields.ts";
 import { createSubjectResolver } from "../plan/subjects.ts";
 import { createDiagnosticReader } from "../program/diagnostics.ts";
 import type { StreamResult } from "../program/program-runner.ts";
 import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
-import { createJsonOutputParser } from "../run/ui-lines.ts";
+import { createJsonOutputParser } from "../run/json-output-parser.ts";
 
 export const capturedEngines = ["tofu", "terraform"] as const;
 export type CapturedEngine = (typeof capturedEngines)[number];

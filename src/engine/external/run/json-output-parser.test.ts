@@ -4,7 +4,7 @@ import type { Event } from "../../event.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
 import { createSubjectResolver } from "../plan/subjects.ts";
 import { createDiagnosticReader } from "../program/diagnostics.ts";
-import { createJsonOutputParser } from "./ui-lines.ts";
+import { createJsonOutputParser } from "./json-output-parser.ts";
 
 const configuration = parseTestConfiguration(`
 resource "conn3x_file" "web__a" {

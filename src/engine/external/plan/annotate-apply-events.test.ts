@@ -5,7 +5,7 @@ import { nullValue } from "../../../values/value.ts";
 import type { Event } from "../../event.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
 import { fakeChange, fakePlan } from "../testing/changes.ts";
-import { annotateApplyEvents } from "./kept.ts";
+import { annotateApplyEvents } from "./annotate-apply-events.ts";
 
 const object = nullValue(objectOf({ path: stringType }));
 const buildChange = (step: string, action: "delete" | "replace" | "update", keeps?: "shared") => {

@@ -19,17 +19,17 @@ import type { SelectionNames } from "../../select/names.ts";
 import { readState } from "../../state/read-state.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
-import { resolveSelection } from "../plan/chosen-targets.ts";
 import { lazyKnownConfiguration } from "../plan/known-configuration.ts";
+import { resolveSelection } from "../plan/resolve-selection.ts";
 import { createSubjectResolver, type SubjectResolver } from "../plan/subjects.ts";
 import type { Targets } from "../plan/targets.ts";
 import { writeCompiledFiles } from "../program/prepare.ts";
 import type { EngineProgram } from "../program/program.ts";
 import { openSession, type SessionOptions } from "../program/session.ts";
 import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
-import { type RunSettings, runEnginePlan } from "../run/plan-run.ts";
+import { type RunSettings, runEnginePlan } from "../run/plan-and-apply.ts";
 import { findBackendWithJournal, readStateText } from "./external-state.ts";
-import { type EngineStateInstance, parseStateInstances } from "./stored-for-reads.ts";
+import { type EngineStateInstance, parseStateInstances } from "./state-instances.ts";
 import { createMoveResolver, createReadLoginResolver, type ReadLoginResolver } from "./stored-logins.ts";
 
 /** The options for drift detection. A selection limits it to the selected instances and their dependencies. */

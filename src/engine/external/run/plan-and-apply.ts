@@ -18,12 +18,12 @@ import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
 import type { Coverage, Plan } from "../../plan.ts";
 import type { SelectionNames } from "../../select/names.ts";
 import { buildPlan } from "../plan/build-plan.ts";
-import { selectPlanFields } from "../plan/plan-facts.ts";
+import { selectPlanFields } from "../plan/plan-fields.ts";
 import { createSubjectResolver, getResourceAddress, isConn3xType } from "../plan/subjects.ts";
-import { stripErrorFormatting } from "../program/complaint.ts";
 import { parseJsonOutput } from "../program/engine-process.ts";
 import type { ProgramRunner, StreamResult } from "../program/program-runner.ts";
 import type { SessionOptions } from "../program/session.ts";
+import { stripErrorFormatting } from "../program/stderr-parser.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { createStoredLoginResolver, type StoredLoginResolver } from "../state/stored-logins.ts";
 

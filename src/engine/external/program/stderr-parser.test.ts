@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { normaliseEngineMessage, parseEngineErrors } from "./complaint.ts";
+import { normaliseEngineMessage, parseEngineErrors } from "./stderr-parser.ts";
 
 const fallback = errorDiagnostic("test-problem", "tofu failed", "tofu state rm ended with status 1.");
 

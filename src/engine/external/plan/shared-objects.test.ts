@@ -7,7 +7,7 @@ import { nullValue, type Value } from "../../../values/value.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
 import { fakeChange, fakePlan } from "../testing/changes.ts";
-import { keepSharedObjects } from "./shared.ts";
+import { keepSharedObjects } from "./shared-objects.ts";
 
 const type = schemaType(providerSchema.resources.get("conn3x_file")!);
 const file = (path: string, address = "192.0.2.1") => fromPlain({ path, id: path, ssh: { address } }, type);

@@ -9,7 +9,7 @@ import type { ApplyOutcome } from "../../apply-outcome.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import { withoutReads } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
-import { annotateApplyEvents } from "../plan/kept.ts";
+import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import { isTargeted, withEmptyTargets } from "../plan/targets.ts";
 import type { EngineSession } from "../program/session.ts";
 import {
@@ -18,7 +18,7 @@ import {
   readPlanJson,
   runEngineApply,
   runEnginePlan,
-} from "./plan-run.ts";
+} from "./plan-and-apply.ts";
 import type { Stage } from "./rollout.ts";
 import { applyInStages } from "./staged-apply.ts";
 

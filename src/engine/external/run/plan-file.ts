@@ -9,7 +9,7 @@ import { readRegular } from "../../../platform/files/read-regular.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import type { Plan } from "../../plan.ts";
 import type { SerialisedLog } from "../provider/provider-log.ts";
-import type { PlanMetadata } from "./plan-run.ts";
+import type { PlanMetadata } from "./plan-and-apply.ts";
 import { isZip, readZipEntry, withZipEntry } from "./zip.ts";
 
 const entryName = "conn3x.json";

@@ -15,7 +15,7 @@ import {
   type RunSettings,
   readPlanJson,
   runEnginePlan,
-} from "../run/plan-run.ts";
+} from "../run/plan-and-apply.ts";
 import { noChangeDecision } from "./decision.ts";
 import { loadEngineInventory } from "./engine-inventory.ts";
 import type { KnownConfiguration } from "./known-configuration.ts";
