@@ -117,7 +117,7 @@ test("kinds and host scripts classify a failure by its cause, not by its reason"
 });
 
 // A suggestion can reveal a secret, so it is removed from some messages. That works only if one module words all of them.
-test("only nearest.ts spells out the suggestion of a name", () => {
+test("builds name suggestions only in suggestions.ts", () => {
   const paths = parseSources(/Did you mean (?!to )/).map(({ path }) => path);
   expect(paths).toEqual(["src/diagnostics/suggestions.ts"]);
 });

@@ -14,7 +14,7 @@ import type { PutRequest } from "./put-request.ts";
 import { hashContent, hasSelinux, newFileMode, octal, putCommands, putFunctions } from "./put-script.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 import { sweep, temporaryName } from "./temporary-files.ts";
-import { goTo } from "./walk/go.ts";
+import { enterParent } from "./walk/go.ts";
 
 export interface NewFile extends Omit<PutRequest, "validate"> {
   readonly content: Buffer;
@@ -105,7 +105,7 @@ for bits in $(c3x_exec_stat "$c3x_f_perms" ${listTemporaryPaths(files)} || echo 
 function assignPaths(files: readonly ScriptFile[], run: string): Script {
   const variables = ({ path, temporary, target }: ScriptFile) =>
     script`${temporary}=$c3x_reached/${temporaryName(path, run)} ${target}=$c3x_reached/${posix.basename(plainPath(path))}`;
-  return script`${goTo(files[0]!.path, false)}
+  return script`${enterParent(files[0]!.path, false)}
 [ -z "$c3x_shared" ] || exit
 ${sweep(files.map(({ path }) => path))}
 ${lines(files.map(variables))}`;

@@ -21,7 +21,7 @@ import type { Script } from "./script.ts";
 import { lines, raw, script } from "./script.ts";
 import { registerFragment } from "./shared-fragments.ts";
 import { sweep, sweepFunction, temporaryName } from "./temporary-files.ts";
-import { goTo, walkFunctions } from "./walk/go.ts";
+import { enterParent, walkFunctions } from "./walk/go.ts";
 import { safetyCheckFunctions } from "./walk/held.ts";
 import { requireNoSquattedParent } from "./walk/squatted-test.ts";
 
@@ -95,7 +95,7 @@ c3x_refuse() { c3x_print_error it "$1"; exit ${refusedStatus}; }
 ${inPlace ? capabilities : raw("")}
 trap '[ -z "$temp" ] || rm -f -- "$temp"; c3x_remove_created' EXIT
 trap 'exit 1' HUP INT TERM PIPE
-${goTo(path, follow, parents)}
+${enterParent(path, follow, parents)}
 ${requireNoSquattedParent(request.directoryOwner ?? owner)}
 name=./$c3x_name
 ${raw(inspectOldFile)}

@@ -96,4 +96,4 @@ export const rollBackAbandonedChange: Script = script`${undoFunction}
 for c3x_token in ${directory}/pending-*; do [ ! -d "$c3x_token" ] || c3x_undo "$c3x_token" 2>/dev/null; done`;
 
 /** A shell condition that succeeds from the start of a change until it is confirmed or completely rolled back. */
-export const isOnTrial: Script = script`[ -d ${directory} ]`;
+export const isChangeUnconfirmed: Script = script`[ -d ${directory} ]`;

@@ -4,7 +4,7 @@
  */
 
 // Paths, directories and their protection against other users.
-export { exitOnRefusal, goTo, walkFunctions } from "../../host/shell/walk/go.ts";
+export { exitOnRefusal, enterParent, walkFunctions } from "../../host/shell/walk/go.ts";
 export { safetyCheckFunctions } from "../../host/shell/walk/held.ts";
 export {
   requireNoSquattedParent,

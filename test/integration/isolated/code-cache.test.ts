@@ -82,7 +82,7 @@ test("the cache of a run with other flags and many collections is accepted, and 
   bundle(
     file,
     `require("../../../src/platform/v8/flags.ts").keepHeapSmallWhileWaiting();
-    require("../../../src/platform/v8/flags.ts").optimizeLater();
+    require("../../../src/platform/v8/flags.ts").delayOptimization();
     ${"exports.a++;".repeat(statements)}`,
   );
   const outfile = `${file}.run.cjs`;

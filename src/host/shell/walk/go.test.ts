@@ -15,7 +15,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { plainPath } from "../../../values/host-path.ts";
 import { type Script, script } from "../script.ts";
-import { goTo, walkFunctions } from "./go.ts";
+import { enterParent, walkFunctions } from "./go.ts";
 
 const enterDirectory = (path: string): Script =>
   script`c3x_cd ${plainPath(path)} || c3x_refuse "$c3x_reason"`;
@@ -59,9 +59,9 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
 
   test("enters a directory whose path contains special characters", () => {
     const odd = directory("a (1)", "it's\n", "-n");
-    expect(run(goTo(`${odd}/x\ny`, false))).toBe(`${odd}|x\ny|`);
+    expect(run(enterParent(`${odd}/x\ny`, false))).toBe(`${odd}|x\ny|`);
     expect(run(enterDirectory(`${odd}//`))).toBe(`${odd}||`);
-    expect(run(goTo("/x", false))).toMatch(/^\/\|x\|y?$/);
+    expect(run(enterParent("/x", false))).toMatch(/^\/\|x\|y?$/);
   });
 
   test("detects that other users can modify a directory or one of its ancestors", () => {
@@ -69,7 +69,7 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
     expect(run(enterDirectory(directory("open", "in")))).toBe(`${root}/open/in||y`);
     const sticky = sharedDirectory("sticky");
     chmodSync(sticky, 0o1777);
-    expect(run(goTo(`${sticky}/x`, false))).toBe(`${sticky}|x|y`);
+    expect(run(enterParent(`${sticky}/x`, false))).toBe(`${sticky}|x|y`);
     // In a sticky directory, only the owner of a subdirectory can rename it.
     expect(run(enterDirectory(directory("sticky", "in")))).toBe(`${sticky}/in||`);
   });
@@ -77,31 +77,31 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
   test("follows symbolic links only in directories that other users cannot modify", () => {
     const real = directory("real", "in");
     link("real", "also");
-    expect(run(goTo(`${root}/also/in/x`, false))).toBe(`${real}|x|`);
+    expect(run(enterParent(`${root}/also/in/x`, false))).toBe(`${real}|x|`);
     link("../real/in/../in", "real", "up");
-    expect(run(goTo(`${root}/also/up/x`, false))).toBe(`${real}|x|`);
+    expect(run(enterParent(`${root}/also/up/x`, false))).toBe(`${real}|x|`);
     sharedDirectory("open");
     const inside = link(real, "open", "link");
-    expect(run(goTo(`${inside}/x`, true))).toContain(
+    expect(run(enterParent(`${inside}/x`, true))).toContain(
       `no: resolves through the symbolic link ${inside}, which is not followed`,
     );
     const way = link("open/link", "way");
-    expect(run(goTo(`${way}/x`, true))).toContain(`no: resolves through the symbolic link ${inside}`);
+    expect(run(enterParent(`${way}/x`, true))).toContain(`no: resolves through the symbolic link ${inside}`);
     link("round", "round");
-    expect(run(goTo(`${root}/round/x`, true))).toBe("no: has too many levels of symbolic links");
+    expect(run(enterParent(`${root}/round/x`, true))).toBe("no: has too many levels of symbolic links");
   });
 
   test("follows a link in the last path component only if follow is set", () => {
     const real = directory("real");
     const last = link("real/file", "last");
-    expect(run(goTo(last, false))).toBe(`${root}|last|`);
-    expect(run(goTo(last, true))).toBe(`${real}|file|`);
-    expect(run(goTo(link("real/", "dir"), true))).toBe(`${root}|real|`);
-    expect(run(goTo(link("real/..", "dots"), true))).toBe(`${root}|.|`);
+    expect(run(enterParent(last, false))).toBe(`${root}|last|`);
+    expect(run(enterParent(last, true))).toBe(`${real}|file|`);
+    expect(run(enterParent(link("real/", "dir"), true))).toBe(`${root}|real|`);
+    expect(run(enterParent(link("real/..", "dots"), true))).toBe(`${root}|.|`);
     sharedDirectory("open");
     const inside = link("../real/file", "open", "file");
-    expect(run(goTo(inside, false))).toBe(`${root}/open|file|y`);
-    expect(run(goTo(inside, true))).toContain("no: resolves through the symbolic link");
+    expect(run(enterParent(inside, false))).toBe(`${root}/open|file|y`);
+    expect(run(enterParent(inside, true))).toContain("no: resolves through the symbolic link");
   });
 
   test.runIf(process.getuid?.() === 0)(
@@ -110,12 +110,12 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
       const home = directory("home");
       chmodSync(root, 0o755);
       chownSync(home, 65533, 65532);
-      expect(run(goTo(`${home}/.config/app/x`, false, true))).toBe(`${home}/.config/app|x|y`);
+      expect(run(enterParent(`${home}/.config/app/x`, false, true))).toBe(`${home}/.config/app|x|y`);
       for (const created of [".config", ".config/app"]) {
         const { uid, gid, mode } = statSync(join(home, created));
         expect([created, uid, gid, mode & 0o7777]).toEqual([created, 65533, 65532, 0o755]);
       }
-      run(goTo(join(root, "own/in/x"), false, true));
+      run(enterParent(join(root, "own/in/x"), false, true));
       expect(statSync(join(root, "own/in")).uid).toBe(0);
     },
   );
@@ -123,19 +123,19 @@ printf '%s|%s|%s' "$PWD" "\${c3x_name-}" "$c3x_shared"`.text;
   test("creates missing parent directories and removes only those during cleanup", () => {
     const make = (then: Script | string) =>
       run(script`umask 077
-${goTo(`${root}/a/b/c`, false, true)}
+${enterParent(`${root}/a/b/c`, false, true)}
 ${then}`);
     expect(make(script`:`)).toBe(`${root}/a/b|c|`);
     expect(make(script`c3x_remove_created`)).toBe(`${root}/a/b|c|`);
     rmSync(join(root, "a"), { recursive: true });
     expect(make(script`c3x_remove_created`)).toBe(`${root}|c|`);
     expect(existsSync(join(root, "a"))).toBe(false);
-    expect(run(goTo(`${root}/a/b/c`, false))).toBe(
+    expect(run(enterParent(`${root}/a/b/c`, false))).toBe(
       `no: is inaccessible: the directory ${root}/a does not exist`,
     );
     rmSync(directory("file"), { recursive: true });
     spawnSync("touch", [join(root, "file")]);
-    expect(run(goTo(`${root}/file/b/c`, false, true))).toBe(
+    expect(run(enterParent(`${root}/file/b/c`, false, true))).toBe(
       `no: is inaccessible: ${root}/file is not a directory`,
     );
   });

@@ -33,11 +33,11 @@ export const walkFunctions: Script = registerFragment(
  * @param follow whether to follow a trusted symbolic link in the last component
  * @param parents whether to create missing parent directories
  */
-export const goTo = (path: string, follow: boolean, parents = false): Script =>
+export const enterParent = (path: string, follow: boolean, parents = false): Script =>
   script`c3x_cd_parent ${plainPath(path)} ${follow ? "y" : "n"} ${parents ? "c3x_cd_create" : "c3x_cd"} || c3x_refuse "$c3x_reason"`;
 
 /**
- * Defines the `c3x_refuse` that {@link enterParentDirectory} calls. It prints an error about `subject` and exits with
+ * Defines the `c3x_refuse` that {@link enterParent} calls. It prints an error about `subject` and exits with
  * status 1.
  */
 export const exitOnRefusal = (subject: string): Script =>

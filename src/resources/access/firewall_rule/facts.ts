@@ -31,7 +31,7 @@ const backends: readonly Backend[] = [firewalld, ufw, nftables];
 export interface FirewallFacts {
   readonly backend: Backend["name"];
   readonly firewall: Firewall;
-  readonly isOnTrial?: boolean;
+  readonly isChangeUnconfirmed?: boolean;
   /** Read only for a plan of a change, like {@link droppingTable}. */
   readonly connection?: SshConnection | undefined;
   readonly droppingTable?: string | undefined;
@@ -75,7 +75,11 @@ function choose(sections: Sections, subject: FirewallSubject): ReadResult<Firewa
     const firewall = backend.parse(sections, subject[1]);
     if (typeof firewall === "string") return { state: "unreadable", why: firewall.replace(/\.$/, "") };
     if (firewall !== undefined)
-      installed.push({ backend: backend.name, firewall, isOnTrial: hasUnconfirmedChange(sections) });
+      installed.push({
+        backend: backend.name,
+        firewall,
+        isChangeUnconfirmed: hasUnconfirmedChange(sections),
+      });
   }
   const facts = installed.find(({ firewall }) => firewall.isActive) ?? installed[0];
   return facts === undefined ? { state: "absent" } : { state: "present", facts };

@@ -68,7 +68,7 @@ step "close_the_rest" {
     followUp: firewallFollowUp,
     exists: ({ settings, facts }) =>
       isDesiredAbsent(settings) || rulesFor(facts.firewall, settings).length > 0,
-    isUnconfirmed: ({ facts }) => facts.isOnTrial === true,
+    isUnconfirmed: ({ facts }) => facts.isChangeUnconfirmed === true,
     values: readValues,
     differences: {
       in_sync({ found, host }) {

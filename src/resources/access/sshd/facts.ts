@@ -30,7 +30,7 @@ export interface SshdFacts {
   readonly files: ConfigFiles;
   /** Whether a socket unit listens for sshd whose ports do not follow `Port`. */
   readonly hasFixedSocket: boolean;
-  readonly isOnTrial?: boolean;
+  readonly isChangeUnconfirmed?: boolean;
   /** Read only for a plan of a change. */
   readonly plan?: {
     readonly database: AccountDatabase;
@@ -56,7 +56,7 @@ export const sshdFacts: FactQuery<SshdFacts, string, Planned<SshdSettings>> = {
     const facts = {
       files,
       hasFixedSocket: sections.has("socket"),
-      isOnTrial: hasUnconfirmedChange(sections),
+      isChangeUnconfirmed: hasUnconfirmedChange(sections),
     };
     return [{ state: "present", facts }];
   },

@@ -66,7 +66,7 @@ export const sshdKind = defineStep({
     query: sshdFacts,
     followUp: sshdFollowUp,
     exists: ({ settings, facts }) => facts.files.has(fileOf(settings)),
-    isUnconfirmed: ({ facts }) => facts.isOnTrial === true,
+    isUnconfirmed: ({ facts }) => facts.isChangeUnconfirmed === true,
     values: ({ settings, facts }) => readConfig(facts.files, settings),
     differences: {
       settings: ({ host }) =>

@@ -6,7 +6,7 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import {
-  isOnTrial,
+  isChangeUnconfirmed,
   rollBackAbandonedChange,
   rollbackDirectory,
 } from "../../../host/shell/unconfirmed-change.ts";
@@ -38,7 +38,7 @@ export function parseConnection(sections: Sections): SshConnection | undefined {
  * @param isApplying whether the query runs immediately before a change
  */
 export const buildUnconfirmedChangeScript = (isApplying = false): Script =>
-  isApplying ? rollBackAbandonedChange : script`if ${isOnTrial}; then c3x_section trial; fi`;
+  isApplying ? rollBackAbandonedChange : script`if ${isChangeUnconfirmed}; then c3x_section trial; fi`;
 
 /** Returns whether {@link buildUnconfirmedChangeScript} found an unconfirmed change. */
 export const hasUnconfirmedChange = (sections: Sections): boolean => sections.has("trial");

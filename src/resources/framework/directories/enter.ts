@@ -1,7 +1,7 @@
 /** @module Builds scripts that safely enter a managed directory, so that later commands can use relative names. */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { exitOnRefusal, goTo, walkFunctions } from "../../../host/shell/walk/go.ts";
+import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/go.ts";
 import enterLibrary from "./enter.sh";
 
 /**
@@ -18,7 +18,7 @@ export const enterParentDirectory = (
   parents = false,
 ): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}
-${goTo(path, follow, parents)}`;
+${enterParent(path, follow, parents)}`;
 
 /** Defines `c3x_cd_entry`, which enters `./$c3x_name` without following a link. */
 export const enterEntryFunction: Script = raw(enterLibrary);

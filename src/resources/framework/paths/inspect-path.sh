@@ -93,7 +93,7 @@ c3x_describe_fd() {
   c3x_is_fd_safe_to touch "$@" || { c3x_print_unreadable; return; }
   if c3x_is_safe_to read "$1" "$2" "$3" "$4"; then h=; else h=h; fi
   s=
-  # A size of eight or more digits (10 MB) is reported as a slow read. See slowly.ts.
+  # A size of eight or more digits (10 MB) is reported as a slow read. See slow-read.ts.
   case $c3x_hashes$9 in y????????*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
   [ "$c3x_hashes" = n ] || s=$(c3x_sha256 <&5) || return
   printf '%s\n' "!f${c3x_linked:+l}${c3x_shared:+s}$h$c3x_squatted" "${r#* * * * * }"

@@ -2,7 +2,7 @@
 import { renameOver } from "../../../host/shell/rename-over.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { temporaryName } from "../../../host/shell/temporary-files.ts";
-import { exitOnRefusal, goTo, walkFunctions } from "../../../host/shell/walk/go.ts";
+import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/go.ts";
 import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
 import type { ScriptOperation } from "../operation.ts";
 
@@ -33,7 +33,7 @@ ${scriptPrologue(path)}
 ${kind === "hard" ? findTarget(path, target) : raw("")}
 trap c3x_remove_created EXIT
 trap 'exit 1' HUP INT TERM PIPE
-${goTo(path, false, over === "new")}
+${enterParent(path, false, over === "new")}
 t=${temporaryName(path)}
 trap 'rm -f -- "./$t"; c3x_remove_created' EXIT
 ${kind === "hard" ? linkTarget : script`ln -s -- ${target} "./$t"`}
@@ -59,7 +59,7 @@ const findTarget = (
   path: string,
   target: string,
 ): Script => script`${exitOnRefusal(`${target}, the target of ${path},`)}
-${goTo(target, true)}
+${enterParent(target, true)}
 ${requireNoSquattedParent(undefined)}
 c3x_target=$c3x_name
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
@@ -78,5 +78,5 @@ exec 8<&-
 
 /** Returns a script that removes a path only if it is a symbolic link or, if `hard` is true, a regular file. */
 export const removeLinkAt = (path: string, hard: boolean): Script => script`${scriptPrologue(path)}
-${goTo(path, false)}
+${enterParent(path, false)}
 if ${hard ? raw('[ -f "./$c3x_name" ]') : raw('[ -L "./$c3x_name" ]')}; then rm -f -- "./$c3x_name"; fi`;

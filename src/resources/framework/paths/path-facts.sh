@@ -44,7 +44,7 @@ c3x_hash_all() {
   done
   [ $# -gt 0 ] || return 0
   # A size of eight or more digits (10 MB) is reported as a slow read, because there may be a hundred such files. See
-  # slowly.ts.
+  # slow-read.ts.
   case $c3x_stats in *' '[1-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
   if command -v sha256sum >/dev/null; then
     if [ $# -eq 1 ]; then sha256sum <"$1"; else sha256sum -- "$@"; fi

@@ -3,7 +3,7 @@
  * descriptor.
  */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { exitOnRefusal, goTo, walkFunctions } from "../../../host/shell/walk/go.ts";
+import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/go.ts";
 import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
 
 /**
@@ -23,7 +23,7 @@ export const printPinnedFile = (
 ${walkFunctions}
 ${safetyCheckFunctions}
 ${exitOnRefusal(path)}
-${goTo(path, follow)}
+${enterParent(path, follow)}
 ${check}
 # shellcheck disable=SC2046 # Each field of the output is an argument.
 c3x_print() { c3x_is_fd_safe_to read $(c3x_stat_fd) && printf %s ${word} && ${filter} <&5; }

@@ -1,6 +1,6 @@
 /** @module Removes a file safely, by using a relative name from inside its parent directory. */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { exitOnRefusal, goTo, walkFunctions } from "../../../host/shell/walk/go.ts";
+import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/go.ts";
 
 export interface RemoveFileOptions {
   /**
@@ -18,7 +18,7 @@ export const removeFileAt = (
   { follow, size }: RemoveFileOptions,
 ): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}
-${goTo(path, follow)}
+${enterParent(path, follow)}
 ${follow ? requireRegularFile : raw("")}
 ${size === undefined ? raw("") : script`[ -n "$(find "./$c3x_name" -prune -size ${`${size}c`})" ] || c3x_refuse "was not removed because it has just been modified"`}
 rm -f -- "./$c3x_name"`;

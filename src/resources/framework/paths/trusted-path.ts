@@ -4,7 +4,7 @@
  * also uses the files below a directory, use `trusted-tree.ts`.
  */
 import { type Script, script } from "../../../host/shell/script.ts";
-import { exitOnRefusal, goTo } from "../../../host/shell/walk/go.ts";
+import { enterParent, exitOnRefusal } from "../../../host/shell/walk/go.ts";
 import { normalizeSlashes } from "./settings.ts";
 
 const runCheckInSubshell = (path: string, check: Script): Script => script`(
@@ -19,7 +19,7 @@ const runCheckInSubshell = (path: string, check: Script): Script => script`(
 export const requireTrustedContent = (path: string, reason: string): Script =>
   runCheckInSubshell(
     path,
-    script`${goTo(normalizeSlashes(path), true)}
+    script`${enterParent(normalizeSlashes(path), true)}
   [ -e "./$c3x_name" ] || c3x_refuse 'does not exist'
   # shellcheck disable=SC2046 # Each field of the output is an argument.
   set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")

@@ -4,10 +4,10 @@
  */
 import { posix } from "node:path";
 import {
+  enterParent,
   exitOnRefusal,
   type FstabEntry,
   findPathsInOptions,
-  goTo,
   lines,
   raw,
   requireTrustedLocation,
@@ -23,7 +23,7 @@ const pin = (path: string, variable: "source" | "target", descriptor: number): S
   path === "/"
     ? raw(`${variable}=/`)
     : script`${exitOnRefusal(path)}
-${goTo(path, true)}
+${enterParent(path, true)}
 ${variable}=$c3x_reached/$c3x_name
 if [ -n "$c3x_shared" ]; then
   [ -d "./$c3x_name" ] || c3x_refuse 'is not a directory, and other users can replace it'
@@ -125,7 +125,7 @@ mount $exact -o ${options.join(",")} ${source} "$target"`;
  */
 export const unmountScript = (path: string, recursive: boolean): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}
-${goTo(path, true)}
+${enterParent(path, true)}
 if [ -n "$c3x_shared" ]; then
   umount --no-canonicalize "/proc/self/cwd/$c3x_name"
 else

@@ -6,8 +6,8 @@
  */
 
 import {
+  enterParent,
   exitOnRefusal,
-  goTo,
   parseUnitProperties,
   raw,
   type Script,
@@ -78,7 +78,7 @@ function findBusyBoxUuid(sections: Sections, path: string): string | undefined {
  */
 export const requireTrustedPath = (path: string, parents = false): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}
-${goTo(path, true, parents)}
+${enterParent(path, true, parents)}
 [ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that other users can change. Use a directory that only root can write to'`;
 
 /**
