@@ -6,13 +6,13 @@
  * and the engine adds the address of the later one.
  */
 import {
-  createHeldObjects,
-  type HeldObjects,
+  type ConflictIndex,
+  createConflictIndex,
+  enforcedSettings,
   type PlanRequest,
   type PlanResponse,
   type Provider,
   type RealNames,
-  wantedSettings,
 } from "../src/core/index.ts";
 import { hasErrors } from "../src/diagnostics/diagnostic.ts";
 import { at } from "../src/values/path.ts";
@@ -26,7 +26,7 @@ import { getPath } from "../src/values/walk.ts";
  */
 export function refusingContradictions(
   provider: Provider,
-  held: HeldObjects,
+  held: ConflictIndex,
   isActive: () => boolean = () => true,
 ): Provider {
   /** Other names that hosts have for objects, as reads found them. */
@@ -43,7 +43,7 @@ export function refusingContradictions(
       const response = await provider.planResource(request);
       if (!isActive() || isNull(request.config) || hasErrors(response.diagnostics)) return response;
       const realNames = response.realNames ?? read.get(keyOf(request.type, response.planned));
-      const found = held.meet(holderOf(provider, request, response, realNames), request.config);
+      const found = held.add(holderOf(provider, request, response, realNames), request.config);
       return found.length === 0
         ? response
         : { ...response, diagnostics: [...response.diagnostics, ...found] };
@@ -56,11 +56,11 @@ export function refusingContradictions(
  * earlier walk planned is nothing that the next one contradicts.
  */
 export function refusingInEachWalk(provider: Provider): Provider {
-  let walk = refusingContradictions(provider, createHeldObjects());
+  let walk = refusingContradictions(provider, createConflictIndex());
   return {
     ...provider,
     configure(config) {
-      walk = refusingContradictions(provider, createHeldObjects());
+      walk = refusingContradictions(provider, createConflictIndex());
       return provider.configure(config);
     },
     readResource: (request) => walk.readResource(request),
@@ -75,7 +75,7 @@ function holderOf(
   realNames: RealNames | undefined,
 ) {
   const kind = schema.resources.get(type)!;
-  const wanted = wantedSettings(kind, config);
+  const wanted = enforcedSettings(kind, config);
   const settings = [...wanted].filter(
     (name) =>
       isConfigurable(kind.attributes[name]!) &&

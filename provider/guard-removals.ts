@@ -7,7 +7,7 @@
  */
 import {
   describeDataLoss,
-  isRespelled,
+  isAliasOnlyChange,
   type ManagedObject,
   ObjectClaims,
   type PlanRequest,
@@ -110,7 +110,7 @@ const dataLossWarning = (type: string, object: Value, loss: string): Diagnostic 
 /** Returns an error for each removal that would delete the data of a declared object, and a warning for the other removals. */
 const stillDeclared = (removals: readonly ManagedObject[], declared: readonly ManagedObject[]) =>
   removals.flatMap((removed): readonly Diagnostic[] => {
-    const holder = declared.find((one) => one.address !== removed.address || isRespelled(removed, one));
+    const holder = declared.find((one) => one.address !== removed.address || isAliasOnlyChange(removed, one));
     if (holder === undefined) return [];
     const [old, kept] = [removed, holder].map(({ type, planned }) => objectName(type.name, planned));
     const owner = holder.address === removed.address ? "its replacement" : "another instance";

@@ -4,7 +4,7 @@
  */
 
 import type { Configuration } from "../compiler/index.ts";
-import { isAboutWholeHost } from "../core/index.ts";
+import { isHostLevelDiagnostic } from "../core/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import type { Plan, PlanFile, PlanPart, Project, Run } from "../engine/index.ts";
 import { urnsIn } from "../values/urn.ts";
@@ -141,7 +141,7 @@ async function decide(
 
 /** Errors, without those about hosts: nothing is wrong with a host whose reading was interrupted. */
 const isNoneOfStopping = (diagnostic: Diagnostic): boolean =>
-  diagnostic.severity === "error" && !isAboutWholeHost(diagnostic);
+  diagnostic.severity === "error" && !isHostLevelDiagnostic(diagnostic);
 
 /** Closes the run in any case. A lock that could not be released is an error. */
 async function closing(run: Run, view: View, act: () => Promise<ExitCode>): Promise<ExitCode> {

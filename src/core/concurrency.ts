@@ -4,11 +4,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Returns the outcome of a promise as a value, so that a failure can be handled later. */
-export const settled = async <T>(work: Promise<T>): Promise<PromiseSettledResult<T>> =>
+export const settle = async <T>(work: Promise<T>): Promise<PromiseSettledResult<T>> =>
   (await Promise.allSettled([work]))[0];
 
 /** Returns the value of a settled promise, or throws the reason for its rejection. */
-export function resultOf<T>(result: PromiseSettledResult<T>): T {
+export function unwrapSettled<T>(result: PromiseSettledResult<T>): T {
   if (result.status === "rejected") throw result.reason;
   return result.value;
 }
@@ -24,27 +24,27 @@ export async function pause(milliseconds: number, stopping?: AbortSignal): Promi
 }
 
 /** A mutex that runs work with the same key sequentially, in the order of the calls. */
-export interface Turns {
+export interface KeyedMutex {
   /**
    * Runs `work` while holding the locks for all given keys. The locks are acquired together, so two callers cannot
    * deadlock.
    */
-  take<T>(keys: string | readonly string[], work: () => Promise<T>): Promise<T>;
+  withLock<T>(keys: string | readonly string[], work: () => Promise<T>): Promise<T>;
 }
 
-export function createTurns(): Turns {
+export function createKeyedMutex(): KeyedMutex {
   /** For each key, a promise that resolves when all work queued under that key has finished. */
   const last = new Map<string, Promise<unknown>>();
   return {
-    take(given, work) {
-      const keys = [given].flat();
-      const turn = Promise.all(keys.map((key) => last.get(key))).then(work);
-      const over = turn.catch(() => undefined);
-      for (const key of keys) last.set(key, over);
-      over.then(() => {
-        for (const key of keys) if (last.get(key) === over) last.delete(key);
+    withLock(keyOrKeys, work) {
+      const keys = [keyOrKeys].flat();
+      const result = Promise.all(keys.map((key) => last.get(key))).then(work);
+      const released = result.catch(() => undefined);
+      for (const key of keys) last.set(key, released);
+      released.then(() => {
+        for (const key of keys) if (last.get(key) === released) last.delete(key);
       });
-      return turn;
+      return result;
     },
   };
 }

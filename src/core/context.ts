@@ -8,59 +8,59 @@ import { HostError, type Session, type SessionPool } from "../host/ssh/index.ts"
 import type { Kind } from "../resources/framework/kind.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
-import type { FirstWrites } from "./apply/first-writes.ts";
-import type { Renewals } from "./apply/renewals.ts";
-import type { RunObjects } from "./apply/run-objects.ts";
-import type { Turns } from "./concurrency.ts";
-import { configuredLogin, type ProviderLogins } from "./hosts/configured-login.ts";
+import type { WriteGuard } from "./apply/first-writes.ts";
+import type { RestartTracker } from "./apply/renewals.ts";
+import type { WrittenObjects } from "./apply/run-objects.ts";
+import type { KeyedMutex } from "./concurrency.ts";
+import { type ProviderLogins, resolveConfiguredLogin } from "./hosts/configured-login.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
 import type { FactReader } from "./read/fact-reader.ts";
-import type { KnownNames } from "./read/known-names.ts";
-import type { Machines } from "./read/machines.ts";
-import type { SlowHashes } from "./stored/slow-hash.ts";
+import type { CanonicalNames } from "./read/known-names.ts";
+import type { MachineRegistry } from "./read/machines.ts";
+import type { SlowHasher } from "./stored/slow-hash.ts";
 
 /** The state that all calls to one provider share. */
 export interface Context {
   readonly kinds: ReadonlyMap<string, Kind>;
   readonly sessions: SessionPool;
   readonly facts: FactReader;
-  readonly names: KnownNames;
+  readonly names: CanonicalNames;
   /** The registry that identifies the machine behind each host address. */
-  readonly machines: Machines;
+  readonly machines: MachineRegistry;
   /** Serialises work that must not run at the same time on a host. */
-  readonly turns: Turns;
+  readonly locks: KeyedMutex;
   /** The sessions that failed during planning. They are not retried for each further instance. */
-  readonly down: Set<Session>;
+  readonly failedSessions: Set<Session>;
   /** The sessions in which privilege escalation has already been attempted, successfully or not. */
-  readonly entered: Set<Session>;
+  readonly becomeChecked: Set<Session>;
   /** The changes that this run plans to make on each host. */
   readonly plannedChanges: PlannedChanges;
-  readonly objects: RunObjects;
+  readonly objects: WrittenObjects;
   /** The lock keys, such as paths of files, under which this run has updated or removed an object. */
   readonly changedLocks: Set<string | undefined>;
-  readonly writes: FirstWrites;
-  readonly renewals: Renewals;
+  readonly writes: WriteGuard;
+  readonly restarts: RestartTracker;
   /** The hasher for write-only values, which are never stored in plain text. */
-  readonly hashes: SlowHashes;
+  readonly hashes: SlowHasher;
   /** The signal that is aborted when the run is interrupted. */
   readonly stopping: AbortSignal;
   /** Generates a new revision of 16 hexadecimal characters. */
-  readonly mint: () => string;
+  readonly mintRevision: () => string;
   /** The current provider configuration, which `configure` replaces. */
-  readonly configured: { now: Configured };
+  readonly configured: { now: ProviderSettings };
 }
 
 /** The login settings from the provider configuration, and the sessions that were resolved with them. */
-export interface Configured extends ProviderLogins {
+export interface ProviderSettings extends ProviderLogins {
   /** The session for each `ssh` block. It is cached because a run uses each block several times. */
   readonly sessions: WeakMap<Value, Session>;
 }
 
-export const configuredWith = (
+export const createProviderSettings = (
   sshDefaults: Value | undefined,
   circuitLogins: Value | undefined,
-): Configured => ({ sshDefaults, circuitLogins, sessions: new WeakMap() });
+): ProviderSettings => ({ sshDefaults, circuitLogins, sessions: new WeakMap() });
 
 /** An expected failure that ends the work on one instance. Its diagnostic is reported to the user unchanged. */
 export class Failure extends Error {
@@ -73,35 +73,35 @@ export class Failure extends Error {
  * Returns the session for a resource's `ssh` block, combined with the provider's login settings.
  * @throws Failure if the login settings are incomplete or unknown
  */
-export function sessionFor(context: Context, block: Value | undefined): Session {
+export function getSession(context: Context, block: Value | undefined): Session {
   const { sessions } = context.configured.now;
   const known = block && sessions.get(block);
   if (known !== undefined) return known;
-  const session = sessionAt(context, block);
+  const session = resolveSession(context, block);
   if (block !== undefined) sessions.set(block, session);
   return session;
 }
 
-function sessionAt({ configured, sessions }: Context, block: Value | undefined): Session {
-  const login = configuredLogin(configured.now, block);
-  if ("problem" in login) throw noSession(login);
+function resolveSession({ configured, sessions }: Context, block: Value | undefined): Session {
+  const login = resolveConfiguredLogin(configured.now, block);
+  if ("problem" in login) throw missingLoginFailure(login);
   return sessions.session(login);
 }
 
 /** The failure that is thrown if login settings are known only after apply. It does not cause a plan to fail. */
-export class NotKnownYet extends Failure {}
+export class UnknownLoginFailure extends Failure {}
 
-function noSession({ problem, unknown }: LoginProblem): Failure {
+function missingLoginFailure({ problem, unknown }: LoginProblem): Failure {
   const diagnostic = errorDiagnostic("login-unavailable", "Missing connection settings", problem, {
     attribute: at("ssh", "address"),
   });
-  return unknown ? new NotKnownYet(diagnostic) : new Failure(diagnostic);
+  return unknown ? new UnknownLoginFailure(diagnostic) : new Failure(diagnostic);
 }
 
 /**
  * Converts a thrown value into a diagnostic. Any error other than a `Failure` or `HostError` is reported as a defect.
  */
-export function diagnosticOf(error: unknown): Diagnostic {
+export function toDiagnostic(error: unknown): Diagnostic {
   if (error instanceof Failure) return error.diagnostic;
   if (error instanceof HostError) return hostError(error);
   return internalErrorDiagnostic(error);

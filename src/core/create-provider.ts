@@ -13,28 +13,28 @@ import { mintRevision } from "../revision/revision.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";
 import { applyResource } from "./apply/apply-resource.ts";
-import { createFirstWrites } from "./apply/first-writes.ts";
-import { createRenewals } from "./apply/renewals.ts";
-import { createRunObjects } from "./apply/run-objects.ts";
-import { createTurns } from "./concurrency.ts";
-import { type Context, configuredWith } from "./context.ts";
-import { createSecrets } from "./hosts/conceal.ts";
+import { createWriteGuard } from "./apply/first-writes.ts";
+import { createRestartTracker } from "./apply/renewals.ts";
+import { createWrittenObjects } from "./apply/run-objects.ts";
+import { createKeyedMutex } from "./concurrency.ts";
+import { type Context, createProviderSettings } from "./context.ts";
+import { createSecretMasker } from "./hosts/conceal.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { importResource } from "./import/import-resource.ts";
 import { recordPlannedMembers } from "./members/track-members.ts";
 import { plainObject } from "./objects.ts";
-import { lookForExisting } from "./plan/plan-check.ts";
+import { findExistingObject } from "./plan/plan-check.ts";
 import { planResource } from "./plan/plan-resource.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
 import type { ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
 import { createFactReader } from "./read/fact-reader.ts";
-import { createKnownNames } from "./read/known-names.ts";
-import { createMachines } from "./read/machines.ts";
+import { createCanonicalNames } from "./read/known-names.ts";
+import { createMachineRegistry } from "./read/machines.ts";
 import { readData } from "./read/read-data.ts";
 import { readResource } from "./read/read-resource.ts";
 import { restrictReads } from "./read/untrusted-reads.ts";
-import { applySeries } from "./series/apply-series.ts";
-import { createSlowHashes } from "./stored/slow-hash.ts";
+import { applyStepBatch } from "./series/apply-series.ts";
+import { createSlowHasher } from "./stored/slow-hash.ts";
 import { createStateUpgrader } from "./stored/state-upgrader.ts";
 import { validateBlock, validateResource } from "./validate/validate.ts";
 
@@ -42,7 +42,7 @@ import { validateBlock, validateResource } from "./validate/validate.ts";
  * Creates the provider schema. The resource schemas are collected on first use, and again after a kind is added or
  * removed.
  */
-function schemaOf(kinds: ReadonlyMap<string, Kind>): ProviderSchema {
+function createProviderSchema(kinds: ReadonlyMap<string, Kind>): ProviderSchema {
   let resources = new Map<string, ResourceSchema>();
   let generation: number | undefined;
   return {
@@ -58,7 +58,7 @@ function schemaOf(kinds: ReadonlyMap<string, Kind>): ProviderSchema {
 }
 
 /** The provider schema for all registered kinds, including the kinds of plug-ins. */
-export const providerSchema = schemaOf(registeredKinds);
+export const providerSchema = createProviderSchema(registeredKinds);
 
 export interface ProviderOptions {
   readonly sessions: SessionPool;
@@ -86,70 +86,73 @@ export function createProvider({
   const stopping = new AbortController();
   // Each host that is being waited for adds a listener, so the default limit is too low.
   setMaxListeners(0, stopping.signal);
-  const names = createKnownNames();
+  const names = createCanonicalNames();
   const context: Context = {
     kinds,
     sessions,
-    mint,
+    mintRevision: mint,
     facts: isCheckoutUntrusted() ? restrictReads(createFactReader(names)) : createFactReader(names),
     names,
-    machines: createMachines(),
-    turns: createTurns(),
-    hashes: createSlowHashes(),
+    machines: createMachineRegistry(),
+    locks: createKeyedMutex(),
+    hashes: createSlowHasher(),
     plannedChanges,
-    objects: createRunObjects(names),
+    objects: createWrittenObjects(names),
     changedLocks: new Set(),
-    writes: createFirstWrites(),
-    renewals: createRenewals(),
+    writes: createWriteGuard(),
+    restarts: createRestartTracker(),
     stopping: stopping.signal,
-    configured: { now: configuredWith(undefined, undefined) },
-    down: new Set(),
-    entered: new Set(),
+    configured: { now: createProviderSettings(undefined, undefined) },
+    failedSessions: new Set(),
+    becomeChecked: new Set(),
   };
-  const kindOf = (type: string): Kind => {
+  const getKind = (type: string): Kind => {
     const kind = kinds.get(type);
     if (kind === undefined) throw new PlainError(`unknown resource type ${type}`);
     return kind;
   };
   const upgradeState = createStateUpgrader();
-  const secrets = createSecrets(sessions, lacksSensitivePaths);
-  const hiding = <R extends { readonly diagnostics: readonly Diagnostic[] }>(
+  const secrets = createSecretMasker(sessions, lacksSensitivePaths);
+  const maskSecrets = <R extends { readonly diagnostics: readonly Diagnostic[] }>(
     response: R,
-    own: readonly string[],
+    requestSecrets: readonly string[],
   ): R =>
     response.diagnostics.length === 0
       ? response
-      : { ...response, diagnostics: secrets.hide(response.diagnostics, own) };
+      : { ...response, diagnostics: secrets.hide(response.diagnostics, requestSecrets) };
   /**
    * Registers the secrets of an apply request, and returns a function that adds advice to the response and masks those
    * secrets.
    */
-  const applying = (request: ApplyRequest) => {
+  const prepareApply = (request: ApplyRequest) => {
     const { planned, prior, config, sensitivePaths } = request;
-    const { schema } = kindOf(request.type);
-    const own = [
+    const { schema } = getKind(request.type);
+    const requestSecrets = [
       ...secrets.learn(schema, isNull(planned) ? prior : planned, sensitivePaths),
       // Write-only values appear only in the configuration.
       ...secrets.learn(schema, config),
     ];
     return (response: ApplyResponse): ApplyResponse => {
       const advised = withBecomeAdvice(context.configured.now, request, response);
-      return hiding({ ...advised, diagnostics: advised.diagnostics.map(withoutFailureCause) }, own);
+      return maskSecrets(
+        { ...advised, diagnostics: advised.diagnostics.map(withoutFailureCause) },
+        requestSecrets,
+      );
     };
   };
   return {
-    schema: kinds === registeredKinds ? providerSchema : schemaOf(kinds),
+    schema: kinds === registeredKinds ? providerSchema : createProviderSchema(kinds),
     problems,
     validateProviderConfig: (config) =>
       secrets.hide(validateBlock(providerBlock, config, []), secrets.learn(providerBlock, config)),
     configure(config) {
       const settings = fieldsOf(config);
       secrets.learn(providerBlock, config);
-      context.configured.now = configuredWith(settings?.get("ssh"), settings?.get("circuit_logins"));
+      context.configured.now = createProviderSettings(settings?.get("ssh"), settings?.get("circuit_logins"));
       return [];
     },
     validateResourceConfig(type, config) {
-      const kind = kindOf(type);
+      const kind = getKind(type);
       return secrets.hide(validateResource(kind, config), secrets.learn(kind.schema, config));
     },
     validateDataConfig(type, config) {
@@ -158,49 +161,49 @@ export function createProvider({
     },
     async readData(request) {
       const source = dataSources.get(request.type)!;
-      const own = secrets.learn(source.schema, request.config, request.sensitivePaths);
-      return hiding(await readData(context, source, request), own);
+      const requestSecrets = secrets.learn(source.schema, request.config, request.sensitivePaths);
+      return maskSecrets(await readData(context, source, request), requestSecrets);
     },
-    upgradeState: (type, version, json) => upgradeState(type, kindOf(type).schema, version, json),
+    upgradeState: (type, version, json) => upgradeState(type, getKind(type).schema, version, json),
     async readResource(request) {
-      const { schema } = kindOf(request.type);
-      const own = secrets.learn(schema, request.current, request.sensitivePaths);
-      return hiding(await readResource(context, request), own);
+      const { schema } = getKind(request.type);
+      const requestSecrets = secrets.learn(schema, request.current, request.sensitivePaths);
+      return maskSecrets(await readResource(context, request), requestSecrets);
     },
     async planResource(request) {
-      const { schema } = kindOf(request.type);
-      const own = [
+      const { schema } = getKind(request.type);
+      const requestSecrets = [
         ...secrets.learn(schema, request.config, request.sensitivePaths),
         ...secrets.learn(schema, request.prior),
       ];
-      return hiding(await planResource(context, request), own);
+      return maskSecrets(await planResource(context, request), requestSecrets);
     },
     recordUnplanned: (request, planned) =>
-      recordPlannedMembers(context, kindOf(request.type), request, planned),
+      recordPlannedMembers(context, getKind(request.type), request, planned),
     lookForExisting(request) {
-      return lookForExisting(context, kindOf(request.type), request);
+      return findExistingObject(context, getKind(request.type), request);
     },
     async applyResource(request) {
-      const finish = applying(request);
+      const finish = prepareApply(request);
       return finish(await applyResource(context, request));
     },
     series: {
       familyOf(type, planned) {
-        const kind = kindOf(type);
+        const kind = getKind(type);
         return kind.role === "step" ? kind.batch?.family(plainObject(planned)) : undefined;
       },
       apply(requests, { begin, ended }) {
-        const finish = requests.map(applying);
-        return applySeries(context, requests, {
+        const finish = requests.map(prepareApply);
+        return applyStepBatch(context, requests, {
           begin,
           ended: (i, response) => ended(i, response && finish[i]!(response)),
         });
       },
     },
     async importResource(type, id, login) {
-      const ssh = kindOf(type).schema.blocks.ssh;
-      const own = ssh === undefined || login === undefined ? [] : secrets.learn(ssh, login);
-      return hiding(await importResource(context, type, id, login), own);
+      const ssh = getKind(type).schema.blocks.ssh;
+      const requestSecrets = ssh === undefined || login === undefined ? [] : secrets.learn(ssh, login);
+      return maskSecrets(await importResource(context, type, id, login), requestSecrets);
     },
     stop() {
       stopping.abort();

@@ -19,8 +19,8 @@ export type {
   ProviderSchema,
   ReadRequest,
   ReadResponse,
-  SeriesCalls,
-  SeriesListener,
+  StepBatchCalls,
+  StepBatchListener,
 } from "./provider.ts";
 export { version } from "./version.ts";
 
@@ -30,22 +30,22 @@ export type { RealNames } from "../resources/framework/fact-query.ts";
 export { createPlannedChanges } from "./plan/planned-changes.ts";
 
 // Helpers that engines use to interpret provider responses and stored objects.
-export { hostChanged } from "./apply/as-planned.ts";
+export { hostChangedError } from "./apply/as-planned.ts";
 export { failureReason } from "./hosts/host-diagnostics.ts";
-export { hostError, isAboutWholeHost } from "./hosts/host-diagnostics.ts";
+export { hostError, isHostLevelDiagnostic } from "./hosts/host-diagnostics.ts";
 export type { LoginProblem } from "../host/login/index.ts";
-export { configuredLogin, type ProviderLogins } from "./hosts/configured-login.ts";
-export { settingsPutBack } from "./plan/put-back.ts";
+export { resolveConfiguredLogin, type ProviderLogins } from "./hosts/configured-login.ts";
+export { findRevertedSettings } from "./plan/put-back.ts";
 export { isUnreachable } from "./hosts/ask-host.ts";
-export { namedTarget } from "./import/import-id.ts";
+export { parseCircuitImportId } from "./import/import-id.ts";
 export { decodePrivate, lastApplied } from "./stored/private-data.ts";
 export { upgradeState } from "./stored/upgrade-state.ts";
 
 // Detection of conflicts between instances that manage the same object.
-export { contradictions } from "./objects/held-objects.ts";
-export { createHeldObjects, type HeldObjects } from "./objects/held-objects.ts";
-export { type Holder, wantedSettings } from "./objects/holder.ts";
-export { identified } from "./objects/same-object.ts";
+export { findConflicts } from "./objects/held-objects.ts";
+export { createConflictIndex, type ConflictIndex } from "./objects/held-objects.ts";
+export { type PlannedInstance, enforcedSettings } from "./objects/holder.ts";
+export { withProvisionalId } from "./objects/same-object.ts";
 
 // Removals and adoptions that involve more than one instance, or that delete data.
 export { memberNames } from "./members/track-members.ts";
@@ -55,7 +55,7 @@ export { describeDataLoss, removalDeletesData } from "./objects/data-loss.ts";
 export { hasIdentityError } from "./objects/data-loss.ts";
 export {
   findRetentions,
-  isRespelled,
+  isAliasOnlyChange,
   type ManagedObject,
   ObjectClaims,
   type Retention,

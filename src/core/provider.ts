@@ -123,7 +123,7 @@ export interface PlanResponse {
 }
 
 /** A request to check whether the object of a planned create already exists. */
-export interface ExistingRequest {
+export interface ExistingObjectRequest {
   readonly type: string;
   /** The configured object that was planned. It must be wholly known. */
   readonly config: Value;
@@ -216,7 +216,7 @@ export interface ApplyResponse {
  * The calls that apply adjacent creates and updates on one host in a few round trips. The plugin protocol has no
  * equivalent.
  */
-export interface SeriesCalls {
+export interface StepBatchCalls {
   /**
    * Returns the family of an object, or undefined if it must be applied alone. Objects of the same family can share a
    * step batch.
@@ -227,11 +227,11 @@ export interface SeriesCalls {
    * failure.
    * @param requests requests of one family, in order, all with `checked` set
    */
-  apply(requests: readonly ApplyRequest[], listener: SeriesListener): Promise<void>;
+  apply(requests: readonly ApplyRequest[], listener: StepBatchListener): Promise<void>;
 }
 
 /** The callbacks that report the progress of a step batch. */
-export interface SeriesListener {
+export interface StepBatchListener {
   /**
    * Receives the number of requests in the batch, at most once and before any write. Returning false cancels the batch.
    */
@@ -250,7 +250,7 @@ export interface ImportedInstance {
 }
 
 /** Whether the object of a planned create already exists, and a hash of the names that the create would remove. */
-export type Existing = Pick<Decision, "found" | "removing">;
+export type ExistingObject = Pick<Decision, "found" | "removing">;
 
 /**
  * A provider instance. Calls may run concurrently, and requests to the same host in the same event loop tick are sent
@@ -289,10 +289,10 @@ export interface Provider {
    * Repeats the plan's read of the host to check whether the object of a planned create exists now (P5). An object that
    * cannot be read counts as missing.
    */
-  lookForExisting(request: ExistingRequest): Promise<Existing>;
+  lookForExisting(request: ExistingObjectRequest): Promise<ExistingObject>;
   applyResource(request: ApplyRequest): Promise<ApplyResponse>;
   /** The calls for step batches. If they are absent, each instance is applied separately. */
-  readonly series?: SeriesCalls;
+  readonly series?: StepBatchCalls;
   /**
    * Imports the existing object that an import ID identifies.
    * @param login the `ssh` block of the target instance, without marks, if it is known to the engine

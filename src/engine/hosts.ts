@@ -5,11 +5,11 @@
 
 import type { Configuration } from "../compiler/index.ts";
 import {
-  configuredLogin,
   isUnreachable,
   type LoginProblem,
   type Provider,
   type ProviderLogins,
+  resolveConfiguredLogin,
 } from "../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { didYouMean } from "../diagnostics/suggestions.ts";
@@ -37,7 +37,7 @@ import { createSelection } from "./select/selection.ts";
 import { checkLimitPatterns } from "./select/unknown-names.ts";
 
 /** A login in the form that the session pool accepts. */
-type Login = Exclude<ReturnType<typeof configuredLogin>, LoginProblem>;
+type Login = Exclude<ReturnType<typeof resolveConfiguredLogin>, LoginProblem>;
 
 interface HostName {
   readonly circuit: string;
@@ -119,7 +119,7 @@ function listCircuitHosts(
       if (!selection.includes(resource.address, subject)) continue;
       if (circuit === undefined || host === undefined || found.has(`${circuit}/${host}`)) continue;
       const ssh = logins.of(resource.address, key);
-      const login = ssh === undefined || isNull(ssh) ? undefined : configuredLogin(configured, ssh);
+      const login = ssh === undefined || isNull(ssh) ? undefined : resolveConfiguredLogin(configured, ssh);
       if (login !== undefined && !("problem" in login)) {
         const isOptional = loaded.circuits.get(circuit)?.circuit.skipsUnreachable === true;
         found.set(`${circuit}/${host}`, { circuit, host, login, isOptional });

@@ -1,7 +1,7 @@
 /** @module Validates the values in a configuration, without reading the state or contacting hosts. */
 
 import type { Configuration } from "../compiler/index.ts";
-import { contradictions, type Holder, identified, type Provider } from "../core/index.ts";
+import { findConflicts, type PlannedInstance, type Provider, withProvisionalId } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
@@ -70,7 +70,7 @@ export function validateConfiguration(
   checkRollouts(loaded, world, problems);
   checkImports(loaded, problems);
   const holders = validateResources(loaded, values, { world, provider, problems, visit });
-  problems.reportAll(contradictions(holders));
+  problems.reportAll(findConflicts(holders));
   evaluateNamedValues(world, loaded);
   evaluateOutputs(world, loaded, problems);
   const isReported = createDuplicateFilter(configuration.diagnostics);
@@ -174,8 +174,8 @@ function validateResources(
   values: PhaseValues,
   context: ValidationContext,
   isSelected: InstanceFilter = () => true,
-): readonly Holder[] {
-  const holders: Holder[] = [];
+): readonly PlannedInstance[] {
+  const holders: PlannedInstance[] = [];
   const share = sharedValues();
   for (const resource of loaded.resources.values()) {
     const expansion = tryExpandResource(resource, context.world, context.problems);
@@ -285,7 +285,7 @@ function validateInstance(
   { key, self, expansion }: Instance,
   { world, provider, problems, validated, visit }: ValidationContext,
   share: Share,
-): readonly Holder[] {
+): readonly PlannedInstance[] {
   const { resource, type } = loaded;
   const subject = subjectOf(resource, resource.address, key, expansion);
   const report = reporter(problems, subject, resource.body, resource.range);
@@ -316,7 +316,7 @@ function validateInstance(
   const isFinal =
     accesses.length === 0 && loaded.lifecycle.ignoreChanges.length === 0 && isWhollyKnown(config);
   if (isFinal && invalid.length === 0) validated?.set(subject.address, { config, marks });
-  const planned = identified(type, config, marks);
+  const planned = withProvisionalId(type, config, marks);
   return planned === undefined ? [] : [{ type, planned, marks, subject, loaded }];
 }
 

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { keptOnRemoval } from "../../src/core/objects/removes-object.ts";
+import { getKeepReason } from "../../src/core/objects/removes-object.ts";
 import { noPrivateData } from "../../src/core/stored/private-data.ts";
 import { kinds } from "../../src/resources/index.ts";
 import type { LifeCase } from "../../src/sdk/testing/life-case.ts";
@@ -51,7 +51,7 @@ describe.each([...kinds.values()].filter((kind) => kind.role === "step"))("the s
 
   test("has an object to remove, or its contract says why not in `notRemoved`", () => {
     const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
-    const kept = keptOnRemoval(kind, unset, { ...noPrivateData, existedBefore: false });
+    const kept = getKeepReason(kind, unset, { ...noPrivateData, existedBefore: false });
     expect(kept === "no_object").toBe(contract?.notRemoved !== undefined);
   });
 });

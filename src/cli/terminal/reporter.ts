@@ -2,7 +2,7 @@
  * @module Shows every diagnostic once, though it comes from several sources (as an event, with the plan, at the end), and
  * what many hosts have in common once for all of them.
  */
-import { isAboutWholeHost } from "../../core/index.ts";
+import { isHostLevelDiagnostic } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { appendAffectedHosts } from "../../diagnostics/diagnostic.ts";
 import { formatPath } from "../../values/path.ts";
@@ -74,7 +74,7 @@ export function foldWarnings(diagnostics: readonly Diagnostic[]): Diagnostic[] {
 /** What warnings of several hosts have in common that become one; undefined where each stands for itself. */
 function sharedByHosts({ severity, code, summary, detail, host, range }: Diagnostic): string | undefined {
   if (severity !== "warning" || host === undefined) return undefined;
-  if (isAboutWholeHost({ code })) return summary;
+  if (isHostLevelDiagnostic({ code })) return summary;
   return JSON.stringify([summary, detail, range?.file.name, range?.start]);
 }
 

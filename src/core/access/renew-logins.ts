@@ -6,24 +6,28 @@ import { HostError, type Session, type SessionAccess } from "../../host/ssh/inde
 import type { RenewLoginsOperation } from "../../resources/framework/operation.ts";
 
 /** The callback that receives warnings, or undefined to discard them. */
-export type Note = Report | undefined;
+export type WarningReporter = Report | undefined;
 
 /**
  * Logs in again on each session that acts as the operation's user, or on all of the host's sessions if it names no
  * user.
  */
-export const renewLogins = (session: Session, { user }: RenewLoginsOperation, note: Note): Promise<void> =>
-  renewWhere(session, (access) => user === undefined || access.actsAs(user), note);
+export const renewLogins = (
+  session: Session,
+  { user }: RenewLoginsOperation,
+  reportWarning: WarningReporter,
+): Promise<void> =>
+  renewMatchingLogins(session, (access) => user === undefined || access.actsAs(user), reportWarning);
 
 /**
  * Logs in again on each of the host's sessions for which `isAffected` returns true.
  * A refused login is only a warning. A step that replaces a key or removes a bootstrap user revokes the old login on
  * purpose, and the rest of the run still needs the existing connection.
  */
-export async function renewWhere(
+export async function renewMatchingLogins(
   { login, access }: Session,
   isAffected: (access: SessionAccess) => boolean,
-  note: Note,
+  reportWarning: WarningReporter,
 ): Promise<void> {
   const renew = async (one: SessionAccess): Promise<void> => {
     try {
@@ -31,7 +35,7 @@ export async function renewWhere(
     } catch (error) {
       if (!(error instanceof HostError) || error.code === "closed") throw error;
       const detail = `A new login to ${login.host} fails after this step: ${error.message}\nThis run continues over its existing connection, but steps that need to run sudo again may fail. Unless a later step restores access, update the ssh block before the next run.`;
-      note?.(warningDiagnostic("login-renewal-failed", "Current login no longer works", detail));
+      reportWarning?.(warningDiagnostic("login-renewal-failed", "Current login no longer works", detail));
     }
   };
   await Promise.all(access.all().filter(isAffected).map(renew));

@@ -12,17 +12,17 @@ import {
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { ScriptOperation, UnconfirmedChangeOperation } from "../../resources/framework/operation.ts";
 import { Failure } from "../context.ts";
-import { type Note, renewWhere } from "./renew-logins.ts";
+import { renewMatchingLogins, type WarningReporter } from "./renew-logins.ts";
 
 /**
  * Applies a change, confirms it over a new login, and rolls it back if that login fails.
  * @param run runs a script in the session, and throws if the script fails
  * @throws Failure if the change fails or cannot be confirmed
  */
-export async function runTrial(
+export async function applyWithRollback(
   session: Session,
   { change, undo, purpose, ports = [] }: UnconfirmedChangeOperation,
-  note: Note,
+  reportWarning: WarningReporter,
   run: (operation: ScriptOperation) => Promise<unknown>,
 ): Promise<void> {
   const { login, access } = session;
@@ -38,22 +38,22 @@ export async function runTrial(
     purpose,
     own: false,
   });
-  const refusal = await confirm(session, id, otherPorts);
+  const refusal = await confirmOverNewLogin(session, id, otherPorts);
   if (refusal !== undefined) {
-    const outcome = await abort(session, id, seconds);
+    const outcome = await rollBack(session, id, seconds);
     const detail = `${login.host}: could not ${purpose}, because a new login failed afterwards: ${refusal}\n${outcome}`;
     throw new Failure(errorDiagnostic("login-lockout", "Change would lock Conn3x out of the host", detail));
   }
   const port = access.current()?.port ?? ownPort;
   if (port !== ownPort) {
     const detail = `${login.host} now accepts SSH connections on port ${port}, and this run continues on that port. Set port = ${port} in the host's ssh block before the next run.`;
-    note?.(warningDiagnostic("ssh-port-changed", "SSH port has changed", detail));
+    reportWarning?.(warningDiagnostic("ssh-port-changed", "SSH port has changed", detail));
   }
-  await renewWhere(session, (other) => other !== access, note);
+  await renewMatchingLogins(session, (other) => other !== access, reportWarning);
 }
 
 /** Confirms a change over a new login. Returns the reason if that fails, or undefined on success. */
-async function confirm(
+async function confirmOverNewLogin(
   { access }: Session,
   id: string,
   otherPorts: readonly number[],
@@ -75,7 +75,7 @@ async function confirm(
 }
 
 /** Rolls back an unconfirmed change, and returns a sentence that describes the outcome. */
-async function abort(session: Session, id: string, seconds: number): Promise<string> {
+async function rollBack(session: Session, id: string, seconds: number): Promise<string> {
   try {
     const { status, stderr } = await session.act(rollBackChange(id), { purpose: "roll back the change" });
     return status === 0

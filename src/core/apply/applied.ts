@@ -9,18 +9,18 @@ import { setPath } from "../../values/walk.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 
 /** Returns the response for an apply that failed without changing the host. The prior object stays in the state. */
-export const failed = (request: ApplyRequest, diagnostic: Diagnostic): ApplyResponse => ({
+export const failureResponse = (request: ApplyRequest, diagnostic: Diagnostic): ApplyResponse => ({
   state: request.prior,
   private: isNull(request.prior) ? new Uint8Array() : request.plannedPrivate,
   diagnostics: [diagnostic],
 });
 
 /** Returns the response with additional diagnostics in front of its existing ones. */
-export const withNotes = (notes: readonly Diagnostic[], response: ApplyResponse): ApplyResponse =>
+export const prependDiagnostics = (notes: readonly Diagnostic[], response: ApplyResponse): ApplyResponse =>
   notes.length === 0 ? response : { ...response, diagnostics: [...notes, ...response.diagnostics] };
 
 /** Returns the response for a successful delete. */
-export const gone = (request: ApplyRequest): ApplyResponse => ({
+export const deletedResponse = (request: ApplyRequest): ApplyResponse => ({
   state: nullValue(request.planned.type),
   private: new Uint8Array(),
   diagnostics: [],
@@ -30,15 +30,15 @@ export const gone = (request: ApplyRequest): ApplyResponse => ({
  * Returns the planned object with a new revision if its revision is unknown. A known revision is preserved (C5).
  * @param mint generates a new revision
  */
-export function complete(object: Value, mint: () => string): Value {
+export function assignRevision(object: Value, mint: () => string): Value {
   return setPath(object, at("revision"), (revision) =>
     isUnknown(revision) ? stringValue(mint()) : revision,
   );
 }
 
 /** Returns the planned `id` of an object, or computes the `id` from the settings if it was unknown during planning. */
-export const idOf = (kind: Kind, plain: PlainObject): Plain =>
+export const resolveId = (kind: Kind, plain: PlainObject): Plain =>
   plain.id instanceof Unknown ? kind.id.of(plain) : plain.id!;
 
 /** Returns the `ssh` block of an object. */
-export const sshOf = (object: Value): Value | undefined => fieldsOf(object)!.get("ssh");
+export const getSshBlock = (object: Value): Value | undefined => fieldsOf(object)!.get("ssh");

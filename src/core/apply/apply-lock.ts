@@ -7,30 +7,30 @@ import type { Session } from "../../host/ssh/index.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Context } from "../context.ts";
-import type { AnyStep } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/ours.ts";
 
-/** Runs `work` after all earlier work on the same host that has the same {@link AnyStep.exclusive} key has finished. */
-export function applyLock<T>(
+/** Runs `work` after all earlier work on the same host that has the same {@link AnyStepKind.exclusive} key has finished. */
+export function withApplyLock<T>(
   context: Context,
   session: Session,
-  kind: AnyStep,
+  kind: AnyStepKind,
   object: PlainObject,
   work: () => Promise<T>,
 ): Promise<T> {
   const key = lockKey(context, session, kind, object);
-  return key === undefined ? work() : context.turns.take(key, work);
+  return key === undefined ? work() : context.locks.withLock(key, work);
 }
 
 /** Returns the key of the lock that applying an object requires, or undefined if its kind needs no lock. */
 export function lockKey(
   context: Context,
   session: Session,
-  kind: AnyStep,
+  kind: AnyStepKind,
   object: PlainObject,
 ): string | undefined {
   const key = kind.exclusive?.(object);
   if (key === undefined) return undefined;
   // Use the canonical path, because symbolic links can give one file several paths.
   const host = getHostIdentity(session);
-  return `${host} ${plainPath(context.names.real(host, key))}`;
+  return `${host} ${plainPath(context.names.resolve(host, key))}`;
 }

@@ -6,25 +6,32 @@ import { needsFinalRun } from "../../resources/framework/triggers.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { isNull } from "../../values/value.ts";
-import { type Context, diagnosticOf, sessionFor } from "../context.ts";
+import { type Context, getSession, toDiagnostic } from "../context.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { privateOfRemoved } from "../stored/planned-data.ts";
-import { complete, failed, gone, idOf, sshOf, withNotes } from "./applied.ts";
+import { extractRemovedPrivateData } from "../stored/planned-data.ts";
+import {
+  assignRevision,
+  deletedResponse,
+  failureResponse,
+  getSshBlock,
+  prependDiagnostics,
+  resolveId,
+} from "./applied.ts";
 import { applySkipped } from "./apply-skipped.ts";
 import { applyStep } from "./apply-step.ts";
-import { beginWriting, expectNoRefusal } from "./as-planned.ts";
-import { outwaitLeftRunning } from "./left-running.ts";
-import { perform } from "./perform.ts";
+import { assertWritesAllowed, beginWriting } from "./as-planned.ts";
+import { waitForEarlierCommands } from "./left-running.ts";
+import { performOperations } from "./perform.ts";
 import { removeStep } from "./remove-step.ts";
 
 /** Applies the planned change of one instance. Failures are returned as diagnostics in the response. */
 export async function applyResource(context: Context, request: ApplyRequest): Promise<ApplyResponse> {
   const kind = context.kinds.get(request.type)!;
-  if (context.stopping.aborted) return failed(request, stoppedDiagnostic);
+  if (context.stopping.aborted) return failureResponse(request, stoppedDiagnostic);
   if (kind.role === "action") return applyAction(context, kind, request);
   if (isNull(request.planned)) {
-    const plannedPrivate = privateOfRemoved(request.plannedPrivate);
+    const plannedPrivate = extractRemovedPrivateData(request.plannedPrivate);
     return removeStep(context, kind, { ...request, plannedPrivate });
   }
   const skipped = wasSkipped(fieldsOf(request.planned));
@@ -48,7 +55,7 @@ async function applyAction(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { prior, planned } = request;
-  if (isNull(planned)) return gone(request);
+  if (isNull(planned)) return deletedResponse(request);
   const notes: Diagnostic[] = [];
   try {
     const plain = plainObject(planned);
@@ -56,10 +63,14 @@ async function applyAction(
       ? !wasSkipped(fieldsOf(planned))
       : needsFinalRun(plainObject(prior), plain);
     if (hasToRun) await runAction(context, kind, request, notes);
-    const object = withPlain(kind.schema, planned, { ...plain, id: idOf(kind, plain) });
-    return { state: complete(object, context.mint), private: new Uint8Array(), diagnostics: notes };
+    const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
+    return {
+      state: assignRevision(object, context.mintRevision),
+      private: new Uint8Array(),
+      diagnostics: notes,
+    };
   } catch (error) {
-    return withNotes(notes, failed(request, diagnosticOf(error)));
+    return prependDiagnostics(notes, failureResponse(request, toDiagnostic(error)));
   }
 }
 
@@ -69,21 +80,21 @@ async function runAction(
   request: ApplyRequest,
   notes: Diagnostic[],
 ): Promise<void> {
-  const { renewals, stopping } = context;
+  const { restarts: renewals, stopping } = context;
   const { planned, instance, sensitive = false, onWatching } = request;
   const want = plainObject(planned);
-  const session = sessionFor(context, sshOf(planned));
+  const session = getSession(context, getSshBlock(planned));
   const host = getHostIdentity(session);
-  expectNoRefusal(context.writes.refusal(host));
+  assertWritesAllowed(context.writes.refusal(host));
   const renewal = kind.renewal?.(want);
-  const fresh = renewals.fresh(host, renewal);
-  const { run, watch } = renewals.isSuperfluous(host, renewal)
+  const fresh = renewals.recentStart(host, renewal);
+  const { run, watch } = renewals.isRedundant(host, renewal)
     ? { run: [], watch: [] }
     : ((onWatching && kind.runInParts?.(want, fresh)) ?? { run: kind.run(want, fresh), watch: [] });
-  await outwaitLeftRunning(session, run, { instance, stopping, note: (warning) => notes.push(warning) });
+  await waitForEarlierCommands(session, run, { instance, stopping, note: (warning) => notes.push(warning) });
   beginWriting(context, session);
   const progress = { done: 0, stopping, isQuiet: sensitive, instance };
-  await renewals.during(host, renewal, () => perform(session, run, progress));
+  await renewals.track(host, renewal, () => performOperations(session, run, progress));
   if (watch.length > 0) onWatching?.();
-  await perform(session, watch, progress);
+  await performOperations(session, watch, progress);
 }

@@ -7,14 +7,14 @@ import { isNull } from "../../values/value.ts";
 import type { Context } from "../context.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import type { AnyStep } from "../read/ours.ts";
-import { complete, idOf } from "./applied.ts";
+import type { AnyStepKind } from "../read/ours.ts";
+import { assignRevision, resolveId } from "./applied.ts";
 import { removeStep } from "./remove-step.ts";
 
 /** Removes the object that a skipped instance managed previously, if any, and records the instance as skipped. */
 export async function applySkipped(
   context: Context,
-  kind: AnyStep,
+  kind: AnyStepKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { planned, prior } = request;
@@ -22,9 +22,9 @@ export async function applySkipped(
     isNull(prior) || wasSkipped(fieldsOf(prior)) ? undefined : await removeStep(context, kind, request);
   if (removed !== undefined && hasErrors(removed.diagnostics)) return removed;
   const plain = plainObject(planned);
-  const object = withPlain(kind.schema, planned, { ...plain, id: idOf(kind, plain) });
+  const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
   return {
-    state: complete(object, context.mint),
+    state: assignRevision(object, context.mintRevision),
     private: new Uint8Array(),
     diagnostics: removed?.diagnostics ?? [],
   };

@@ -8,12 +8,12 @@ import { wasSkipped } from "../../revision/skip.ts";
 import { type PlainObject, plainEntries } from "../../values/plain.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import { resultOf, settled } from "../concurrency.ts";
-import { type Context, diagnosticOf, sessionFor } from "../context.ts";
+import { settle, unwrapSettled } from "../concurrency.ts";
+import { type Context, getSession, toDiagnostic } from "../context.ts";
 import { recordAppliedMembers } from "../members/track-members.ts";
 import { plainField, plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { type AnyStep, isOurs } from "../read/ours.ts";
+import { type AnyStepKind, belongsToInstance } from "../read/ours.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-data.ts";
 import {
   decodePrivate,
@@ -22,35 +22,35 @@ import {
   noPrivateData,
   type PrivateData,
 } from "../stored/private-data.ts";
-import { hashesOfApplied, setsWriteOnly, withWriteOnly } from "../stored/write-only.ts";
-import { complete, failed, idOf, sshOf, withNotes } from "./applied.ts";
-import { applyLock, lockKey } from "./apply-lock.ts";
-import { expectAsPlanned } from "./as-planned.ts";
-import { claimedIn, withAdvice } from "./claims.ts";
+import { hashAppliedSecrets, setsWriteOnly, withWriteOnly } from "../stored/write-only.ts";
+import { assignRevision, failureResponse, getSshBlock, prependDiagnostics, resolveId } from "./applied.ts";
+import { lockKey, withApplyLock } from "./apply-lock.ts";
+import { assertUnchangedSincePlan } from "./as-planned.ts";
+import { listExplicitSettings, withAdvisorySettings } from "./claims.ts";
 import {
-  type After,
+  type ConvergeResult,
   converge,
-  isMaking,
-  othersIn,
-  readAgain,
-  readFirst,
-  storedOf,
-  type Work,
+  getIgnoredSettings,
+  getStoredSettings,
+  isCreate,
+  readAfterApply,
+  readBeforeApply,
+  type StepApply,
 } from "./converge.ts";
-import { applyDiagnostic, hasTouchedHost, mayGoOn } from "./host-safety.ts";
+import { applyDiagnostic, hasTouchedHost, mayStillBeRunning } from "./host-safety.ts";
 
 /** Creates or updates the object of a step while holding the lock that its kind requires. */
 export async function applyStep(
   context: Context,
-  kind: AnyStep,
+  kind: AnyStepKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   try {
-    const work = workOn(context, kind, request);
-    const applying = applyLock(context, work.session, kind, work.want, () => applyLocked(work));
-    return await applying.catch((error: unknown) => failedStep(work, error));
+    const work = createStepApply(context, kind, request);
+    const applying = withApplyLock(context, work.session, kind, work.want, () => applyLocked(work));
+    return await applying.catch((error: unknown) => buildStepFailure(work, error));
   } catch (error) {
-    return failed(request, diagnosticOf(error));
+    return failureResponse(request, toDiagnostic(error));
   }
 }
 
@@ -58,7 +58,7 @@ export async function applyStep(
  * Collects the session, desired settings and progress tracking that are needed to apply one step.
  * @throws Failure if the host's address is unknown
  */
-export function workOn(context: Context, kind: AnyStep, request: ApplyRequest): Work {
+export function createStepApply(context: Context, kind: AnyStepKind, request: ApplyRequest): StepApply {
   const notes: Diagnostic[] = [];
   const progress = {
     done: 0,
@@ -67,68 +67,78 @@ export function workOn(context: Context, kind: AnyStep, request: ApplyRequest): 
     instance: request.instance,
     note: (warning: Diagnostic) => notes.push(warning),
   };
-  const session = sessionFor(context, sshOf(request.planned));
-  return { context, session, kind, want: wanted(kind, request), request, progress, notes };
+  const session = getSession(context, getSshBlock(request.planned));
+  return { context, session, kind, want: desiredSettings(kind, request), request, progress, warnings: notes };
 }
 
 /** Checks whether an existing instance is planned with a different host address. */
-export function hasMoved(kind: AnyStep, request: ApplyRequest): boolean {
+export function hasMoved(kind: AnyStepKind, request: ApplyRequest): boolean {
   const { readAt } = decodePrivate(kind.schema, request.plannedPrivate);
-  return !isMaking(request) && hasEndpointChanged(sshOf(request.prior), sshOf(request.planned), readAt);
+  return (
+    !isCreate(request) && hasEndpointChanged(getSshBlock(request.prior), getSshBlock(request.planned), readAt)
+  );
 }
 
 /** The facts that were read from the host before a step's operations run. */
-interface Before {
+interface InitialHostState {
   readonly found: ReadResult<unknown>;
   readonly machine: string | undefined;
   /** Whether the instance has moved to a machine on which its object must be created again. */
-  readonly anew?: boolean;
+  readonly recreate?: boolean;
 }
 
-async function applyLocked(work: Work): Promise<ApplyResponse> {
+async function applyLocked(work: StepApply): Promise<ApplyResponse> {
   const { context, session, kind, want, request } = work;
-  const changes = context.renewals.changes(getHostIdentity(session));
+  const changes = context.restarts.changeCount(getHostIdentity(session));
   const moved = hasMoved(kind, request);
   const [found, machine] = await Promise.all([
-    readFirst(work),
-    context.machines.idOf(session),
-    moved ? undefined : expectAsPlanned(context, kind, session, request),
+    readBeforeApply(work),
+    context.machines.getId(session),
+    moved ? undefined : assertUnchangedSincePlan(context, kind, session, request),
   ]);
-  const anew = moved && isNotThere(privateAfter(kind, request), machine, found);
-  if (moved && !anew) await expectAsPlanned(context, kind, session, request);
-  reportBegin(work, { found, machine, anew });
-  const here = onThisMachine(request, anew);
-  const outcome = await settled(converge({ ...work, request: here }, found));
+  const recreate = moved && needsRecreation(privateDataAfterApply(kind, request), machine, found);
+  if (moved && !recreate) await assertUnchangedSincePlan(context, kind, session, request);
+  reportBegin(work, { found, machine, recreate });
+  const localRequest = dropPriorIfMoved(request, recreate);
+  const outcome = await settle(converge({ ...work, request: localRequest }, found));
   const started =
     outcome.status === "fulfilled"
-      ? kind.starts?.(want, found, outcome.value.facts, storedOf(kind, here))
+      ? kind.starts?.(want, found, outcome.value.facts, getStoredSettings(kind, localRequest))
       : undefined;
-  if (started !== undefined) context.renewals.started(getHostIdentity(session), started, changes);
-  return respond(work, { found, machine, anew }, outcome);
+  if (started !== undefined) context.restarts.recordStart(getHostIdentity(session), started, changes);
+  return buildStepResponse(work, { found, machine, recreate }, outcome);
 }
 
 /** Discards the prior state from a request if the instance has moved to another machine. */
-const onThisMachine = (request: ApplyRequest, anew = false): ApplyRequest =>
-  anew ? { ...request, prior: nullValue(request.prior.type) } : request;
+const dropPriorIfMoved = (request: ApplyRequest, recreate = false): ApplyRequest =>
+  recreate ? { ...request, prior: nullValue(request.prior.type) } : request;
 
 /** Builds the apply response of a step after its operations have succeeded or failed. */
-export async function respond(
-  work: Work,
-  before: Before,
-  outcome: PromiseSettledResult<After>,
+export async function buildStepResponse(
+  work: StepApply,
+  before: InitialHostState,
+  outcome: PromiseSettledResult<ConvergeResult>,
 ): Promise<ApplyResponse> {
-  const { context, session, kind, want, request, notes } = work;
+  const { context, session, kind, want, request, warnings: notes } = work;
   try {
-    const after = resultOf(outcome);
-    const [here, data] = [onThisMachine(request, before.anew), privateOf(work, before)];
-    const state = complete(result(kind, request.planned, after), () => revision(context, here, after));
-    const made = plainObject(state);
-    context.objects.wrote(getHostIdentity(session), kind, made);
-    if (!isMaking(here)) context.changedLocks.add(lockKey(context, session, kind, want));
-    const theirs = isMaking(here) ? new Set<string>() : othersIn(kind, here);
-    const secrets = await hashesOfApplied(context.hashes, kind, { want, facts: after.facts }, data, theirs);
-    const claimed = claimedIn(kind, request.config, storedOf(kind, request), made);
-    const recorded = recordAppliedMembers(work, here, { before: before.found, state }, data);
+    const after = unwrapSettled(outcome);
+    const [localRequest, data] = [dropPriorIfMoved(request, before.recreate), buildPrivateData(work, before)];
+    const state = assignRevision(fillUnknownValues(kind, request.planned, after), () =>
+      nextRevision(context, localRequest, after),
+    );
+    const applied = plainObject(state);
+    context.objects.recordWrite(getHostIdentity(session), kind, applied);
+    if (!isCreate(localRequest)) context.changedLocks.add(lockKey(context, session, kind, want));
+    const ignored = isCreate(localRequest) ? new Set<string>() : getIgnoredSettings(kind, localRequest);
+    const secrets = await hashAppliedSecrets(
+      context.hashes,
+      kind,
+      { want, facts: after.facts },
+      data,
+      ignored,
+    );
+    const claimed = listExplicitSettings(kind, request.config, getStoredSettings(kind, request), applied);
+    const recorded = recordAppliedMembers(work, localRequest, { before: before.found, state }, data);
     return {
       state,
       private: encodePrivate(kind.schema, { ...recorded, secrets, claimed, exact: after.exact }),
@@ -136,7 +146,7 @@ export async function respond(
       ...(after.idle && { idle: true }),
     };
   } catch (error) {
-    return failedStep(work, error, before);
+    return buildStepFailure(work, error, before);
   }
 }
 
@@ -144,42 +154,54 @@ export async function respond(
  * Builds the response for a failed step, including any partial change that must be recorded in the state.
  * @param before the initial state of the host, or undefined if the host could not be read
  */
-export async function failedStep(work: Work, error: unknown, before?: Before): Promise<ApplyResponse> {
-  const { context, kind, request, progress, notes } = work;
-  const failure = withNotes(notes, failed(request, applyDiagnostic(kind, error, progress)));
+export async function buildStepFailure(
+  work: StepApply,
+  error: unknown,
+  before?: InitialHostState,
+): Promise<ApplyResponse> {
+  const { context, kind, request, progress, warnings: notes } = work;
+  const failure = prependDiagnostics(notes, failureResponse(request, applyDiagnostic(kind, error, progress)));
   if (!hasTouchedHost(kind, error, progress)) return failure;
-  if (!isMaking(onThisMachine(request, before?.anew))) return unsettled(kind, request, failure);
-  const data = privateOf(work, before);
-  return data.existedBefore === false && (mayGoOn(error) || (await isThere(work)))
-    ? partial(context, kind, request, data, failure)
+  if (!isCreate(dropPriorIfMoved(request, before?.recreate)))
+    return partialUpdateResponse(kind, request, failure);
+  const data = buildPrivateData(work, before);
+  return data.existedBefore === false && (mayStillBeRunning(error) || (await mayExistOnHost(work)))
+    ? partialCreateResponse(context, kind, request, data, failure)
     : failure;
 }
 
 /** Returns the planned private data, updated with the machine ID and the object's origin as read from the host. */
-function privateOf({ kind, request, want }: Work, before: Before | undefined): PrivateData {
-  const planned = privateAfter(kind, request);
+function buildPrivateData(
+  { kind, request, want }: StepApply,
+  before: InitialHostState | undefined,
+): PrivateData {
+  const planned = privateDataAfterApply(kind, request);
   if (before === undefined) return planned;
-  const { found, machine, anew = false } = before;
-  const data = { ...(anew ? noPrivateData : planned), ...(machine && { machine }) };
-  if (!anew && !isMaking(request)) return data;
+  const { found, machine, recreate = false } = before;
+  const data = { ...(recreate ? noPrivateData : planned), ...(machine && { machine }) };
+  if (!recreate && !isCreate(request)) return data;
   const { takesOver } = request;
   const { begun = false } = decodePlanned(request.plannedPrivate);
-  const isMade =
+  const isCreatedByConn3x =
     begun || (takesOver !== undefined && decodePrivate(kind.schema, takesOver).existedBefore === false);
   const holderMade = (begun && planned.holderMade === true) || kind.createsContainer?.(found) === true;
-  return { ...data, holderMade, existedBefore: (anew || !isMade) && existed(kind, found, want) };
+  return {
+    ...data,
+    holderMade,
+    existedBefore: (recreate || !isCreatedByConn3x) && countsAsExisting(kind, found, want),
+  };
 }
 
 /**
  * Passes recovery data to the `onBegin` callback if the plan lacks information that the next run would need after a
  * crash.
  */
-export function reportBegin(work: Work, before: Before): void {
+export function reportBegin(work: StepApply, before: InitialHostState): void {
   const { kind, request } = work;
   const { schema } = kind;
   const { onBegin, plannedPrivate, prior } = request;
   if (onBegin === undefined || !("on_remove" in schema.attributes)) return;
-  const { existedBefore, holderMade = false, machine } = privateOf(work, before);
+  const { existedBefore, holderMade = false, machine } = buildPrivateData(work, before);
   if (isNull(prior)) {
     // Earlier steps may have created the object or its container since the plan read the host.
     const planned = decodePrivate(schema, plannedPrivate);
@@ -200,16 +222,24 @@ export function reportBegin(work: Work, before: Before): void {
  * Checks whether an instance whose address has changed is now on a different machine. Without both machine IDs, a
  * missing object counts as evidence of that.
  */
-function isNotThere(data: PrivateData, machine: string | undefined, found: ReadResult<unknown>): boolean {
-  const cannotKnow = data.machine === undefined || machine === undefined;
-  return isAnotherMachine(data, machine) || (cannotKnow && found.state !== "present");
+function needsRecreation(
+  data: PrivateData,
+  machine: string | undefined,
+  found: ReadResult<unknown>,
+): boolean {
+  const isMachineUnknown = data.machine === undefined || machine === undefined;
+  return isAnotherMachine(data, machine) || (isMachineUnknown && found.state !== "present");
 }
 
 /**
  * Returns the response for a partly failed update. It marks the instance so that the next apply still changes the
  * revision and notifies handlers, even if the host is up to date by then.
  */
-function unsettled(kind: AnyStep, request: ApplyRequest, failure: ApplyResponse): ApplyResponse {
+function partialUpdateResponse(
+  kind: AnyStepKind,
+  request: ApplyRequest,
+  failure: ApplyResponse,
+): ApplyResponse {
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   const planned = decodePlanned(request.plannedPrivate);
   return { ...failure, private: encodePlanned(kind.schema, { ...data, unsettled: true }, planned) };
@@ -219,7 +249,7 @@ function unsettled(kind: AnyStep, request: ApplyRequest, failure: ApplyResponse)
  * Returns the private data to store after an apply. Drift that only causes a warning stays recorded, because the next
  * plan would otherwise mistake it for a configuration change.
  */
-function privateAfter(kind: AnyStep, request: ApplyRequest): PrivateData {
+function privateDataAfterApply(kind: AnyStepKind, request: ApplyRequest): PrivateData {
   const {
     unsettled: _unsettled,
     imported: _imported,
@@ -237,13 +267,13 @@ function privateAfter(kind: AnyStep, request: ApplyRequest): PrivateData {
  * Checks whether a read found the instance's object. An unreadable object counts as existing, so that it is not deleted
  * later.
  */
-const existed = (kind: AnyStep, found: ReadResult<unknown>, want: PlainObject): boolean =>
-  found.state === "present" ? isOurs(kind, found.facts, want) : found.state === "unreadable";
+const countsAsExisting = (kind: AnyStepKind, found: ReadResult<unknown>, want: PlainObject): boolean =>
+  found.state === "present" ? belongsToInstance(kind, found.facts, want) : found.state === "unreadable";
 
 /** Checks whether a failed create has left an object behind. Returns true if the host cannot be queried. */
-async function isThere(work: Work): Promise<boolean> {
+async function mayExistOnHost(work: StepApply): Promise<boolean> {
   try {
-    return existed(work.kind, await readAgain(work, work.want), work.want);
+    return countsAsExisting(work.kind, await readAfterApply(work, work.want), work.want);
   } catch {
     return true;
   }
@@ -253,18 +283,18 @@ async function isThere(work: Work): Promise<boolean> {
  * Returns the desired settings of a step: the planned values, with null for unknown values, plus the write-only and
  * advisory values from the configuration.
  */
-function wanted(kind: AnyStep, { planned, config }: ApplyRequest): PlainObject {
+function desiredSettings(kind: AnyStepKind, { planned, config }: ApplyRequest): PlainObject {
   const known = plainEntries(fieldsOf(planned)!, (value, name) =>
     isWhollyKnown(value) ? plainField(value, name) : null,
   );
-  return withAdvice(kind, withWriteOnly(kind.schema, known, config), config);
+  return withAdvisorySettings(kind, withWriteOnly(kind.schema, known, config), config);
 }
 
 /** Returns the planned object with its unknown values replaced by the values observed after the apply. */
-function result(kind: AnyStep, planned: Value, { observed, outcome }: After): Value {
+function fillUnknownValues(kind: AnyStepKind, planned: Value, { observed, outcome }: ConvergeResult): Value {
   const plain = plainObject(planned);
   const filled = plainEntries(fieldsOf(planned)!, (value, name) => {
-    if (name === "id") return idOf(kind, plain);
+    if (name === "id") return resolveId(kind, plain);
     if (!isUnknown(value) || name === "revision") return plain[name]!;
     return (kind.schema.attributes[name]?.observed ? observed[name] : outcome?.attributes[name]) ?? null;
   });
@@ -272,17 +302,17 @@ function result(kind: AnyStep, planned: Value, { observed, outcome }: After): Va
 }
 
 /** Returns the revision to store: the prior revision if the apply did not change the host, and otherwise a new one. */
-function revision(context: Context, { prior }: ApplyRequest, { outcome }: After): string {
+function nextRevision(context: Context, { prior }: ApplyRequest, { outcome }: ConvergeResult): string {
   const before = isNull(prior) || wasSkipped(fieldsOf(prior)) ? null : plainObject(prior).revision;
-  return outcome?.changed === false && typeof before === "string" ? before : context.mint();
+  return outcome?.changed === false && typeof before === "string" ? before : context.mintRevision();
 }
 
 /**
  * Returns the response for a partly failed create. The object is recorded in the state so that it can be removed later.
  */
-function partial(
+function partialCreateResponse(
   context: Context,
-  kind: AnyStep,
+  kind: AnyStepKind,
   request: ApplyRequest,
   data: PrivateData,
   { diagnostics }: ApplyResponse,
@@ -293,7 +323,7 @@ function partial(
   ]);
   const object = objectValue(Object.fromEntries(entries));
   return {
-    state: complete(object, context.mint),
+    state: assignRevision(object, context.mintRevision),
     private: encodePrivate(kind.schema, data),
     diagnostics,
   };

@@ -16,25 +16,25 @@ import { isWhollyKnown } from "../../values/walk.ts";
 import { type Context, Failure } from "../context.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest } from "../provider.ts";
-import type { AnyStep } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/ours.ts";
 import { readResource } from "../read/read-resource.ts";
-import { sshOf } from "./applied.ts";
+import { getSshBlock } from "./applied.ts";
 
 /**
  * Verifies that the object of an update or delete has not changed since the plan was created.
  * @throws Failure if the host has changed since the plan
  */
-export async function expectAsPlanned(
+export async function assertUnchangedSincePlan(
   context: Context,
-  kind: AnyStep,
+  kind: AnyStepKind,
   session: Session,
   request: ApplyRequest,
 ): Promise<void> {
   const host = getHostIdentity(session);
-  expectNoRefusal(context.writes.refusal(host));
+  assertWritesAllowed(context.writes.refusal(host));
   const { prior, planned, checked = false, plannedPrivate } = request;
   if (checked || isNull(prior) || context.writes.hasBegun(host)) return;
-  const login = isNull(planned) ? request.login : sshOf(planned);
+  const login = isNull(planned) ? request.login : getSshBlock(planned);
   const { state, diagnostics } = await readResource(
     context,
     {
@@ -55,7 +55,7 @@ export async function expectAsPlanned(
   if (differing === undefined) return;
   // Another instance may have started to write during the read.
   const isUntouched = !context.writes.hasBegun(host);
-  const changed = hostChanged(String(kind.id.of(plainObject(prior))), differing, isUntouched);
+  const changed = hostChangedError(String(kind.id.of(plainObject(prior))), differing, isUntouched);
   context.writes.refuse(host, changed);
   throw new Failure(changed);
 }
@@ -66,11 +66,11 @@ export async function expectAsPlanned(
  * @throws Failure if the host has changed since the plan
  */
 export function beginWriting(context: Context, session: Session): void {
-  expectNoRefusal(context.writes.begin(getHostIdentity(session)));
+  assertWritesAllowed(context.writes.begin(getHostIdentity(session)));
 }
 
 /** Throws a `Failure` with the given diagnostic if writes to a host have been refused. */
-export function expectNoRefusal(refusal: Diagnostic | undefined): void {
+export function assertWritesAllowed(refusal: Diagnostic | undefined): void {
   if (refusal !== undefined) throw new Failure(refusal);
 }
 
@@ -80,12 +80,12 @@ export function expectNoRefusal(refusal: Diagnostic | undefined): void {
  * @param names the settings that have changed, or an empty list if the object no longer exists
  * @param isUntouched whether this run has not yet written to the host
  */
-export function hostChanged(object: string, names: readonly string[], isUntouched = true): Diagnostic {
-  const what = names.length === 0 ? "no longer exists" : `has changed (${names.join(", ")})`;
+export function hostChangedError(object: string, names: readonly string[], isUntouched = true): Diagnostic {
+  const change = names.length === 0 ? "no longer exists" : `has changed (${names.join(", ")})`;
   const done = isUntouched ? "No changes were made" : "No further changes are made";
   return errorDiagnostic(
     "host-changed-since-plan",
     "Host has changed since the plan",
-    `${object} ${what}, so the plan is out of date. ${done} to this host. Create a new plan with refresh enabled, then apply it.`,
+    `${object} ${change}, so the plan is out of date. ${done} to this host. Create a new plan with refresh enabled, then apply it.`,
   );
 }

@@ -7,15 +7,15 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import { settingChanges } from "../../revision/setting-change.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
-import type { SlowHashes } from "../stored/slow-hash.ts";
+import type { SlowHasher } from "../stored/slow-hash.ts";
 import { writeOnlyEdits } from "../stored/write-only.ts";
 
 /**
  * Returns the changes that caused an update. If the request does not list them, they are computed the same way as
  * during planning.
  */
-export async function changingOf(
-  hashes: SlowHashes,
+export async function determineUpdateChanges(
+  hashes: SlowHasher,
   kind: Pick<Kind, "schema">,
   { update, config, prior, planned, plannedPrivate }: ApplyRequest,
 ): Promise<Changing> {

@@ -7,7 +7,7 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { Context } from "../context.ts";
-import type { AnyStep } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/ours.ts";
 import type { PlannedData } from "../stored/planned-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
@@ -15,8 +15,8 @@ import type { PrivateData } from "../stored/private-data.ts";
  * Returns the stored object with `null` for each `StepKind.explicitOnly` setting that was read from the host but never
  * configured.
  */
-export function withClaims(
-  { explicitOnly = [] }: AnyStep,
+export function withExplicitSettingsOnly(
+  { explicitOnly = [] }: AnyStepKind,
   prior: PlainObject,
   { claimed = [] }: PrivateData,
 ): PlainObject {
@@ -29,8 +29,8 @@ export function withClaims(
  * that value.
  * @param after the object after the apply
  */
-export const claimedIn = (
-  { explicitOnly = [] }: AnyStep,
+export const listExplicitSettings = (
+  { explicitOnly = [] }: AnyStepKind,
   config: Value,
   prior: PlainObject | undefined,
   after: PlainObject,
@@ -45,8 +45,8 @@ export const claimedIn = (
  * Returns the object with the configured values of its advisory settings, which are not part of the desired state. See
  * `StepKind.advice`.
  */
-export function withAdvice(
-  { permissionOnly: advice = [] }: AnyStep,
+export function withAdvisorySettings(
+  { permissionOnly: advice = [] }: AnyStepKind,
   object: PlainObject,
   config: Value,
 ): PlainObject {
@@ -59,12 +59,12 @@ export function withAdvice(
  * Returns the objects of a kind that the run plans to remove from a host, and the side-effect removals that the plan
  * displayed.
  */
-export const goingOf = (
+export const getPlannedRemovals = (
   { plannedChanges }: Context,
   host: string,
-  { type }: AnyStep,
+  { type }: AnyStepKind,
   { shown }: PlannedData = {},
 ): PlannedRemovals => ({
-  named: plannedChanges.takenAway(host, type),
+  named: plannedChanges.removedNames(host, type),
   ...(shown === undefined ? {} : { shown }),
 });

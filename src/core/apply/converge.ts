@@ -13,43 +13,45 @@ import { hideValues, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import type { Context } from "../context.ts";
 import { withDeclaredMembers, withoutSharedMembers } from "../members/track-members.ts";
-import { expectAdoptable } from "../objects/adoption.ts";
+import { assertAdoptable } from "../objects/adoption.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest } from "../provider.ts";
-import { type AnyStep, exactNames } from "../read/ours.ts";
+import { type AnyStepKind, exactNames } from "../read/ours.ts";
 import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { lockKey } from "./apply-lock.ts";
 import { beginWriting } from "./as-planned.ts";
-import { changingOf } from "./changing.ts";
-import { goingOf, withClaims } from "./claims.ts";
-import { type LeftRunning, outwaitLeftRunning } from "./left-running.ts";
-import { type Progress, perform } from "./perform.ts";
-import { verified } from "./verified.ts";
+import { determineUpdateChanges } from "./changing.ts";
+import { getPlannedRemovals, withExplicitSettingsOnly } from "./claims.ts";
+import { type EarlierCommandOptions, waitForEarlierCommands } from "./left-running.ts";
+import { type Progress, performOperations } from "./perform.ts";
+import { verifyObject } from "./verified.ts";
 
 /** Checks whether a request creates its object, because the instance is new or was skipped until now. */
-export const isMaking = ({ prior }: ApplyRequest): boolean => isNull(prior) || wasSkipped(fieldsOf(prior));
+export const isCreate = ({ prior }: ApplyRequest): boolean => isNull(prior) || wasSkipped(fieldsOf(prior));
 
 /**
  * Returns the names of the externally managed settings of an existing object, whose values on the host are preserved.
  */
-export const othersIn = (kind: AnyStep, { planned, prior }: ApplyRequest): ReadonlySet<string> =>
-  settingsOfOthers(kind.schema, fieldsOf(planned)!, fieldsOf(prior)!);
+export const getIgnoredSettings = (
+  kind: AnyStepKind,
+  { planned, prior }: ApplyRequest,
+): ReadonlySet<string> => settingsOfOthers(kind.schema, fieldsOf(planned)!, fieldsOf(prior)!);
 
 /** The inputs and progress of applying one step to one host. */
-export interface Work {
+export interface StepApply {
   readonly context: Context;
   readonly session: Session;
-  readonly kind: AnyStep;
+  readonly kind: AnyStepKind;
   readonly want: PlainObject;
   readonly request: ApplyRequest;
-  readonly progress: Progress & LeftRunning;
+  readonly progress: Progress & EarlierCommandOptions;
   /** The warnings that have been collected for the response. */
-  readonly notes: Diagnostic[];
+  readonly warnings: Diagnostic[];
 }
 
 /** The state of an object on its host after a step has been applied. */
-export interface After {
+export interface ConvergeResult {
   readonly facts: unknown;
   readonly exact: ReadonlyMap<string, string>;
   readonly observed: PlainObject;
@@ -58,31 +60,37 @@ export interface After {
 }
 
 /** Returns the stored settings in the form that a kind receives, or undefined for a create. */
-export const storedOf = (kind: AnyStep, request: ApplyRequest): PlainObject | undefined =>
-  isMaking(request)
+export const getStoredSettings = (kind: AnyStepKind, request: ApplyRequest): PlainObject | undefined =>
+  isCreate(request)
     ? undefined
-    : withClaims(kind, plainObject(request.prior), decodePrivate(kind.schema, request.plannedPrivate));
+    : withExplicitSettingsOnly(
+        kind,
+        plainObject(request.prior),
+        decodePrivate(kind.schema, request.plannedPrivate),
+      );
 
 /**
  * Runs the operations that bring an object into the desired state, and verifies the result.
  * @param before the facts that were read before the apply
  * @throws Failure if an operation or the verification fails
  */
-export async function converge(work: Work, before: ReadResult<unknown>): Promise<After> {
+export async function converge(work: StepApply, before: ReadResult<unknown>): Promise<ConvergeResult> {
   const first = await decideOperations(work, before);
-  const isLate = await outwaitLeftRunning(work.session, first.operations, work.progress);
-  const { found, want, operations } = isLate ? await decideOperations(work, await readFirst(work)) : first;
+  const hasWaited = await waitForEarlierCommands(work.session, first.operations, work.progress);
+  const { found, want, operations } = hasWaited
+    ? await decideOperations(work, await readBeforeApply(work))
+    : first;
   if (operations.length === 0 && found.state === "present" && work.kind.program === undefined)
-    return asFound(work, want, found.facts);
-  const { answers, after } = await carryOut(work, want, operations);
-  return afterOperations(work, want, answers, after);
+    return unchangedResult(work, want, found.facts);
+  const { answers: responses, after } = await performAndRead(work, want, operations);
+  return verifiedResult(work, want, responses, after);
 }
 
-export const readFirst = ({ context, session, kind, want }: Work): Promise<ReadResult<unknown>> =>
+export const readBeforeApply = ({ context, session, kind, want }: StepApply): Promise<ReadResult<unknown>> =>
   context.facts.read(session, kind, want, "act");
 
-export const readAgain = (
-  { context, session, kind }: Work,
+export const readAfterApply = (
+  { context, session, kind }: StepApply,
   want: PlainObject,
 ): Promise<ReadResult<unknown>> => context.facts.read(session, kind, want, "verify");
 
@@ -90,23 +98,28 @@ export const readAgain = (
  * Returns the operations that the kind requires for the given facts, together with the desired settings that they are
  * based on.
  */
-export async function decideOperations(work: Work, found: ReadResult<unknown>) {
+export async function decideOperations(work: StepApply, found: ReadResult<unknown>) {
   const { context, session, kind, request } = work;
-  const stored = storedOf(kind, request);
+  const stored = getStoredSettings(kind, request);
   const prior = stored && withoutSharedMembers(work, stored);
-  const going = goingOf(context, getHostIdentity(session), kind, decodePlanned(request.plannedPrivate));
-  const changing = prior && (await changingOf(context.hashes, kind, request));
-  const want = found.state === "present" ? withoutOthers(work, found.facts) : work.want;
+  const removals = getPlannedRemovals(
+    context,
+    getHostIdentity(session),
+    kind,
+    decodePlanned(request.plannedPrivate),
+  );
+  const changing = prior && (await determineUpdateChanges(context.hashes, kind, request));
+  const want = found.state === "present" ? preserveIgnoredSettings(work, found.facts) : work.want;
   const operations = kind.operate(
     want,
     stored ? withDeclaredMembers(work, stored, found) : found,
     prior,
     changing,
-    going,
+    removals,
   );
   // A create without operations creates nothing, because the object is meant to be absent.
-  if (request.adopts && isMaking(request) && operations.length > 0 && !isPartOfChangedFile(work))
-    expectAdoptable(kind, want, found);
+  if (request.adopts && isCreate(request) && operations.length > 0 && !isPartOfChangedFile(work))
+    assertAdoptable(kind, want, found);
   return { found, want, operations };
 }
 
@@ -116,7 +129,7 @@ export async function decideOperations(work: Work, found: ReadResult<unknown>) {
  * part, which could be an authorized key. `makesHolder` identifies the affected kinds, and the lock key represents the
  * file. The test also matches a few other kinds, such as `alternatives`.
  */
-function isPartOfChangedFile({ context, session, kind, want }: Work): boolean {
+function isPartOfChangedFile({ context, session, kind, want }: StepApply): boolean {
   const key = kind.createsContainer && lockKey(context, session, kind, want);
   return key !== undefined && context.changedLocks.has(key);
 }
@@ -125,13 +138,17 @@ function isPartOfChangedFile({ context, session, kind, want }: Work): boolean {
  * Returns the result for an object that needs no operations. Verification is skipped because the kind has already found
  * the object up to date.
  */
-export function asFound({ kind, request }: Work, want: PlainObject, facts: unknown): After {
+export function unchangedResult(
+  { kind, request }: StepApply,
+  want: PlainObject,
+  facts: unknown,
+): ConvergeResult {
   const observed = kind.observe(facts, want);
   return {
     facts,
     observed,
     exact: exactNames(kind, facts, observed),
-    outcome: kind.outcome?.(want, [], storedOf(kind, request)),
+    outcome: kind.outcome?.(want, [], getStoredSettings(kind, request)),
     idle: kind.outcome !== undefined,
   };
 }
@@ -140,61 +157,64 @@ export function asFound({ kind, request }: Work, want: PlainObject, facts: unkno
  * Verifies an object after its operations have run, and returns the result.
  * @throws Failure if the object is not in the desired state
  */
-export const afterOperations = (
-  { kind, request, progress }: Work,
+export const verifiedResult = (
+  { kind, request, progress }: StepApply,
   want: PlainObject,
-  answers: readonly CommandResponse[],
+  responses: readonly CommandResponse[],
   after: ReadResult<unknown>,
-): After => ({
-  ...verified(kind, want, after, progress.isQuiet ? hideValues : showValues),
-  outcome: kind.outcome?.(want, answers, storedOf(kind, request)),
+): ConvergeResult => ({
+  ...verifyObject(kind, want, after, progress.isQuiet ? hideValues : showValues),
+  outcome: kind.outcome?.(want, responses, getStoredSettings(kind, request)),
 });
 
 /**
  * Checks whether an operation cannot change the host. Waiting for a user's command does not qualify, because the
  * command may have side effects.
  */
-const onlyLooks = (operation: Operation): boolean =>
+const isReadOnly = (operation: Operation): boolean =>
   operation.do === "wait" && operation.question.type !== "command";
 
 /**
  * Runs the operations and reads the object again. If the host processes both in order, the read shares a round trip
  * with the last operation.
  */
-async function carryOut(
-  work: Work,
+async function performAndRead(
+  work: StepApply,
   want: PlainObject,
   operations: readonly Operation[],
 ): Promise<{ readonly answers: readonly CommandResponse[]; readonly after: ReadResult<unknown> }> {
   const { context, session, kind, progress } = work;
-  const read = () => readAgain(work, want);
+  const read = () => readAfterApply(work, want);
   if (operations.length === 0) return { answers: [], after: await read() };
   let early: Promise<ReadResult<unknown>> | undefined;
   beginWriting(context, session);
   const act = () =>
-    perform(session, operations, progress, () => {
+    performOperations(session, operations, progress, () => {
       // A query on a separate channel could run before the queued operations.
       if (kind.facts.ownChannel !== undefined) return;
       early = read();
       // Prevent an unhandled rejection, because this read is never awaited if an operation fails.
       early.catch(() => undefined);
     });
-  const answers = await (operations.every(onlyLooks)
+  const responses = await (operations.every(isReadOnly)
     ? act()
-    : context.renewals.during(getHostIdentity(session), undefined, act));
-  return { answers, after: await (early ?? read()) };
+    : context.restarts.track(getHostIdentity(session), undefined, act));
+  return { answers: responses, after: await (early ?? read()) };
 }
 
 /**
  * Returns the desired settings of an existing object, adjusted so that externally managed settings keep their values on
  * the host.
  */
-function withoutOthers({ kind, want, request }: Work, facts: unknown): PlainObject {
-  if (isMaking(request)) return want;
-  const theirs = othersIn(kind, request);
-  if (theirs.size === 0) return want;
-  const seen = kind.observe(facts, want);
-  const left = (name: string) => (kind.inheritsHostValue?.includes(name) ? seen[name]! : null);
-  const settings = Object.entries(want).map(([name, value]) => [name, theirs.has(name) ? left(name) : value]);
-  return { ...Object.fromEntries(settings), drift: { ...(want.drift as PlainObject), ignore: [...theirs] } };
+function preserveIgnoredSettings({ kind, want, request }: StepApply, facts: unknown): PlainObject {
+  if (isCreate(request)) return want;
+  const ignored = getIgnoredSettings(kind, request);
+  if (ignored.size === 0) return want;
+  const observed = kind.observe(facts, want);
+  const preserved = (name: string) => (kind.inheritsHostValue?.includes(name) ? observed[name]! : null);
+  const settings = Object.entries(want).map(([name, value]) => [
+    name,
+    ignored.has(name) ? preserved(name) : value,
+  ]);
+  return { ...Object.fromEntries(settings), drift: { ...(want.drift as PlainObject), ignore: [...ignored] } };
 }

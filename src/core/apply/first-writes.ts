@@ -5,7 +5,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 
 /** The write status of each host in a run. */
-export interface FirstWrites {
+export interface WriteGuard {
   /**
    * Records that a write to the host is about to start.
    * @returns the error that forbids the write, if another instance's preflight check has failed in the meantime
@@ -13,13 +13,13 @@ export interface FirstWrites {
   begin(host: string): Diagnostic | undefined;
   hasBegun(host: string): boolean;
   /** Forbids writes to the host for the rest of this run. */
-  refuse(host: string, because: Diagnostic): void;
+  refuse(host: string, reason: Diagnostic): void;
   refusal(host: string): Diagnostic | undefined;
   /** Resets the status of a host that is being read for a new plan. */
   startOver(host: string): void;
 }
 
-export function createFirstWrites(): FirstWrites {
+export function createWriteGuard(): WriteGuard {
   const begun = new Set<string>();
   const refused = new Map<string, Diagnostic>();
   return {
@@ -29,7 +29,7 @@ export function createFirstWrites(): FirstWrites {
       return refusal;
     },
     hasBegun: (host) => begun.has(host),
-    refuse: (host, because) => void refused.set(host, because),
+    refuse: (host, reason) => void refused.set(host, reason),
     refusal: (host) => refused.get(host),
     startOver(host) {
       begun.delete(host);

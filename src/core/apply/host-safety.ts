@@ -6,11 +6,11 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { ExternalCodeError } from "../../diagnostics/internal-error.ts";
 import { HostError } from "../../host/ssh/index.ts";
-import { diagnosticOf } from "../context.ts";
-import type { AnyStep } from "../read/ours.ts";
+import { toDiagnostic } from "../context.ts";
+import type { AnyStepKind } from "../read/ours.ts";
 
 /** The progress of a step's operations. */
-export interface Done {
+export interface OperationProgress {
   /** The number of operations that have completed. */
   done: number;
   /** Whether a command was started, regardless of its outcome. */
@@ -22,9 +22,9 @@ export interface Done {
  * halfway through.
  */
 export const hasTouchedHost = (
-  { program }: AnyStep,
+  { program }: AnyStepKind,
   error: unknown,
-  { done, beganCommand = false }: Done,
+  { done, beganCommand = false }: OperationProgress,
 ): boolean =>
   done > 0 || (error instanceof HostError ? error.started : program !== undefined && beganCommand);
 
@@ -32,26 +32,26 @@ export const hasTouchedHost = (
  * Checks whether the operation that failed with the given error may still be running on the host, and so may yet create
  * its object.
  */
-export const mayGoOn = (error: unknown): boolean =>
+export const mayStillBeRunning = (error: unknown): boolean =>
   error instanceof HostError && error.started && ["lost", "closed", "timeout"].includes(error.code);
 
 /**
  * Converts the error of a failed step into a diagnostic. For a plug-in, the detail also states whether the host may
  * have changed.
  */
-export function applyDiagnostic(kind: AnyStep, error: unknown, progress: Done): Diagnostic {
-  const diagnostic = diagnosticOf(error);
-  const adding = (host: string) => ({ ...diagnostic, detail: `${diagnostic.detail}\n\n${host}` });
+export function applyDiagnostic(kind: AnyStepKind, error: unknown, progress: OperationProgress): Diagnostic {
+  const diagnostic = toDiagnostic(error);
+  const withSentence = (host: string) => ({ ...diagnostic, detail: `${diagnostic.detail}\n\n${host}` });
   const isFault = error instanceof ExternalCodeError;
   if (!hasTouchedHost(kind, error, progress))
-    return isFault ? adding("This step made no changes to the host.") : diagnostic;
+    return isFault ? withSentence("This step made no changes to the host.") : diagnostic;
   if (isFault)
-    return adding(
+    return withSentence(
       "This step changed the host, but the result could not be verified. The next plan will read the host again.",
     );
   return kind.program === undefined
     ? diagnostic
-    : adding(
+    : withSentence(
         `The operations of the plug-in ${kind.program} may have changed the host. The next plan will read the host again.`,
       );
 }

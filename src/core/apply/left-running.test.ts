@@ -5,18 +5,21 @@ import type { CommandOwner, RunRequest, Session } from "../../host/ssh/session.t
 import type { Operation } from "../../resources/framework/operation.ts";
 import type { Failure } from "../context.ts";
 import { scriptedSession } from "../testing/session.ts";
-import { outwaitLeftRunning } from "./left-running.ts";
+import { waitForEarlierCommands } from "./left-running.ts";
 
 /** Creates a session that reports an earlier command as running for the given number of polls. */
-function busy(times: number, runner: CommandOwner = "ours"): { session: Session; asked: RunRequest[][] } {
-  const asked: RunRequest[][] = [];
+function busySession(
+  times: number,
+  runner: CommandOwner = "ours",
+): { session: Session; asked: RunRequest[][] } {
+  const queries: RunRequest[][] = [];
   let left = times;
   return {
-    asked,
+    asked: queries,
     session: {
       ...scriptedSession(),
       async leftRunning(requests) {
-        asked.push([...requests]);
+        queries.push([...requests]);
         return left-- > 0 ? runner : undefined;
       },
     },
@@ -29,28 +32,28 @@ const restart: Operation = {
   own: true,
   work: "service web",
 };
-const outwait = async (
+const runWait = async (
   session: Session,
   operations: readonly Operation[],
   stopping = new AbortController().signal,
 ) => {
   const notes: Diagnostic[] = [];
   const note = (warning: Diagnostic) => void notes.push(warning);
-  const isLate = await outwaitLeftRunning(session, operations, {
+  const hasWaited = await waitForEarlierCommands(session, operations, {
     stopping,
     note,
     pause: async () => undefined,
   });
-  return { isLate, notes };
+  return { isLate: hasWaited, notes };
 };
 
-describe("outwaitLeftRunning", () => {
+describe("waitForEarlierCommands", () => {
   test("warns about the command that it waited for, and returns true", async () => {
-    const { session, asked } = busy(3);
-    const { isLate, notes } = await outwait(session, [restart]);
-    expect(isLate).toBe(true);
-    expect(asked).toHaveLength(4);
-    expect(asked[0]).toEqual([
+    const { session, asked: queries } = busySession(3);
+    const { isLate: hasWaited, notes } = await runWait(session, [restart]);
+    expect(hasWaited).toBe(true);
+    expect(queries).toHaveLength(4);
+    expect(queries[0]).toEqual([
       { script: "systemctl restart web", ours: true, work: [], sharedWork: ["service web"] },
     ]);
     expect(notes).toMatchObject([
@@ -59,29 +62,29 @@ describe("outwaitLeftRunning", () => {
   });
 
   test("does not describe another project's command as interrupted", async () => {
-    const { notes } = await outwait(busy(1, "others").session, [restart]);
+    const { notes } = await runWait(busySession(1, "others").session, [restart]);
     expect(notes).toMatchObject([{ summary: "Waited for another project's run" }]);
     expect(notes[0]!.detail).not.toContain("interrupted");
   });
 
   test("does not query the host for operations that are not tracked", async () => {
-    const { session, asked } = busy(9);
+    const { session, asked: queries } = busySession(9);
     const reboot: Operation = { ...restart, endsConnection: true };
     const short: Operation = { ...restart, own: false };
-    expect(await outwait(session, [short, reboot])).toEqual({ isLate: false, notes: [] });
-    expect(asked).toEqual([]);
+    expect(await runWait(session, [short, reboot])).toEqual({ isLate: false, notes: [] });
+    expect(queries).toEqual([]);
   });
 
   test("fails soon after the earlier command's timeout has expired", async () => {
-    const { session } = busy(Number.POSITIVE_INFINITY);
-    const failure = await outwait(session, [{ ...restart, timeout: -16 }]).catch((error: Failure) => error);
+    const { session } = busySession(Number.POSITIVE_INFINITY);
+    const failure = await runWait(session, [{ ...restart, timeout: -16 }]).catch((error: Failure) => error);
     expect(failure).toMatchObject({
       diagnostic: { detail: expect.stringContaining("Stop the command on the host") },
     });
   });
 
   test("stops waiting when the run is interrupted", async () => {
-    const failure = await outwait(busy(9).session, [restart], AbortSignal.abort()).catch(
+    const failure = await runWait(busySession(9).session, [restart], AbortSignal.abort()).catch(
       (error: Failure) => error,
     );
     expect(failure).toMatchObject({ diagnostic: { summary: "Run interrupted" } });

@@ -11,8 +11,11 @@ import { hashFile } from "../read/local-files.ts";
  * Returns the content of a local file, as a buffer if the file is small and as a stream otherwise.
  * @throws Failure if the file cannot be read or has changed since the plan
  */
-export async function localContent({ localPath, sha256 }: LocalContent): Promise<Buffer | StreamedContent> {
-  const { size, now } = await look(localPath);
+export async function loadLocalContent({
+  localPath,
+  sha256,
+}: LocalContent): Promise<Buffer | StreamedContent> {
+  const { size, now } = await inspectLocalFile(localPath);
   if (now !== sha256) {
     throw new Failure(
       errorDiagnostic(
@@ -22,39 +25,41 @@ export async function localContent({ localPath, sha256 }: LocalContent): Promise
       ),
     );
   }
-  return size <= largestWhole ? readRegular(localPath) : { size, sha256, open: () => pieces(localPath) };
+  return size <= maxInlineBytes
+    ? readRegular(localPath)
+    : { size, sha256, open: () => streamChunks(localPath) };
 }
 
 /**
  * Returns the content of a small local file, or undefined without reading the file if it is large enough to be
  * streamed.
  */
-export async function smallLocalContent(local: LocalContent): Promise<Buffer | undefined> {
-  if ((await getRegularFileSize(local.localPath).catch(() => 0)) > largestWhole) return undefined;
-  const content = await localContent(local);
+export async function loadSmallLocalContent(local: LocalContent): Promise<Buffer | undefined> {
+  if ((await getRegularFileSize(local.localPath).catch(() => 0)) > maxInlineBytes) return undefined;
+  const content = await loadLocalContent(local);
   return Buffer.isBuffer(content) ? content : undefined;
 }
 
 /** The maximum size, in bytes, of a file that is sent together with the script that installs it. */
-const largestWhole = 32 * 1024;
+const maxInlineBytes = 32 * 1024;
 
-async function* pieces(path: string): AsyncIterable<Buffer> {
+async function* streamChunks(path: string): AsyncIterable<Buffer> {
   try {
     for await (const piece of streamFile(path)) yield piece as Buffer;
   } catch (error) {
-    throw unreadable(path, error);
+    throw readFailure(path, error);
   }
 }
 
-async function look(path: string): Promise<{ readonly size: number; readonly now: string }> {
+async function inspectLocalFile(path: string): Promise<{ readonly size: number; readonly now: string }> {
   try {
     return { size: await getRegularFileSize(path), now: await hashFile(path) };
   } catch (error) {
-    throw unreadable(path, error);
+    throw readFailure(path, error);
   }
 }
 
-const unreadable = (path: string, error: unknown): Failure =>
+const readFailure = (path: string, error: unknown): Failure =>
   new Failure(
     errorDiagnostic(
       "local-file-read-failed",

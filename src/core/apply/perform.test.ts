@@ -9,7 +9,7 @@ import type { CommandOperation, Operation, ScriptOperation } from "../../resourc
 import { Failure } from "../context.ts";
 import { hostError } from "../hosts/host-diagnostics.ts";
 import { scriptedSession } from "../testing/session.ts";
-import { perform } from "./perform.ts";
+import { performOperations } from "./perform.ts";
 
 const operation = (more: Partial<ScriptOperation> = {}): ScriptOperation => ({
   do: "script",
@@ -28,17 +28,21 @@ const command = (more: Partial<CommandOperation> = {}): CommandOperation => ({
   shown: (output) => output.replace("secret", "(secret)"),
   ...more,
 });
-const detailOf = (work: Promise<unknown>): Promise<string> =>
+const failureDetail = (work: Promise<unknown>): Promise<string> =>
   work.then(
     () => expect.fail("a failure was expected"),
     (error: unknown) => (error instanceof Failure ? error.diagnostic.detail : String(error)),
   );
 
-describe("perform", () => {
+describe("performOperations", () => {
   test("runs operations in order, with a separate channel for long scripts and user commands", async () => {
     const session = scriptedSession([{}, {}, { stdout: "done" }]);
     const progress = { done: 0 };
-    const answers = await perform(session, [operation(), operation({ own: true }), command()], progress);
+    const answers = await performOperations(
+      session,
+      [operation(), operation({ own: true }), command()],
+      progress,
+    );
     expect(session.log).toEqual(["act mkdir /srv", "run mkdir /srv", "run app migrate"]);
     expect(progress.done).toBe(3);
     expect(answers.map(({ stdout }) => stdout.toString())).toEqual(["", "", "done"]);
@@ -48,18 +52,22 @@ describe("perform", () => {
     const session = scriptedSession();
     const queued: string[][] = [];
     const note = () => queued.push([...session.log]);
-    await perform(session, [operation({ own: true }), operation(), operation()], { done: 0 }, note);
+    await performOperations(session, [operation({ own: true }), operation(), operation()], { done: 0 }, note);
     expect(queued).toEqual([["run mkdir /srv", "act mkdir /srv", "act mkdir /srv"]]);
-    await perform(session, [operation(), operation({ own: true })], { done: 0 }, note);
-    await perform(session, [operation(), command()], { done: 0 }, note);
+    await performOperations(session, [operation(), operation({ own: true })], { done: 0 }, note);
+    await performOperations(session, [operation(), command()], { done: 0 }, note);
     expect(queued).toHaveLength(1);
   });
 
   test("stops at the first failure and counts the completed operations", async () => {
     const session = scriptedSession([{}, { status: 1, stderr: "mkdir: no space\n" }]);
     const progress = { done: 0 };
-    const work = perform(session, [operation(), operation({ advice: "Free some." }), operation()], progress);
-    expect(await detailOf(work)).toBe(
+    const work = performOperations(
+      session,
+      [operation(), operation({ advice: "Free some." }), operation()],
+      progress,
+    );
+    expect(await failureDetail(work)).toBe(
       "192.0.2.1: could not make the directory /srv (exit status 1). The output was:\n  mkdir: no space\nFree some.",
     );
     expect(progress.done).toBe(1);
@@ -69,7 +77,9 @@ describe("perform", () => {
   test("runs no operations after a refusal", async () => {
     const session = scriptedSession();
     const refusal: Operation = { do: "refuse", code: "test-problem", summary: "No", detail: "It cannot be." };
-    expect(await detailOf(perform(session, [refusal, operation()], { done: 0 }))).toBe("It cannot be.");
+    expect(await failureDetail(performOperations(session, [refusal, operation()], { done: 0 }))).toBe(
+      "It cannot be.",
+    );
     expect(session.log).toEqual([]);
   });
 
@@ -79,8 +89,10 @@ describe("perform", () => {
       { status: 3, stdout: "the secret" },
       { status: 3, stderr: long },
     ]);
-    expect(await detailOf(perform(session, [command()], { done: 0 }))).toContain("the (secret)");
-    const detail = await detailOf(perform(session, [command()], { done: 0 }));
+    expect(await failureDetail(performOperations(session, [command()], { done: 0 }))).toContain(
+      "the (secret)",
+    );
+    const detail = await failureDetail(performOperations(session, [command()], { done: 0 }));
     expect(detail).toMatch(/was:\n {2}… \(10 earlier lines omitted; use -v to show them\)\n {2}line 10\n/);
     expect(detail).toMatch(/line 29$/);
   });
@@ -89,13 +101,13 @@ describe("perform", () => {
     const session = scriptedSession([
       { status: 3, stdout: "2 tests failed\n", stderr: "the secret is old\n" },
     ]);
-    expect(await detailOf(perform(session, [command()], { done: 0 }))).toContain(
+    expect(await failureDetail(performOperations(session, [command()], { done: 0 }))).toContain(
       "status 3. The output was:\nStandard output:\n  2 tests failed\nStandard error:\n  the (secret) is old",
     );
   });
 
   test("hides the output of every type of operation if the configuration is sensitive", async () => {
-    const said = { status: 3, stderr: "s3cr3t" };
+    const failingReply = { status: 3, stderr: "s3cr3t" };
     const invalid = new HostError("invalid", "web1", "did not pass check s3cr3t", "It said:\ns3cr3t");
     const put: Operation = { do: "put", path: "/f", content: Buffer.from("s3cr3t"), follow: true };
     const wait: Operation = {
@@ -106,12 +118,12 @@ describe("perform", () => {
       purpose: "the command to succeed",
     };
     for (const [one, reply] of [
-      [operation(), said],
-      [command(), said],
-      [wait, said],
+      [operation(), failingReply],
+      [command(), failingReply],
+      [wait, failingReply],
       [put, invalid],
     ] as const) {
-      const work = () => perform(scriptedSession([reply]), [one], { done: 0, isQuiet: true });
+      const work = () => performOperations(scriptedSession([reply]), [one], { done: 0, isQuiet: true });
       const failure = await work().catch((error: unknown) => error);
       const detail =
         failure instanceof Failure ? failure.diagnostic.detail : hostError(failure as HostError).detail;
@@ -129,14 +141,14 @@ describe("perform", () => {
     [{ status: 126, cause: "not-started" }, "the command could not be started."],
   ] as const)("distinguishes a failed command from one that never started: %j", async (reply, detail) => {
     for (const isQuiet of [false, true]) {
-      const work = perform(scriptedSession([reply]), [command()], { done: 0, isQuiet });
-      expect(await detailOf(work)).toBe(`192.0.2.1: ${detail}`);
+      const work = performOperations(scriptedSession([reply]), [command()], { done: 0, isQuiet });
+      expect(await failureDetail(work)).toBe(`192.0.2.1: ${detail}`);
     }
   });
 
   test("accepts a non-zero exit status that the operation allows", async () => {
     const session = scriptedSession([{ status: 2 }]);
-    const [answer] = await perform(session, [command({ accept: [0, 2] })], { done: 0 });
+    const [answer] = await performOperations(session, [command({ accept: [0, 2] })], { done: 0 });
     expect(answer?.status).toBe(2);
   });
 
@@ -149,9 +161,13 @@ describe("perform", () => {
     "treats the error %s (started: %s) as %s for an operation that ends the connection",
     async (code, begun, verdict) => {
       const error = new HostError(code, "web1", "gone", "", begun);
-      const work = perform(scriptedSession([error]), [operation({ own: true, endsConnection: true })], {
-        done: 0,
-      });
+      const work = performOperations(
+        scriptedSession([error]),
+        [operation({ own: true, endsConnection: true })],
+        {
+          done: 0,
+        },
+      );
       if (verdict === "fine") await work;
       else await expect(work).rejects.toBe(error);
     },
@@ -174,23 +190,23 @@ describe("put", () => {
 
   test("uploads a local file that has not changed since the plan", async () => {
     const session = scriptedSession();
-    await perform(session, [put(join(directory, "file"), "bytes")], { done: 0 });
+    await performOperations(session, [put(join(directory, "file"), "bytes")], { done: 0 });
     expect(session.log).toEqual(["put /srv/file bytes"]);
   });
   test("streams a large local file", async () => {
     const content = "x".repeat(1_000_000);
     writeFileSync(join(directory, "large"), content);
     const session = scriptedSession();
-    await perform(session, [put(join(directory, "large"), content)], { done: 0 });
+    await performOperations(session, [put(join(directory, "large"), content)], { done: 0 });
     expect(session.log).toEqual(["put /srv/file 1000000 bytes"]);
   });
   test("refuses a local file that has changed or been deleted since the plan", async () => {
     const session = scriptedSession();
-    const work = perform(session, [put(join(directory, "file"), "planned")], { done: 0 });
-    expect(await detailOf(work)).toContain("Create a new plan");
-    expect(await detailOf(perform(session, [put(join(directory, "gone"), "")], { done: 0 }))).toContain(
-      "no such file",
-    );
+    const work = performOperations(session, [put(join(directory, "file"), "planned")], { done: 0 });
+    expect(await failureDetail(work)).toContain("Create a new plan");
+    expect(
+      await failureDetail(performOperations(session, [put(join(directory, "gone"), "")], { done: 0 })),
+    ).toContain("no such file");
     expect(session.log).toEqual([]);
   });
 });

@@ -16,24 +16,29 @@ import type {
   ScriptOperation,
 } from "../../resources/framework/operation.ts";
 import { renewLogins } from "../access/renew-logins.ts";
-import { runTrial } from "../access/trial.ts";
-import { resultOf } from "../concurrency.ts";
+import { applyWithRollback } from "../access/trial.ts";
+import { unwrapSettled } from "../concurrency.ts";
 import { Failure } from "../context.ts";
-import { writtenUnless } from "../hosts/ask-host.ts";
+import { logOptions } from "../hosts/ask-host.ts";
 import {
+  immutableFileAdvice,
   isNotPermitted,
-  notPermitted,
   type OperationFailure,
   operationError,
 } from "../hosts/host-diagnostics.ts";
-import { withSmallContents } from "../series/chain.ts";
-import { concurrentGroups, isChained, isConcurrent, requestsOf } from "../series/operation-groups.ts";
-import { type Done, mayGoOn } from "./host-safety.ts";
-import { put, putNew, type Queueing } from "./put.ts";
+import { inlineSmallFiles } from "../series/chain.ts";
+import {
+  concurrentGroups,
+  groupIntoRequests,
+  isConcurrent,
+  isPipelined,
+} from "../series/operation-groups.ts";
+import { mayStillBeRunning, type OperationProgress } from "./host-safety.ts";
+import { putFile, putNewFiles, type QueueOptions } from "./put.ts";
 import { waitFor } from "./wait-for.ts";
 
 /** The options and progress counters for running the operations of one step. */
-export interface Progress extends Done {
+export interface Progress extends OperationProgress {
   /** The signal that is aborted when the run is interrupted, which ends any wait operation. */
   readonly stopping?: AbortSignal;
   /** Whether to omit the host's output from messages because it may be sensitive. Defaults to false. */
@@ -45,10 +50,10 @@ export interface Progress extends Done {
 }
 
 /** The text that replaces sensitive output in messages. */
-const notShown = "(output hidden because the configuration contains sensitive values)";
+const hiddenOutputNotice = "(output hidden because the configuration contains sensitive values)";
 
-const shownUnless = (isQuiet: boolean, output: string): string =>
-  isQuiet && output !== "" ? notShown : output;
+const hideIfQuiet = (isQuiet: boolean, output: string): string =>
+  isQuiet && output !== "" ? hiddenOutputNotice : output;
 
 /**
  * Runs operations on a host in order, and stops at the first failure.
@@ -60,26 +65,26 @@ const shownUnless = (isQuiet: boolean, output: string): string =>
  * @throws Failure if an operation is refused or fails on the host
  * @throws HostError if the connection or the host fails
  */
-export async function perform(
+export async function performOperations(
   session: Session,
   operations: readonly Operation[],
   progress: Progress,
   onLastQueued?: () => void,
 ): Promise<readonly CommandResponse[]> {
-  const answers: CommandResponse[] = [];
+  const responses: CommandResponse[] = [];
   for (const group of concurrentGroups(operations)) {
     const onQueued =
-      group.length === 1 && answers.length === operations.length - 1 ? onLastQueued : undefined;
-    const chain = isChained(group[0]) ? createRequestPipeline() : undefined;
-    const ready = isConcurrent(group[0]) ? await withSmallContents(group) : group;
-    const [sent] = performAtOnce(session, [{ operations: ready, progress }], chain, onQueued);
-    answers.push(...(await sent!));
+      group.length === 1 && responses.length === operations.length - 1 ? onLastQueued : undefined;
+    const pipeline = isPipelined(group[0]) ? createRequestPipeline() : undefined;
+    const ready = isConcurrent(group[0]) ? await inlineSmallFiles(group) : group;
+    const [sent] = queueOperations(session, [{ operations: ready, progress }], pipeline, onQueued);
+    responses.push(...(await sent!));
   }
-  return answers;
+  return responses;
 }
 
 /** The operations of one step, together with their progress counters. */
-interface Job {
+interface StepOperations {
   readonly operations: readonly Operation[];
   readonly progress: Progress;
 }
@@ -88,59 +93,68 @@ interface Job {
  * Queues the operations of several steps without waiting for responses, and returns a promise of each step's responses.
  * @param pipeline if given, the operations are appended to this pipeline, and must have passed `prepareForPipeline`
  */
-export function performAtOnce(
+export function queueOperations(
   session: Session,
-  jobs: readonly Job[],
-  chain: RequestPipeline | undefined,
+  jobs: readonly StepOperations[],
+  pipeline: RequestPipeline | undefined,
   onQueued?: () => void,
 ): readonly Promise<readonly CommandResponse[]>[] {
   const all = jobs.flatMap(({ operations, progress }) =>
     operations.map((operation) => ({ operation, progress })),
   );
-  const sent = requestsOf(all).flatMap((request): readonly Promise<CommandResponse | undefined>[] => {
-    const link = chain?.();
+  const sent = groupIntoRequests(all).flatMap((request): readonly Promise<CommandResponse | undefined>[] => {
+    const link = pipeline?.();
     return "files" in request
-      ? putNew(session, request.files, link)
+      ? putNewFiles(session, request.files, link)
       : [performOne(session, request.operation, request.progress, { onQueued, link })];
   });
-  return jobs.map(({ operations, progress }) => allAnswers(sent.splice(0, operations.length), progress));
+  return jobs.map(({ operations, progress }) =>
+    collectResponses(sent.splice(0, operations.length), progress),
+  );
 }
 
 /**
  * Returns the responses of a step's operations. It waits for all of them, so that no write is still in progress when a
  * failure is reported.
  */
-async function allAnswers(
+async function collectResponses(
   sent: readonly Promise<CommandResponse | undefined>[],
   progress: Progress,
 ): Promise<readonly CommandResponse[]> {
   const results = await Promise.allSettled(sent);
   progress.done += results.filter(({ status }) => status === "fulfilled").length;
-  return results.map((result) => resultOf(result) ?? success);
+  return results.map((result) => unwrapSettled(result) ?? emptySuccess);
 }
 
-const success: CommandResponse = { status: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
+const emptySuccess: CommandResponse = { status: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
 
 async function performOne(
   session: Session,
   operation: Operation,
   progress: Progress,
-  queueing: Queueing,
+  queueing: QueueOptions,
 ): Promise<CommandResponse | undefined> {
   const { stopping, isQuiet = false, instance } = progress;
   switch (operation.do) {
     case "put":
-      await put(session, operation, isQuiet, queueing);
+      await putFile(session, operation, isQuiet, queueing);
       return undefined;
     case "script":
-      return noting(session, operation, progress, await runScript(session, operation, isQuiet, queueing));
+      return reportScriptWarnings(
+        session,
+        operation,
+        progress,
+        await runScript(session, operation, isQuiet, queueing),
+      );
     case "command":
       progress.beganCommand = true;
       return runCommand(session, operation, isQuiet, instance);
     case "wait":
       return waitFor(session, operation, { isQuiet, ...(stopping && { stopping }) });
     case "trial":
-      await runTrial(session, operation, progress.note, (script) => runScript(session, script, isQuiet, {}));
+      await applyWithRollback(session, operation, progress.note, (script) =>
+        runScript(session, script, isQuiet, {}),
+      );
       return undefined;
     case "renew_logins":
       await renewLogins(session, operation, progress.note);
@@ -156,15 +170,15 @@ async function performOne(
 }
 
 /** Reports the standard error of a successful script as a warning, if the operation has `warns` set. */
-function noting(
+function reportScriptWarnings(
   { login }: Session,
   { warns }: ScriptOperation,
   { note, isQuiet = false }: Progress,
-  answer: CommandResponse,
+  response: CommandResponse,
 ): CommandResponse {
-  const complaint = answer.stderr.toString("utf8").trim();
-  if (warns !== undefined && complaint !== "") {
-    const reported = shownLines(shownUnless(isQuiet, complaint));
+  const errorOutput = response.stderr.toString("utf8").trim();
+  if (warns !== undefined && errorOutput !== "") {
+    const reported = formatOutputTail(hideIfQuiet(isQuiet, errorOutput));
     note?.(
       warningDiagnostic(
         "command-warning",
@@ -173,35 +187,35 @@ function noting(
       ),
     );
   }
-  return answer;
+  return response;
 }
 
 async function runScript(
   session: Session,
   operation: ScriptOperation,
   isQuiet: boolean,
-  { onQueued, link }: Queueing,
+  { onQueued, link }: QueueOptions,
 ): Promise<CommandResponse> {
   const { script, purpose, advice, endsConnection } = operation;
-  const request = requestOf(operation);
+  const request = toRunRequest(operation);
   try {
-    const written = writtenUnless(isQuiet, purpose);
+    const written = logOptions(isQuiet, purpose);
     const work =
       request === undefined ? session.act(script, written, link) : session.run({ ...request, written });
     if (request === undefined) onQueued?.();
-    const answer = await work;
-    if (answer.status !== 0) {
-      throw failed(
+    const response = await work;
+    if (response.status !== 0) {
+      throw operationFailure(
         session,
         { purpose, subject: operation.subject },
-        outcomeOf(answer, isQuiet),
-        shownLines(shownUnless(isQuiet, reported(answer))),
+        getFailureStatus(response, isQuiet),
+        formatOutputTail(hideIfQuiet(isQuiet, getScriptOutput(response))),
         advice,
       );
     }
-    return answer;
+    return response;
   } catch (error) {
-    if (endsConnection && mayGoOn(error)) return success;
+    if (endsConnection && mayStillBeRunning(error)) return emptySuccess;
     throw error;
   }
 }
@@ -213,16 +227,22 @@ async function runCommand(
   instance: string | undefined,
 ): Promise<CommandResponse> {
   const { purpose, subject, accept, shown } = operation;
-  const written = { text: operation.written, output: shown, ...writtenUnless(isQuiet, purpose) };
-  const answer = await session.run({ ...requestOf(operation, instance)!, written });
-  if (accept.includes(answer.status)) return answer;
-  const [stdout = "", stderr = ""] = [answer.stdout, answer.stderr].map((stream) =>
-    shownUnless(isQuiet, shown(stream.toString("utf8").trim())),
+  const written = { text: operation.written, output: shown, ...logOptions(isQuiet, purpose) };
+  const response = await session.run({ ...toRunRequest(operation, instance)!, written });
+  if (accept.includes(response.status)) return response;
+  const [stdout = "", stderr = ""] = [response.stdout, response.stderr].map((stream) =>
+    hideIfQuiet(isQuiet, shown(stream.toString("utf8").trim())),
   );
-  const output = bothStreams(stdout, stderr);
-  const hasStarted = answer.cause !== "not-started";
-  const advice = hasStarted && subject !== undefined ? shellStatusHints[answer.status] : undefined;
-  throw failed(session, { purpose, subject, hasStarted }, outcomeOf(answer, isQuiet), output, advice);
+  const output = formatStreams(stdout, stderr);
+  const hasStarted = response.cause !== "not-started";
+  const advice = hasStarted && subject !== undefined ? shellStatusHints[response.status] : undefined;
+  throw operationFailure(
+    session,
+    { purpose, subject, hasStarted },
+    getFailureStatus(response, isQuiet),
+    output,
+    advice,
+  );
 }
 
 /**
@@ -238,13 +258,13 @@ const shellStatusHints: Readonly<Record<number, string>> = {
  * Formats both output streams of a failed command. Either may contain the cause, so a warning on standard error must
  * not hide a failed test on standard output.
  */
-function bothStreams(stdout: string, stderr: string): readonly string[] {
-  if (stdout === "" || stderr === "" || stdout === stderr) return shownLines(stderr || stdout);
-  return ["Standard output:", ...shownLines(stdout), "Standard error:", ...shownLines(stderr)];
+function formatStreams(stdout: string, stderr: string): readonly string[] {
+  if (stdout === "" || stderr === "" || stdout === stderr) return formatOutputTail(stderr || stdout);
+  return ["Standard output:", ...formatOutputTail(stdout), "Standard error:", ...formatOutputTail(stderr)];
 }
 
 /** Returns the request that runs an operation on a separate channel, or undefined if the operation does not use one. */
-export function requestOf(operation: Operation, instance?: string): RunRequest | undefined {
+export function toRunRequest(operation: Operation, instance?: string): RunRequest | undefined {
   if (operation.do !== "command" && !(operation.do === "script" && operation.own)) return undefined;
   const { timeout, work } = operation;
   const limit = timeout === undefined ? {} : { timeout };
@@ -254,41 +274,47 @@ export function requestOf(operation: Operation, instance?: string): RunRequest |
     const run = `${script}\0${stdin?.toString("latin1") ?? ""}`;
     // The instance name still identifies a running command if its script has been edited since it started.
     const own = [...(work === undefined ? [run] : []), ...(instance ? [`instance ${instance}`] : [])];
-    return { script, ...input, ...limit, work: own, ...sharedOf(work) };
+    return { script, ...input, ...limit, work: own, ...sharedWorkOption(work) };
   }
   const script = operation.script.text;
   // A reboot terminates all earlier commands, so it does not need to be tracked.
   if (operation.endsConnection) return { script, ours: true, ...limit };
-  return { script, ours: true, ...limit, work: work === undefined ? [script] : [], ...sharedOf(work) };
+  return {
+    script,
+    ours: true,
+    ...limit,
+    work: work === undefined ? [script] : [],
+    ...sharedWorkOption(work),
+  };
 }
 
 /**
  * Returns the `sharedWork` option for a named operation. The name identifies the operation on the host across all
  * projects.
  */
-const sharedOf = (work: string | undefined): Pick<RunRequest, "sharedWork"> =>
+const sharedWorkOption = (work: string | undefined): Pick<RunRequest, "sharedWork"> =>
   work === undefined ? {} : { sharedWork: [work] };
 
 /** Returns the standard error of a built-in script, or its standard output if standard error is empty. */
-function reported({ stdout, stderr }: CommandResponse): string {
-  const complaint = stderr.toString("utf8").trim();
-  return complaint === "" ? stdout.toString("utf8").trim() : complaint;
+function getScriptOutput({ stdout, stderr }: CommandResponse): string {
+  const errorOutput = stderr.toString("utf8").trim();
+  return errorOutput === "" ? stdout.toString("utf8").trim() : errorOutput;
 }
 
 /**
  * The maximum number of output lines in a message. The last lines are shown because they usually contain the cause of a
  * failure.
  */
-const linesShown = 20;
+const maxOutputLines = 20;
 
 /** Returns the last lines of a command's output, indented for use in a message. */
-function shownLines(output: string): readonly string[] {
+function formatOutputTail(output: string): readonly string[] {
   const lines = output === "" ? [] : output.split("\n");
   const shown =
-    lines.length > linesShown
+    lines.length > maxOutputLines
       ? [
-          `… (${lines.length - linesShown} earlier lines omitted; use -v to show them)`,
-          ...lines.slice(-linesShown),
+          `… (${lines.length - maxOutputLines} earlier lines omitted; use -v to show them)`,
+          ...lines.slice(-maxOutputLines),
         ]
       : lines;
   return shown.map((line) => `  ${line}`);
@@ -298,21 +324,21 @@ function shownLines(output: string): readonly string[] {
  * Returns the exit status and the cause of a failure. If the output is hidden, the cause is omitted so that no advice
  * reveals it.
  */
-const outcomeOf = ({ status, cause }: CommandResponse, isQuiet: boolean) => ({
+const getFailureStatus = ({ status, cause }: CommandResponse, isQuiet: boolean) => ({
   status,
   cause: isQuiet ? undefined : cause,
 });
 
-function failed(
+function operationFailure(
   { login }: Session,
   operation: Pick<OperationFailure, "purpose" | "subject" | "hasStarted">,
-  { status, cause }: ReturnType<typeof outcomeOf>,
+  { status, cause }: ReturnType<typeof getFailureStatus>,
   shown: readonly string[],
   advice: string | undefined,
 ): Failure {
   const hints = [
     ...(advice === undefined ? [] : [advice]),
-    ...(shown.some(isNotPermitted) ? [notPermitted] : []),
+    ...(shown.some(isNotPermitted) ? [immutableFileAdvice] : []),
   ];
   const error = operationError({ host: login.host, ...operation, status, output: shown, advice: hints });
   return new Failure(withFailureCause(error, cause));

@@ -9,10 +9,10 @@ import {
   type Session,
 } from "../../host/ssh/index.ts";
 import type { PutOperation } from "../../resources/framework/operation.ts";
-import { localContent } from "./local-content.ts";
+import { loadLocalContent } from "./local-content.ts";
 
 /** Options that order an operation relative to other requests in the fact shell. */
-export interface Queueing {
+export interface QueueOptions {
   readonly onQueued?: (() => void) | undefined;
   readonly link?: PipelineSlot | undefined;
 }
@@ -21,24 +21,25 @@ export interface Queueing {
  * Writes one file on a host. If `isQuiet` is true, the content and the validation output are hidden from logs and
  * errors.
  */
-export async function put(
+export async function putFile(
   session: Session,
   { content, ...request }: PutOperation,
   isQuiet: boolean,
-  { onQueued, link }: Queueing,
+  { onQueued, link }: QueueOptions,
 ): Promise<void> {
   const written = isQuiet ? { written: hiddenFromLog } : {};
   try {
-    const bytes = Buffer.isBuffer(content) ? content : await localContent(content);
+    const bytes = Buffer.isBuffer(content) ? content : await loadLocalContent(content);
     await session.put({ ...request, ...written, ...(link && { link }), content: bytes }, onQueued);
   } catch (error) {
-    if (isQuiet && error instanceof HostError && error.code === "invalid") throw quietly(error, request.path);
+    if (isQuiet && error instanceof HostError && error.code === "invalid")
+      throw hideValidationOutput(error, request.path);
     throw error;
   }
 }
 
 /** Returns a validation error without the command and its output, which may quote sensitive file content. */
-const quietly = ({ code, host, started, failureCause }: HostError, path: string): HostError =>
+const hideValidationOutput = ({ code, host, started, failureCause }: HostError, path: string): HostError =>
   new HostError(
     code,
     host,
@@ -53,7 +54,7 @@ const quietly = ({ code, host, started, failureCause }: HostError, path: string)
  * Writes several new files in one request.
  * @returns one promise for each file; the files after a failed one reject with `PipelineAbortedError`
  */
-export function putNew(
+export function putNewFiles(
   session: Session,
   files: readonly NewFilePut[],
   link: PipelineSlot | undefined,

@@ -6,29 +6,29 @@
 import type { ServiceRestart, ServiceStart } from "../../resources/framework/kind.ts";
 
 /** The record of service starts, restarts and other changes on each host. */
-export interface Renewals {
+export interface RestartTracker {
   /**
    * Runs `work` and records it as activity on the host.
    * @param renewal the restart or reload that `work` performs, or undefined for any other change
    */
-  during<T>(host: string, renewal: ServiceRestart | undefined, work: () => Promise<T>): Promise<T>;
+  track<T>(host: string, renewal: ServiceRestart | undefined, work: () => Promise<T>): Promise<T>;
   /** Checks whether a reload is redundant because the service was restarted after the last change to the host. */
-  isSuperfluous(host: string, renewal: ServiceRestart | undefined): boolean;
+  isRedundant(host: string, renewal: ServiceRestart | undefined): boolean;
   /** Returns a counter that increases whenever a change other than a restart or reload starts or ends on the host. */
-  changes(host: string): number;
+  changeCount(host: string): number;
   /**
    * Records that a step has started a service that was not running.
    * @param before the host's change count from before the service was found stopped
    */
-  started(host: string, start: ServiceStart, before: number): void;
+  recordStart(host: string, start: ServiceStart, before: number): void;
   /**
    * Returns the record of a step starting the service, if no other change was made to the host since the service was
    * found stopped.
    */
-  fresh(host: string, renewal: ServiceRestart | undefined): ServiceStart | undefined;
+  recentStart(host: string, renewal: ServiceRestart | undefined): ServiceStart | undefined;
 }
 
-interface Host {
+interface HostActivity {
   /** The number of times that a change other than a restart or reload has started or ended. */
   changes: number;
   /** The change count at the beginning of each service's last restart. */
@@ -38,18 +38,18 @@ interface Host {
 }
 
 /** The amount that one step adds to the change count: one when it starts and one when it ends. */
-const ofOneStep = 2;
+const changesPerStep = 2;
 
-export function createRenewals(): Renewals {
-  const hosts = new Map<string, Host>();
-  const at = (name: string): Host => {
-    const host: Host = hosts.get(name) ?? { changes: 0, renewed: new Map(), started: new Map() };
+export function createRestartTracker(): RestartTracker {
+  const hosts = new Map<string, HostActivity>();
+  const getHost = (name: string): HostActivity => {
+    const host: HostActivity = hosts.get(name) ?? { changes: 0, renewed: new Map(), started: new Map() };
     hosts.set(name, host);
     return host;
   };
   return {
-    async during(name, renewal, work) {
-      const host = at(name);
+    async track(name, renewal, work) {
+      const host = getHost(name);
       if (renewal === undefined) {
         host.changes++;
         try {
@@ -63,18 +63,18 @@ export function createRenewals(): Renewals {
       if (renewal.isRestart) host.renewed.set(renewal.what, before);
       return result;
     },
-    isSuperfluous(name, renewal) {
+    isRedundant(name, renewal) {
       if (renewal === undefined || renewal.isRestart) return false;
-      const { renewed, changes } = at(name);
+      const { renewed, changes } = getHost(name);
       return renewed.get(renewal.what) === changes;
     },
-    changes: (name) => at(name).changes,
-    started(name, start, before) {
-      const { changes, started } = at(name);
-      if (changes === before + ofOneStep) started.set(start.what, { start, changes });
+    changeCount: (name) => getHost(name).changes,
+    recordStart(name, start, before) {
+      const { changes, started } = getHost(name);
+      if (changes === before + changesPerStep) started.set(start.what, { start, changes });
     },
-    fresh(name, renewal) {
-      const { changes, started } = at(name);
+    recentStart(name, renewal) {
+      const { changes, started } = getHost(name);
       const last = renewal && started.get(renewal.what);
       return last?.changes === changes ? last.start : undefined;
     },

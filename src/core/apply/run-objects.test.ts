@@ -1,16 +1,16 @@
 import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
-import { createKnownNames } from "../read/known-names.ts";
-import type { AnyStep } from "../read/ours.ts";
-import { createRunObjects } from "./run-objects.ts";
+import { createCanonicalNames } from "../read/known-names.ts";
+import type { AnyStepKind } from "../read/ours.ts";
+import { createWrittenObjects } from "./run-objects.ts";
 
-const file = kinds.get("conn3x_file") as AnyStep;
-const command = kinds.get("conn3x_command") as AnyStep;
+const file = kinds.get("conn3x_file") as AnyStepKind;
+const command = kinds.get("conn3x_command") as AnyStepKind;
 const object = (path: string, revision: string) => ({ path, id: path, revision });
 
 test("attributes an object that was written with a different revision to another instance", () => {
-  const objects = createRunObjects();
-  objects.wrote("h", file, object("/a", "new"));
+  const objects = createWrittenObjects();
+  objects.recordWrite("h", file, object("/a", "new"));
   expect(objects.isWrittenByAnother("h", file, object("/a", "old"))).toBe(true);
   expect(objects.isWrittenByAnother("h", file, object("/a", "new"))).toBe(false);
   expect(objects.isWrittenByAnother("h", file, object("/b", "old"))).toBe(false);
@@ -18,29 +18,29 @@ test("attributes an object that was written with a different revision to another
 });
 
 test("forgets an object after it is removed", () => {
-  const objects = createRunObjects();
-  objects.wrote("h", file, object("/a", "new"));
-  objects.left("h", file, object("/a", "new"));
+  const objects = createWrittenObjects();
+  objects.recordWrite("h", file, object("/a", "new"));
+  objects.recordRemoval("h", file, object("/a", "new"));
   expect(objects.isWrittenByAnother("h", file, object("/a", "old"))).toBe(false);
 });
 
 test("does not track commands, which have no object on the host", () => {
-  const objects = createRunObjects();
-  objects.wrote("h", command, { run: "true", id: "true", revision: "new" });
+  const objects = createWrittenObjects();
+  objects.recordWrite("h", command, { run: "true", id: "true", revision: "new" });
   expect(objects.isWrittenByAnother("h", command, { run: "true", id: "true", revision: "old" })).toBe(false);
 });
 
 test("recognises an object under an alias of its path", () => {
-  const names = createKnownNames();
-  const objects = createRunObjects(names);
-  objects.wrote("h", file, object("/run/a", "new"));
+  const names = createCanonicalNames();
+  const objects = createWrittenObjects(names);
+  objects.recordWrite("h", file, object("/run/a", "new"));
   const old = object("/var/run/a", "old");
   expect(objects.isWrittenByAnother("h", file, old)).toBe(false);
   names.learn("h", { "/var/run/a": "/run/a" });
   expect(objects.isWrittenByAnother("h", file, old)).toBe(true);
   expect(objects.isWrittenByAnother("g", file, old)).toBe(false);
-  const line = kinds.get("conn3x_line") as AnyStep;
+  const line = kinds.get("conn3x_line") as AnyStepKind;
   names.learn("h", { "/var/run/l": "/run/l" });
-  objects.wrote("h", line, object("/run/l:^a", "new"));
+  objects.recordWrite("h", line, object("/run/l:^a", "new"));
   expect(objects.isWrittenByAnother("h", line, object("/var/run/l:^a", "old"))).toBe(true);
 });

@@ -5,40 +5,40 @@
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
-import { realId } from "../objects/same-object.ts";
-import { createKnownNames, type KnownNames } from "../read/known-names.ts";
-import type { AnyStep } from "../read/ours.ts";
+import { canonicalId } from "../objects/same-object.ts";
+import { type CanonicalNames, createCanonicalNames } from "../read/known-names.ts";
+import type { AnyStepKind } from "../read/ours.ts";
 
 /** The record of the objects that this process has written on each host. */
-export interface RunObjects {
+export interface WrittenObjects {
   /** Records that an object was written, together with its new revision. */
-  wrote(host: string, kind: AnyStep, object: PlainObject): void;
+  recordWrite(host: string, kind: AnyStepKind, object: PlainObject): void;
   /**
    * Checks whether another instance, or the replacement of this instance, has written the same object during this run.
    */
-  isWrittenByAnother(host: string, kind: AnyStep, object: PlainObject): boolean;
+  isWrittenByAnother(host: string, kind: AnyStepKind, object: PlainObject): boolean;
   /** Records that an object was removed from its host. */
-  left(host: string, kind: AnyStep, object: PlainObject): void;
+  recordRemoval(host: string, kind: AnyStepKind, object: PlainObject): void;
 }
 
 /**
  * Creates an empty record of written objects.
  * @param names the canonical names, which identify an object that has several aliases
  */
-export function createRunObjects(names: KnownNames = createKnownNames()): RunObjects {
+export function createWrittenObjects(names: CanonicalNames = createCanonicalNames()): WrittenObjects {
   /** The revision that was last written for each object key. */
   const written = new Map<string, Plain>();
   return {
-    wrote(host, kind, object) {
-      const name = nameOf(host, kind, object, names.of(host));
+    recordWrite(host, kind, object) {
+      const name = objectKey(host, kind, object, names.of(host));
       if (name !== undefined) written.set(name, object.revision ?? null);
     },
     isWrittenByAnother(host, kind, object) {
-      const name = nameOf(host, kind, object, names.of(host));
+      const name = objectKey(host, kind, object, names.of(host));
       return name !== undefined && written.has(name) && written.get(name) !== object.revision;
     },
-    left(host, kind, object) {
-      const name = nameOf(host, kind, object, names.of(host));
+    recordRemoval(host, kind, object) {
+      const name = objectKey(host, kind, object, names.of(host));
       if (name !== undefined) written.delete(name);
     },
   };
@@ -47,11 +47,16 @@ export function createRunObjects(names: KnownNames = createKnownNames()): RunObj
 /**
  * Returns a key that identifies an object across hosts, or undefined for kinds such as `command` that manage no object.
  */
-function nameOf(host: string, kind: AnyStep, object: PlainObject, names: RealNames): string | undefined {
+function objectKey(
+  host: string,
+  kind: AnyStepKind,
+  object: PlainObject,
+  names: RealNames,
+): string | undefined {
   const isObject = Object.values(kind.schema.attributes).some(({ identity }) => identity);
   if (!isObject) return undefined;
   const id = typeof object.id === "string" ? object.id : kind.id.of(object);
   // `join` produces one flat string. A template literal would retain its five parts in memory for each of thousands of
   // objects.
-  return [host, kind.type, JSON.stringify(realId(id, names))].join(" ");
+  return [host, kind.type, JSON.stringify(canonicalId(id, names))].join(" ");
 }

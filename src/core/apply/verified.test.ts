@@ -2,11 +2,11 @@ import { describe, expect, test } from "vitest";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
 import { hideValues, showValues } from "../../values/schema/schema.ts";
-import { diagnosticOf } from "../context.ts";
-import type { AnyStep } from "../read/ours.ts";
-import { verified } from "./verified.ts";
+import { toDiagnostic } from "../context.ts";
+import type { AnyStepKind } from "../read/ours.ts";
+import { verifyObject } from "./verified.ts";
 
-const service = kinds.get("conn3x_service") as AnyStep;
+const service = kinds.get("conn3x_service") as AnyStepKind;
 const unset = Object.fromEntries(Object.keys(service.schema.attributes).map((name) => [name, null]));
 const stopped = {
   init: "systemd",
@@ -19,9 +19,9 @@ const stopped = {
 
 function failure(setting: string, after: ReadResult<unknown>, show = showValues, kind = service) {
   try {
-    verified(kind, { ...unset, name: "shop", [setting]: true }, after, show);
+    verifyObject(kind, { ...unset, name: "shop", [setting]: true }, after, show);
   } catch (error) {
-    return diagnosticOf(error);
+    return toDiagnostic(error);
   }
   return expect.fail("a failure was expected");
 }

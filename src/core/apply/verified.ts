@@ -10,17 +10,17 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { attributesOf, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
 import { Failure } from "../context.ts";
-import { type AnyStep, exactNames, isOurs } from "../read/ours.ts";
+import { type AnyStepKind, belongsToInstance, exactNames } from "../read/ours.ts";
 
 /**
  * Compares the facts that were read after an apply with the desired settings.
  * @returns the facts, the observed settings and their exact names on the host
  * @throws Failure if the object is unreadable, missing or not in the desired state
  */
-export function verified(kind: AnyStep, want: PlainObject, after: ReadResult<unknown>, show: Show) {
-  const mismatch = mismatchOf(kind, want, after, show);
+export function verifyObject(kind: AnyStepKind, want: PlainObject, after: ReadResult<unknown>, show: Show) {
+  const mismatch = mismatchFailureFactory(kind, want, after, show);
   if (after.state === "unreadable") throw mismatch(`the object ${after.why}`);
-  if (after.state === "absent" || !isOurs(kind, after.facts, want))
+  if (after.state === "absent" || !belongsToInstance(kind, after.facts, want))
     throw mismatch("the expected result was not found on the host");
   const { facts } = after;
   const observed = kind.observe(facts, want);
@@ -58,26 +58,26 @@ function isSensitive({ attributes }: ResourceSchema, want: PlainObject, name: st
 }
 
 /** The maximum number of characters of a value in a message. */
-const longestValue = 200;
+const maxValueLength = 200;
 
 function formatValue(value: Plain | undefined): string {
   const text = typeof value === "string" ? quoted(value) : JSON.stringify(value ?? null);
-  return text.length > longestValue ? `${text.slice(0, longestValue)}…` : text;
+  return text.length > maxValueLength ? `${text.slice(0, maxValueLength)}…` : text;
 }
 
 /**
  * Verifies that a removed object no longer exists.
  * @throws Failure if the object still exists or cannot be read
  */
-export function expectGone(kind: AnyStep, prior: PlainObject, after: ReadResult<unknown>): void {
-  const mismatch = mismatchOf(kind, prior, after, hideValues);
+export function verifyRemoval(kind: AnyStepKind, prior: PlainObject, after: ReadResult<unknown>): void {
+  const mismatch = mismatchFailureFactory(kind, prior, after, hideValues);
   if (after.state === "unreadable") throw mismatch(`the object ${after.why}`);
-  if (after.state === "present" && isOurs(kind, after.facts, prior))
+  if (after.state === "present" && belongsToInstance(kind, after.facts, prior))
     throw mismatch("the object still exists");
 }
 
-const mismatchOf =
-  (kind: AnyStep, want: PlainObject, after: ReadResult<unknown>, show: Show) =>
+const mismatchFailureFactory =
+  (kind: AnyStepKind, want: PlainObject, after: ReadResult<unknown>, show: Show) =>
   (problem: string, withoutValues = problem): Failure => {
     // The reason for a failed read is already the best known cause.
     const fallback =

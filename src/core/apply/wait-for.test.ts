@@ -15,9 +15,10 @@ const operation = (more: Partial<WaitOperation> = {}): WaitOperation => ({
   ...more,
 });
 const failing = { status: 1, stderr: "not yet" };
-const at = (code: ConstructorParameters<typeof HostError>[0]) => new HostError(code, "web1", `it is ${code}`);
+const errorWithCode = (code: ConstructorParameters<typeof HostError>[0]) =>
+  new HostError(code, "web1", `it is ${code}`);
 
-function waiting(stopAfter = Number.POSITIVE_INFINITY) {
+function fakeWaitOptions(stopAfter = Number.POSITIVE_INFINITY) {
   const slept: number[] = [];
   const stop = new AbortController();
   return {
@@ -35,10 +36,10 @@ describe("waitFor", () => {
   });
 
   test("polls until the query succeeds, and returns its response", async () => {
-    const time = waiting();
+    const time = fakeWaitOptions();
     const session = scriptedSession([failing, failing, { stdout: "here" }]);
-    const answer = await waitFor(session, operation(), time);
-    expect(answer.stdout.toString()).toBe("here");
+    const response = await waitFor(session, operation(), time);
+    expect(response.stdout.toString()).toBe("here");
     expect(time.slept).toEqual([10, 10]);
     expect(session.log).toHaveLength(3);
   });
@@ -47,7 +48,7 @@ describe("waitFor", () => {
     const work = waitFor(
       scriptedSession([failing]),
       operation({ timeout: 0, advice: "Look there." }),
-      waiting(),
+      fakeWaitOptions(),
     );
     const failure = await work.catch((error: unknown) => error);
     expect((failure as Failure).diagnostic.detail).toBe(
@@ -59,8 +60,8 @@ describe("waitFor", () => {
     [60, 60, 2],
     [600, 60, 2],
     [0.02, 0.05, 4],
-  ])("polls one last time at the deadline: interval %s, timeout %s", async (interval, timeout, looks) => {
-    const session = scriptedSession(Array(looks).fill(failing));
+  ])("polls one last time at the deadline: interval %s, timeout %s", async (interval, timeout, polls) => {
+    const session = scriptedSession(Array(polls).fill(failing));
     let now = 0;
     vi.spyOn(performance, "now").mockImplementation(() => now);
     const pause = async (milliseconds: number) => {
@@ -69,7 +70,7 @@ describe("waitFor", () => {
     await expect(waitFor(session, operation({ interval, timeout }), { pause })).rejects.toBeInstanceOf(
       Failure,
     );
-    expect([now, session.log.length]).toEqual([timeout * 1000, looks]);
+    expect([now, session.log.length]).toEqual([timeout * 1000, polls]);
     now = 0;
     const late = scriptedSession([failing, { stdout: "here" }]);
     expect((await waitFor(late, operation({ interval: 60, timeout: 60 }), { pause })).status).toBe(0);
@@ -77,19 +78,23 @@ describe("waitFor", () => {
 
   test("reports the exit status and both output streams of a user's command", async () => {
     const question = { type: "command", script: "x" } as const;
-    const said = async (answer: { status: number; stdout?: string; stderr?: string }) => {
-      const work = waitFor(scriptedSession([answer]), operation({ question, timeout: 0 }), waiting());
+    const timeoutDetail = async (response: { status: number; stdout?: string; stderr?: string }) => {
+      const work = waitFor(
+        scriptedSession([response]),
+        operation({ question, timeout: 0 }),
+        fakeWaitOptions(),
+      );
       return ((await work.catch((error: unknown) => error)) as Failure).diagnostic.detail;
     };
-    expect(await said({ status: 3, stdout: "a\nb\n", stderr: "c\n" })).toBe(
+    expect(await timeoutDetail({ status: 3, stdout: "a\nb\n", stderr: "c\n" })).toBe(
       "192.0.2.1: timed out after 0 s waiting for /srv/ready to exist.\nLast result: exit status 3\nStandard output:\n  a\n  b\nStandard error:\n  c",
     );
-    expect(await said({ status: 1 })).toContain("Last result: exit status 1, no output");
+    expect(await timeoutDetail({ status: 1 })).toContain("Last result: exit status 1, no output");
   });
 
   test("stops waiting when the run is interrupted", async () => {
     const session = scriptedSession([failing, failing, failing]);
-    const failure = await waitFor(session, operation(), waiting(2)).catch((error: unknown) => error);
+    const failure = await waitFor(session, operation(), fakeWaitOptions(2)).catch((error: unknown) => error);
     expect((failure as Failure).diagnostic.summary).toBe("Run interrupted");
     expect(session.log).toHaveLength(2);
   });
@@ -106,68 +111,89 @@ describe("waitFor", () => {
   });
 
   test("keeps waiting for a rebooting host after an interrupt", async () => {
-    const session = scriptedSession([at("lost"), failing, {}]);
+    const session = scriptedSession([errorWithCode("lost"), failing, {}]);
     const stopping = AbortSignal.abort();
     expect((await waitFor(session, operation({ reconnect: true }), { stopping })).status).toBe(0);
   });
 
   test("accepts a successful response that coincides with an interrupt", async () => {
-    const answer = await waitFor(scriptedSession(), operation(), { stopping: AbortSignal.abort() });
-    expect(answer.status).toBe(0);
+    const response = await waitFor(scriptedSession(), operation(), { stopping: AbortSignal.abort() });
+    expect(response.status).toBe(0);
   });
 
   test.each([true, false])("abandons a hanging query at the deadline (reconnect: %s)", async (reconnect) => {
     const session = { ...scriptedSession(), ask: () => new Promise<never>(() => undefined) };
-    const work = waitFor(session, operation({ timeout: 1, reconnect }), waiting());
+    const work = waitFor(session, operation({ timeout: 1, reconnect }), fakeWaitOptions());
     const failure = await work.catch((error: unknown) => error);
     expect((failure as Failure).diagnostic.detail).toContain("no response within 1 s");
   });
 
   test("limits a user's command to the remaining time, and retries it after a timeout", async () => {
     const timeouts: (number | undefined)[] = [];
-    const session = scriptedSession([at("timeout"), {}]);
+    const session = scriptedSession([errorWithCode("timeout"), {}]);
     const run: typeof session.run = (request) => {
       timeouts.push(request.timeout);
       return session.run(request);
     };
     const question = { type: "command", script: "app ready" } as const;
-    await waitFor({ ...session, run }, operation({ question, timeout: 7 }), waiting());
-    await waitFor({ ...session, run }, operation({ question: { ...question, timeout: 2 } }), waiting());
+    await waitFor({ ...session, run }, operation({ question, timeout: 7 }), fakeWaitOptions());
+    await waitFor(
+      { ...session, run },
+      operation({ question: { ...question, timeout: 2 } }),
+      fakeWaitOptions(),
+    );
     expect(timeouts).toEqual([7, 7, 2]);
   });
 
   test("fails on a lost connection unless reconnect is set", async () => {
-    await expect(waitFor(scriptedSession([at("lost")]), operation(), waiting())).rejects.toMatchObject({
+    await expect(
+      waitFor(scriptedSession([errorWithCode("lost")]), operation(), fakeWaitOptions()),
+    ).rejects.toMatchObject({
       code: "lost",
     });
   });
 
   test("opens a new connection for each poll if reconnect is set", async () => {
-    const replies = [at("lost"), at("unreachable"), at("login_refused"), at("no_shell"), failing, {}];
+    const replies = [
+      errorWithCode("lost"),
+      errorWithCode("unreachable"),
+      errorWithCode("login_refused"),
+      errorWithCode("no_shell"),
+      failing,
+      {},
+    ];
     const session = scriptedSession(replies);
-    await waitFor(session, operation({ reconnect: true }), waiting());
+    await waitFor(session, operation({ reconnect: true }), fakeWaitOptions());
     expect(session.log.filter((entry) => entry === "reset")).toHaveLength(replies.length);
   });
 
   test.each(["host_key_changed", "login_settings"] as const)(
     "does not retry after the permanent error %s",
     async (code) => {
-      const work = waitFor(scriptedSession([at(code)]), operation({ reconnect: true }), waiting());
+      const work = waitFor(
+        scriptedSession([errorWithCode(code)]),
+        operation({ reconnect: true }),
+        fakeWaitOptions(),
+      );
       await expect(work).rejects.toMatchObject({ code });
     },
   );
 
   test("runs a user's command on a separate channel", async () => {
     const session = scriptedSession();
-    await waitFor(session, operation({ question: { type: "command", script: "app ready" } }), waiting());
+    await waitFor(
+      session,
+      operation({ question: { type: "command", script: "app ready" } }),
+      fakeWaitOptions(),
+    );
     expect(session.log).toEqual(["run app ready"]);
   });
 
   test("throws a Failure if the host is still unreachable at the deadline", async () => {
     const work = waitFor(
-      scriptedSession([at("unreachable")]),
+      scriptedSession([errorWithCode("unreachable")]),
       operation({ reconnect: true, timeout: 0 }),
-      waiting(),
+      fakeWaitOptions(),
     );
     await expect(work).rejects.toBeInstanceOf(Failure);
   });

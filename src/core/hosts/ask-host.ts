@@ -13,9 +13,9 @@ import {
   type SessionPool,
 } from "../../host/ssh/index.ts";
 import type { CommandResponse, Probe } from "../../resources/framework/operation.ts";
-import { askUrl } from "./ask-url.ts";
+import { queryUrl } from "./ask-url.ts";
 
-export interface Asking {
+export interface HostQueryOptions {
   /** The options that restrict how the query is logged. By default, it is logged in full. */
   readonly written?: LogOptions;
   /** The signal that is aborted when the response is no longer needed. */
@@ -28,38 +28,38 @@ export interface Asking {
  * Sends a query and returns its exit status and output.
  * @throws HostError if the host cannot be queried
  */
-export function askHost(
+export function queryHost(
   session: Session,
-  question: Probe,
-  { written, stopping, reads = false }: Asking = {},
+  query: Probe,
+  { written, stopping, reads = false }: HostQueryOptions = {},
 ): Promise<CommandResponse> {
-  if (question.type === "url") return askUrl(question, stopping);
-  if (question.type === "script")
+  if (query.type === "url") return queryUrl(query, stopping);
+  if (query.type === "script")
     return session.ask(
-      question.script,
-      question.hidesResponse ? { ...withoutAnswer, ...written } : written,
-      question.maxResponseBytes,
+      query.script,
+      query.hidesResponse ? { ...hiddenFileContents, ...written } : written,
+      query.maxResponseBytes,
     );
-  const limit = question.timeout === undefined ? {} : { timeout: question.timeout };
-  if (question.type === "slow")
+  const limit = query.timeout === undefined ? {} : { timeout: query.timeout };
+  if (query.type === "slow")
     return session.run({
-      script: question.script.text,
+      script: query.script.text,
       ours: true,
       reads,
       ...limit,
       ...(written && { written }),
     });
-  const text = question.written === undefined ? {} : { text: question.written };
-  return session.run({ script: question.script, reads, ...limit, written: { ...text, ...written } });
+  const text = query.written === undefined ? {} : { text: query.written };
+  return session.run({ script: query.script, reads, ...limit, written: { ...text, ...written } });
 }
 
 /**
  * The log options for responses that contain file contents. More users may have access to a log than to those files.
  */
-export const withoutAnswer: LogOptions = { output: () => "(file contents hidden)" };
+export const hiddenFileContents: LogOptions = { output: () => "(file contents hidden)" };
 
 /** Returns the log options for a request. If `isQuiet` is true, only its purpose is logged. */
-export const writtenUnless = (isQuiet: boolean, purpose: string): LogOptions =>
+export const logOptions = (isQuiet: boolean, purpose: string): LogOptions =>
   isQuiet ? { ...hiddenFromLog, purpose } : { purpose };
 
 /** Probes whether a host cannot be reached at all. A host that refuses the login or presents another key counts as reachable. */

@@ -2,38 +2,41 @@
 import type { CommandResponse, UrlProbe } from "../../resources/framework/operation.ts";
 
 /** The maximum time to wait for one HTTP response, in seconds. */
-const patience = 10;
+const maxResponseSeconds = 10;
 
 /**
  * Requests a URL and returns the result in the form of a command response. The promise never rejects.
  * The exit status is 0 if the HTTP status meets the condition. Otherwise, standard error describes the result.
  * @param stopping cancels the request when it is aborted
  */
-export async function askUrl(
-  { url, statuses, wanted, timeout = patience }: UrlProbe,
+export async function queryUrl(
+  { url, statuses, wanted, timeout = maxResponseSeconds }: UrlProbe,
   stopping?: AbortSignal,
 ): Promise<CommandResponse> {
-  const late = AbortSignal.timeout(Math.min(timeout, patience) * 1000);
-  const { status, answered } = await statusOf(url, stopping ? AbortSignal.any([late, stopping]) : late);
-  const isSo = status !== undefined && statuses.includes(status);
+  const deadline = AbortSignal.timeout(Math.min(timeout, maxResponseSeconds) * 1000);
+  const { status, answered } = await fetchStatus(
+    url,
+    stopping ? AbortSignal.any([deadline, stopping]) : deadline,
+  );
+  const hasListedStatus = status !== undefined && statuses.includes(status);
   return {
-    status: isSo === wanted ? 0 : 1,
+    status: hasListedStatus === wanted ? 0 : 1,
     stdout: Buffer.alloc(0),
-    stderr: Buffer.from(isSo === wanted ? "" : answered),
+    stderr: Buffer.from(hasListedStatus === wanted ? "" : answered),
   };
 }
 
-async function statusOf(
+async function fetchStatus(
   url: string,
   signal: AbortSignal,
 ): Promise<{ readonly status?: number; readonly answered: string }> {
   try {
-    const answer = await fetch(url, { redirect: "manual", signal });
+    const response = await fetch(url, { redirect: "manual", signal });
     // Only the status is needed, and the body could be endless.
-    await answer.body?.cancel();
-    return { status: answer.status, answered: `the server returned HTTP status ${answer.status}` };
+    await response.body?.cancel();
+    return { status: response.status, answered: `the server returned HTTP status ${response.status}` };
   } catch (error) {
-    return { answered: whyNot(error as Error) };
+    return { answered: describeFetchError(error as Error) };
   }
 }
 
@@ -41,7 +44,7 @@ async function statusOf(
  * Describes a failed request. Only system and network errors are quoted, because other messages contain the URL, which
  * may include a password.
  */
-function whyNot({ name, cause }: Error): string {
+function describeFetchError({ name, cause }: Error): string {
   if (name === "TimeoutError") return "the request timed out";
   if (!(cause instanceof Error)) return "the request could not be sent";
   const { code = "", syscall } = cause as NodeJS.ErrnoException;

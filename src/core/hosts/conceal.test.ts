@@ -13,7 +13,7 @@ import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
 import { createProvider } from "../create-provider.ts";
 import { scriptedSession } from "../testing/session.ts";
-import { createSecrets } from "./conceal.ts";
+import { createSecretMasker } from "./conceal.ts";
 import { operationError } from "./host-diagnostics.ts";
 
 /** One secret for each type of setting that the provider treats as sensitive. */
@@ -27,24 +27,24 @@ const secrets = {
   content: "content-HUSH\nsecond-HUSH",
 };
 /** A secret that is too short to be masked in diagnostics about other objects. */
-const short = "HUS4";
-const printed = Object.values(secrets).join(" and ");
+const shortSecret = "HUS4";
+const leakedOutput = Object.values(secrets).join(" and ");
 
 /** Creates a session pool in which every program fails and prints all secrets. */
-function tellingSessions(fails: "status" | "connection"): SessionPool {
-  const answer = { status: 3, stdout: Buffer.from(printed), stderr: Buffer.from(printed) };
-  const tell = async () => {
+function leakingSessions(fails: "status" | "connection"): SessionPool {
+  const answer = { status: 3, stdout: Buffer.from(leakedOutput), stderr: Buffer.from(leakedOutput) };
+  const leak = async () => {
     if (fails === "connection")
-      throw new HostError("unreachable", "web1", `the proxy command said ${printed}`);
+      throw new HostError("unreachable", "web1", `the proxy command said ${leakedOutput}`);
     return answer;
   };
   const session: Session = {
     ...scriptedSession(),
-    ask: tell,
-    act: tell,
-    run: tell,
+    ask: leak,
+    act: leak,
+    run: leak,
     put: async ({ path }) => {
-      throw new HostError("invalid", "web1", `${path} did not pass: ${printed}`);
+      throw new HostError("invalid", "web1", `${path} did not pass: ${leakedOutput}`);
     },
   };
   return {
@@ -60,7 +60,7 @@ const settings: Readonly<Record<string, PlainObject>> = {
   conn3x_command: {
     run: "x",
     stdin: secrets.stdin,
-    secret_environment: { A: secrets.environment, B: short },
+    secret_environment: { A: secrets.environment, B: shortSecret },
   },
   conn3x_command_action: { run: "x", stdin: secrets.stdin, secret_environment: { A: secrets.environment } },
   conn3x_directory: { path: "/srv/x" },
@@ -75,7 +75,7 @@ const settings: Readonly<Record<string, PlainObject>> = {
 };
 
 /** Builds a complete object of a resource type, with null for each setting that is not given. */
-function objectOf(type: string, set: PlainObject): PlainObject {
+function buildObject(type: string, set: PlainObject): PlainObject {
   const { attributes, blocks } = kinds.get(type)!.schema;
   const none = Object.keys(attributes).map((name) => [name, null]);
   const empty = Object.entries(blocks).map(([name, { repeated }]) => [name, repeated ? [] : null]);
@@ -88,7 +88,7 @@ function objectOf(type: string, set: PlainObject): PlainObject {
   return { ...Object.fromEntries([...none, ...empty]), ...set, ssh: { ...login, ...ssh } };
 }
 
-const expectClean = (answers: readonly { readonly summary: string; readonly detail: string }[]) => {
+const expectNoSecrets = (answers: readonly { readonly summary: string; readonly detail: string }[]) => {
   const text = answers.map(({ summary, detail }) => `${summary}\n${detail}`).join("\n");
   for (const part of Object.values(secrets).flatMap((secret) => secret.split("\n")))
     expect(text).not.toContain(part);
@@ -97,20 +97,20 @@ const expectClean = (answers: readonly { readonly summary: string; readonly deta
 
 describe.each(["status", "connection"] as const)("when programs fail with a %s error", (fails) => {
   test("masks a short secret in diagnostics about its own object", () => {
-    const provider = createProvider({ sessions: tellingSessions(fails) });
+    const provider = createProvider({ sessions: leakingSessions(fails) });
     const { schema } = kinds.get("conn3x_command")!;
     const config = fromPlain(
-      objectOf("conn3x_command", { run: "x", creates: short, stdin: short }),
+      buildObject("conn3x_command", { run: "x", creates: shortSecret, stdin: shortSecret }),
       schemaType(schema),
     );
-    const told = JSON.stringify(provider.validateResourceConfig("conn3x_command", config));
-    expect(told).toContain("must be an absolute path");
-    expect(told).not.toContain(short);
+    const output = JSON.stringify(provider.validateResourceConfig("conn3x_command", config));
+    expect(output).toContain("must be an absolute path");
+    expect(output).not.toContain(shortSecret);
   });
 
   test.each([...kinds.keys()])("reveals no secret in the diagnostics of %s", async (type) => {
     const { schema } = kinds.get(type)!;
-    const provider = createProvider({ sessions: tellingSessions(fails) });
+    const provider = createProvider({ sessions: leakingSessions(fails) });
     const block = Object.fromEntries(
       [...Object.keys(providerBlock.attributes), ...Object.keys(providerBlock.blocks)].map((name) => [
         name,
@@ -127,12 +127,12 @@ describe.each(["status", "connection"] as const)("when programs fail with a %s e
     for (const other of ["conn3x_file", "conn3x_command"]) {
       const { schema: theirs } = kinds.get(other)!;
       const passphrase = { passphrase: secrets.passphrase };
-      const object = objectOf(other, settings[other]!);
+      const object = buildObject(other, settings[other]!);
       const value = { ...object, ssh: { ...(object.ssh as PlainObject), ...passphrase } };
       provider.validateResourceConfig(other, fromPlain(value, schemaType(theirs)));
     }
     const config = fromPlain(
-      objectOf(type, {
+      buildObject(type, {
         ...(settings[type] ?? contracts.get(type)!.valid),
         ...("stdin" in schema.attributes ? settings.conn3x_command : {}),
       }),
@@ -158,7 +158,7 @@ describe.each(["status", "connection"] as const)("when programs fail with a %s e
       planned: nothing,
       plannedPrivate: none,
     } as never);
-    const text = expectClean([
+    const text = expectNoSecrets([
       ...plan.diagnostics,
       ...apply.diagnostics,
       ...read.diagnostics,
@@ -178,7 +178,7 @@ test("masks a secret in the short reason of a failed operation", () => {
     output: [],
     advice: [],
   });
-  const [masked] = createSecrets({}).hide([error], [secrets.become]);
+  const [masked] = createSecretMasker({}).hide([error], [secrets.become]);
   expect(masked!.shortReason).toMatch(/^could not add .* \(exit status 1\)$/);
   expect(JSON.stringify(masked)).not.toContain(secrets.become);
 });

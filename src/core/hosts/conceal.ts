@@ -13,7 +13,7 @@ import type { Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
 
 /** The collection of secrets that one provider has received, which masks them in diagnostics. */
-export interface Secrets {
+export interface SecretMasker {
   /**
    * Registers the values at an object's sensitive paths for the lifetime of the provider.
    * @param paths sensitive paths in addition to those in the schema
@@ -36,18 +36,18 @@ const mask = "(sensitive value)";
  * The range of lengths, in characters, within which a secret is also masked in diagnostics about other objects. Shorter
  * values, such as `true` in a command's environment, match ordinary words. Longer values are never quoted in full.
  */
-const sought = { least: 8, most: 64 * 1024 };
+const globalSecretLength = { least: 8, most: 64 * 1024 };
 
 /**
  * Creates an empty secret masker.
  * @param lacksSensitivePaths whether requests do not identify their sensitive settings, so that every setting is
  *   searched
  */
-export function createSecrets(
+export function createSecretMasker(
   { conceal, maskLogins = (text) => text }: Pick<SessionPool, "conceal" | "maskLogins">,
   lacksSensitivePaths = false,
-): Secrets {
-  const everywhere = createRedactor(mask);
+): SecretMasker {
+  const globalRedactor = createRedactor(mask);
   /** The secrets that are not in the redactor yet. They are added lazily because most runs produce no diagnostics. */
   const learned = new Set<string>();
   return {
@@ -58,29 +58,30 @@ export function createSecrets(
       // A login that exists only in the state was not evaluated in this run, so its secrets are not registered yet.
       const login = paths.flatMap((path) => (within(path, loginPath) ? (getPath(object, path) ?? []) : []));
       registerSensitiveSettings(login.flatMap(textsOf));
-      addSensitive(sensitivePart(schema), object, values);
+      collectSensitiveValues(sensitivePart(schema), object, values);
       const texts = [
         ...values.flatMap(textsOf),
         ...(lacksSensitivePaths ? secretParts(textsOf(object)) : []),
       ];
       if (conceal !== undefined) for (const text of [...texts, ...secretParts(texts)]) conceal(text);
       for (const text of texts) {
-        if (text.length >= sought.least && text.length <= sought.most) learned.add(text);
+        if (text.length >= globalSecretLength.least && text.length <= globalSecretLength.most)
+          learned.add(text);
       }
       return texts;
     },
     hide(diagnostics, own = []) {
       if (diagnostics.length === 0) return diagnostics;
-      for (const text of learned) everywhere.add(text);
+      for (const text of learned) globalRedactor.add(text);
       learned.clear();
-      const here = createRedactor(mask);
-      for (const text of [...own, ...secretParts(own)]) here.add(text);
-      const without = (text: string): string => everywhere.conceal(here.conceal(text));
+      const requestRedactor = createRedactor(mask);
+      for (const text of [...own, ...secretParts(own)]) requestRedactor.add(text);
+      const redact = (text: string): string => globalRedactor.conceal(requestRedactor.conceal(text));
       return diagnostics.map((diagnostic) => {
-        const [summary, detail] = [without(diagnostic.summary), maskLogins(without(diagnostic.detail))];
+        const [summary, detail] = [redact(diagnostic.summary), maskLogins(redact(diagnostic.detail))];
         const isClean = summary === diagnostic.summary && detail === diagnostic.detail;
         const masked = isClean ? diagnostic : { ...diagnostic, summary, detail };
-        return maskShortReason(masked, (text) => maskLogins(without(text)));
+        return maskShortReason(masked, (text) => maskLogins(redact(text)));
       });
     },
   };
@@ -103,9 +104,9 @@ const sensitivePart = memoize(
 );
 
 /** Appends the values of a block's sensitive attributes to `found`. For a repeated block, it visits each element. */
-function addSensitive({ names, blocks }: SensitivePart, { data }: Value, found: Value[]): void {
+function collectSensitiveValues({ names, blocks }: SensitivePart, { data }: Value, found: Value[]): void {
   if (isElements(data)) {
-    for (const element of data) addSensitive({ names, blocks }, element, found);
+    for (const element of data) collectSensitiveValues({ names, blocks }, element, found);
     return;
   }
   if (!isEntries(data)) return;
@@ -115,6 +116,6 @@ function addSensitive({ names, blocks }: SensitivePart, { data }: Value, found: 
   }
   for (const { name, part } of blocks) {
     const value = data.get(name);
-    if (value !== undefined) addSensitive(part, value, found);
+    if (value !== undefined) collectSensitiveValues(part, value, found);
   }
 }

@@ -27,20 +27,20 @@ export interface ProviderLogins {
  * Returns the login for a resource, or the reason why no login can be resolved.
  * @param block the resource's `ssh` block, or undefined or null if it has none
  */
-export function configuredLogin(
+export function resolveConfiguredLogin(
   { sshDefaults, circuitLogins }: ProviderLogins,
   block: Value | undefined,
 ): Login | LoginProblem {
   const secrets = findCircuitLogin(circuitLogins, block);
   if (secrets !== undefined && "problem" in secrets) return secrets;
-  const login = loginOf(sshDefaults, secrets, block);
+  const login = loginFromBlocks(sshDefaults, secrets, block);
   if ("problem" in login) return login;
   const refusalAdvice = missingEntryAdvice(circuitLogins, block);
   return refusalAdvice === undefined ? login : { ...login, refusalAdvice };
 }
 
 /** Merges `ssh` blocks into a login. Later blocks override earlier ones, as described for {@link mergeLoginSettings}. */
-export function loginOf(...blocks: readonly (Value | undefined)[]): Login | LoginProblem {
+export function loginFromBlocks(...blocks: readonly (Value | undefined)[]): Login | LoginProblem {
   const settings = mergeLoginSettings(...blocks);
   return "problem" in settings ? settings : resolveLogin(settings);
 }

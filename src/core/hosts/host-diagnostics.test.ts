@@ -4,7 +4,7 @@ import {
   failureReason,
   hostError,
   hostWarning,
-  isAboutWholeHost,
+  isHostLevelDiagnostic,
   operationError,
 } from "./host-diagnostics.ts";
 
@@ -33,8 +33,8 @@ describe("a host diagnostic", () => {
 
   test("is recognised as a host-level diagnostic", () => {
     const error = new HostError("login_refused", "web1", "web1 refused");
-    expect(isAboutWholeHost(hostWarning(error))).toBe(true);
-    expect(isAboutWholeHost({ code: "unknown-package" })).toBe(false);
+    expect(isHostLevelDiagnostic(hostWarning(error))).toBe(true);
+    expect(isHostLevelDiagnostic({ code: "unknown-package" })).toBe(false);
   });
 });
 

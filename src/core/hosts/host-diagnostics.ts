@@ -10,7 +10,7 @@ import type { HostError, HostErrorCode } from "../../host/ssh/index.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { isNull } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { configuredLogin, type ProviderLogins } from "./configured-login.ts";
+import { type ProviderLogins, resolveConfiguredLogin } from "./configured-login.ts";
 
 const titles: Readonly<Record<HostErrorCode, DiagnosticTitle>> = {
   unreachable: { code: "host-unreachable", summary: "Host is unreachable" },
@@ -42,9 +42,9 @@ export function hostError(error: HostError, isOnce = false): Diagnostic {
     error.code === "lost" && error.started && !isOnce
       ? "The operation was in progress when the connection ended, so it may have taken effect. The next run will read the host and continue from its current state."
       : "";
-  const immutable = error.code === "write" && isNotPermitted(error.message) ? notPermitted : "";
+  const immutable = error.code === "write" && isNotPermitted(error.message) ? immutableFileAdvice : "";
   const { code, summary } = titles[error.code];
-  const detail = sentences(withHost(error), error.advice, interrupted, immutable);
+  const detail = joinSentences(messageWithHost(error), error.advice, interrupted, immutable);
   return withFailureCause(errorDiagnostic(code, summary, detail), error.failureCause);
 }
 
@@ -56,37 +56,38 @@ export const hostWarning = (error: HostError): Diagnostic =>
   warningDiagnostic(
     titles[error.code].code,
     titles[error.code].summary,
-    sentences(
-      withHost(error),
+    joinSentences(
+      messageWithHost(error),
       error.advice,
       "The host was not read, so Conn3x uses the stored state until it can connect again.",
     ),
   );
 
-const wholeHosts: ReadonlySet<string> = new Set(Object.values(titles).map(({ code }) => code));
+const hostLevelCodes: ReadonlySet<string> = new Set(Object.values(titles).map(({ code }) => code));
 
 /** Checks whether a diagnostic concerns a host as a whole rather than a single request. */
-export const isAboutWholeHost = ({ code }: Pick<Diagnostic, "code">): boolean => wholeHosts.has(code);
+export const isHostLevelDiagnostic = ({ code }: Pick<Diagnostic, "code">): boolean =>
+  hostLevelCodes.has(code);
 
 /**
  * Returns the message of an error, prefixed with the host unless it already contains the host's label or
  * `ADDRESS port PORT`.
  */
-function withHost({ host, message }: HostError): string {
+function messageWithHost({ host, message }: HostError): string {
   const spelledOut = host.replace(/^\[?(.*?)\]?:(\d+)$/, "$1 port $2");
   return message.includes(host) || message.includes(spelledOut) ? message : `${host}: ${message}`;
 }
 
-const sentences = (...parts: readonly string[]): string =>
+const joinSentences = (...parts: readonly string[]): string =>
   parts
     .filter((part) => part !== "")
     .map((part) => (/[.!?:)`]$/.test(part) ? part : `${part}.`))
     .join("\n");
 
-export const isNotPermitted = (words: string): boolean => words.includes("Operation not permitted");
+export const isNotPermitted = (message: string): boolean => message.includes("Operation not permitted");
 
 /** The advice about immutable files. It is needed because the system's error message gives no reason. See chattr(1). */
-export const notPermitted =
+export const immutableFileAdvice =
   "If the effective user is root, the file or its directory may be immutable or append-only. Check with lsattr, and clear the attribute with chattr -i or chattr -a.";
 
 export interface OperationFailure {
@@ -136,11 +137,11 @@ export const failureReason = ({
 /**
  * Matches the permission errors of the C library, systemd and polkit, but not OpenSSH's message for a refused login.
  */
-const denied =
+const permissionDeniedPattern =
   /Permission denied(?! \([a-z,-]+\)|, please)|Access denied|Interactive authentication required/;
 
-const isDenial = ({ severity, detail, failureCause }: Diagnostic): boolean =>
-  severity === "error" && (denied.test(detail) || failureCause === "search-denied");
+const isPermissionError = ({ severity, detail, failureCause }: Diagnostic): boolean =>
+  severity === "error" && (permissionDeniedPattern.test(detail) || failureCause === "search-denied");
 
 /** Adds the advice to set `become` to permission errors of a user who logged in without it. */
 export function withBecomeAdvice(
@@ -148,12 +149,13 @@ export function withBecomeAdvice(
   request: ApplyRequest,
   response: ApplyResponse,
 ): ApplyResponse {
-  if (!response.diagnostics.some(isDenial)) return response;
+  if (!response.diagnostics.some(isPermissionError)) return response;
   const object = isNull(request.planned) ? request.prior : request.planned;
-  const login = configuredLogin(logins, request.login ?? fieldsOf(object)?.get("ssh"));
+  const login = resolveConfiguredLogin(logins, request.login ?? fieldsOf(object)?.get("ssh"));
   if ("problem" in login || login.become || login.user === "root") return response;
   const advice =
     "The operation ran as the login user. If it requires root privileges, set become = true in the ssh block.";
-  const advised = (one: Diagnostic) => (isDenial(one) ? { ...one, detail: `${one.detail}\n${advice}` } : one);
+  const advised = (one: Diagnostic) =>
+    isPermissionError(one) ? { ...one, detail: `${one.detail}\n${advice}` } : one;
   return { ...response, diagnostics: response.diagnostics.map(advised) };
 }

@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { addressedTarget, namedTarget } from "./import-id.ts";
+import { parseCircuitImportId, parseSshImportId } from "./import-id.ts";
 
 test.each([
   ["ssh://10.0.1.5/etc/motd", { address: "10.0.1.5", bastion: [] }, "/etc/motd"],
   ["ssh://deploy@web1:2222/nginx", { address: "web1", user: "deploy", port: 2222, bastion: [] }, "/nginx"],
   ["ssh://[fd00::1]:22/a b:c", { address: "fd00::1", port: 22, bastion: [] }, "/a b:c"],
 ])("parses the SSH import ID %s", (id, ssh, identity) => {
-  expect(addressedTarget(id)).toEqual({ ssh, identity });
-  expect(namedTarget(id)).toBeUndefined();
+  expect(parseSshImportId(id)).toEqual({ ssh, identity });
+  expect(parseCircuitImportId(id)).toBeUndefined();
 });
 
 test.each([
@@ -17,8 +17,8 @@ test.each([
   ["web/a.b-c_d:/x:y/z", "web", "a.b-c_d", "/x:y/z"],
   ['module.site["blog"].web/web1:/x', 'module.site["blog"].web', "web1", "/x"],
 ])("parses the circuit import ID %s", (id, circuit, host, identity) => {
-  expect(namedTarget(id)).toEqual({ circuit, host, identity });
-  expect(addressedTarget(id)).toBeUndefined();
+  expect(parseCircuitImportId(id)).toEqual({ circuit, host, identity });
+  expect(parseSshImportId(id)).toBeUndefined();
 });
 
 test.each([
@@ -32,14 +32,17 @@ test.each([
   "web/we b:x",
   "ssh://web1",
 ])("rejects the invalid import ID %j", (id) => {
-  expect(namedTarget(id)).toBeUndefined();
-  expect(addressedTarget(id)).toBeUndefined();
+  expect(parseCircuitImportId(id)).toBeUndefined();
+  expect(parseSshImportId(id)).toBeUndefined();
 });
 
 test("never parses an ID as both forms", () => {
   const part = fc.string({ unit: fc.constantFrom("s", "h", "/", ":", "@", "[", "]", "1", ".") });
   const id = fc.tuple(fc.constantFrom("", "ssh://", "web/web1:"), part).map((parts) => parts.join(""));
   fc.assert(
-    fc.property(id, (text) => addressedTarget(text) === undefined || namedTarget(text) === undefined),
+    fc.property(
+      id,
+      (text) => parseSshImportId(text) === undefined || parseCircuitImportId(text) === undefined,
+    ),
   );
 });

@@ -22,7 +22,7 @@ export interface CircuitHost {
 }
 
 /** Parses an import ID of the form `ssh://USER@ADDRESS:PORT/IDENTITY`. Returns undefined for any other form. */
-export function addressedTarget(id: string): ImportTarget | undefined {
+export function parseSshImportId(id: string): ImportTarget | undefined {
   const match = /^ssh:\/\/(?:([^@/]+)@)?(?:\[([^\]]+)\]|([^:/[\]]+))(?::(\d+))?(\/.+)$/.exec(id);
   if (match === null) return undefined;
   const [, user, literal, name, port, identity] = match;
@@ -38,7 +38,7 @@ export function addressedTarget(id: string): ImportTarget | undefined {
 }
 
 /** Parses an import ID of the form `CIRCUIT/HOST:IDENTITY`. Returns undefined for any other form. */
-export function namedTarget(id: string): (CircuitHost & Pick<ImportTarget, "identity">) | undefined {
+export function parseCircuitImportId(id: string): (CircuitHost & Pick<ImportTarget, "identity">) | undefined {
   const match = /^([^/:]+)\/([A-Za-z0-9._-]+):(.+)$/.exec(id);
   if (match === null) return undefined;
   const [, circuit, host, identity] = match;

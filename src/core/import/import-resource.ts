@@ -9,13 +9,13 @@ import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { type BlockSchema, schemaType, showValues } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { getPath, isEntries } from "../../values/walk.ts";
-import { type Context, diagnosticOf, Failure, sessionFor } from "../context.ts";
+import { type Context, Failure, getSession, toDiagnostic } from "../context.ts";
 import type { ImportedInstance } from "../provider.ts";
-import { isOurs } from "../read/ours.ts";
+import { belongsToInstance } from "../read/ours.ts";
 import { untrustedFailure } from "../read/untrusted-reads.ts";
 import { encodePrivate, noPrivateData } from "../stored/private-data.ts";
-import { hashesOfFound } from "../stored/write-only.ts";
-import { addressedTarget, namedTarget } from "./import-id.ts";
+import { hashImportedSecrets } from "../stored/write-only.ts";
+import { parseCircuitImportId, parseSshImportId } from "./import-id.ts";
 
 export interface ImportResponse {
   readonly imported: readonly ImportedInstance[];
@@ -38,7 +38,7 @@ export async function importResource(
   try {
     return { imported: [await importOne(context, type, id, login)], diagnostics: [] };
   } catch (error) {
-    return { imported: [], diagnostics: [diagnosticOf(error)] };
+    return { imported: [], diagnostics: [toDiagnostic(error)] };
   }
 }
 
@@ -51,38 +51,40 @@ async function importOne(
   if (isCheckoutUntrusted()) throw untrustedFailure("An import could reveal any file or object on the host");
   const kind = context.kinds.get(type)!;
   if (kind.role === "action" || kind.imported === undefined) {
-    throw refusal(
+    throw importFailure(
       "import-not-supported",
       "Resource type does not support import",
       `${type} cannot be imported, because it has no object on the host that an import ID could identify. Apply the configuration instead. Anything that is already in the desired state is not changed.`,
     );
   }
-  const form = formOf(kind);
-  const { identity, ssh } = targetOf(context, id, login, form);
+  const form = describeIdFormat(kind);
+  const { identity, ssh } = resolveImportTarget(context, id, login, form);
   const settings = kind.imported(identity);
   const { schema } = kind;
   checkSettings(schema, settings, id, form);
   const unset = Object.fromEntries(Object.keys(schema.attributes).map((name) => [name, null]));
   const object: PlainObject = { ...unset, ...settings };
-  const session = sessionFor(context, ssh);
+  const session = getSession(context, ssh);
   const found = await context.facts.read(session, kind, object, "refresh");
   if (found.state === "unreadable")
-    throw refusal(
+    throw importFailure(
       "host-read-failed",
       "Failed to read from the host",
       `${kind.id.of(object)} ${found.why}. ${form}`,
     );
-  const isThere =
-    found.state === "present" && isOurs(kind, found.facts, object) && (kind.isPresent?.(found.facts) ?? true);
-  if (!isThere)
-    throw refusal(
+  const exists =
+    found.state === "present" &&
+    belongsToInstance(kind, found.facts, object) &&
+    (kind.isPresent?.(found.facts) ?? true);
+  if (!exists)
+    throw importFailure(
       "import-object-not-found",
       "Cannot import non-existent object",
       `The ${kind.name} ${kind.id.of(object)} does not exist on the host. ${form}`,
     );
   const observed = kind.observe(found.facts, object);
-  const secrets = await hashesOfFound(context.hashes, kind, observed, found.facts);
-  const state = { ...observed, id: kind.id.of(observed), revision: context.mint() };
+  const secrets = await hashImportedSecrets(context.hashes, kind, observed, found.facts);
+  const state = { ...observed, id: kind.id.of(observed), revision: context.mintRevision() };
   return {
     type,
     state: withSsh(fromPlain(state, schemaType(schema)), ssh),
@@ -94,7 +96,11 @@ async function importOne(
  * Returns a sentence that describes a kind's import ID. Errors include it because the `id` in the state is not always a
  * valid import ID.
  */
-function formOf({ name, id, importForm }: Pick<StepKind<unknown>, "name" | "id" | "importForm">): string {
+function describeIdFormat({
+  name,
+  id,
+  importForm,
+}: Pick<StepKind<unknown>, "name" | "id" | "importForm">): string {
   const form = importForm ?? id.from[0]?.toUpperCase() ?? "any word, because a host has only one such object";
   return `For ${name}, the part of the import ID after the host is ${form}.`;
 }
@@ -104,32 +110,32 @@ function formOf({ name, id, importForm }: Pick<StepKind<unknown>, "name" | "id" 
  * @param form a sentence that describes the kind's import ID, for use in errors
  * @throws Failure if the ID is malformed, contains a password or names an unknown host
  */
-function targetOf(
+function resolveImportTarget(
   context: Context,
   id: string,
   login: Value | undefined,
   form: string,
 ): { readonly identity: string; readonly ssh: Value } {
-  const named = namedTarget(id);
+  const named = parseCircuitImportId(id);
   if (named !== undefined)
     return { identity: named.identity, ssh: login ?? loginNamed(context, named.circuit, named.host) };
-  const target = addressedTarget(id);
+  const target = parseSshImportId(id);
   if (target === undefined) {
-    throw refusal(
+    throw importFailure(
       "invalid-import-id",
       "Invalid import ID",
       `The import ID "${id}" must have the form ssh://USER@ADDRESS:PORT/IDENTITY or CIRCUIT/HOST:IDENTITY. For example, use ssh://deploy@10.0.1.5/etc/motd for a file, or ssh://deploy@10.0.1.5/nginx for a service. ${form}`,
     );
   }
   if (String(target.ssh.user ?? "").includes(":")) {
-    throw refusal(
+    throw importFailure(
       "invalid-import-id",
       "Invalid import ID",
       "The import ID must not contain a password, because IDs appear in the output. Set the password in the ssh block of the circuit or the provider instead.",
     );
   }
   checkSettings(sshBlock, target.ssh, id);
-  return { identity: target.identity, ssh: loginAt(target.ssh, login) };
+  return { identity: target.identity, ssh: mergeImportLogin(target.ssh, login) };
 }
 
 /**
@@ -141,7 +147,7 @@ function loginNamed({ configured }: Context, circuit: string, host: string): Val
   const ssh = fromPlain({ login, bastion: [] }, schemaType(sshBlock));
   const entry = findCircuitLogin(configured.now.circuitLogins, ssh);
   if (entry === undefined || "problem" in entry || getPath(entry, [{ key: "address" }]) === undefined) {
-    throw refusal(
+    throw importFailure(
       "invalid-import-id",
       "Invalid import ID",
       `The connection settings for ${login} are not available. Either no circuit named ${circuit} has a host ${host} whose login is known before apply, or OpenTofu or Terraform was run directly instead of through conn3x. Specify the host by its address instead: ssh://USER@ADDRESS:PORT/IDENTITY.`,
@@ -154,7 +160,7 @@ function loginNamed({ configured }: Context, circuit: string, host: string): Val
  * Returns the `ssh` block for an SSH import ID. If the configured login has the same address, it supplies the settings
  * that the ID omits.
  */
-function loginAt(target: PlainObject, configured: Value | undefined): Value {
+function mergeImportLogin(target: PlainObject, configured: Value | undefined): Value {
   const named = fromPlain(target, schemaType(sshBlock));
   if (configured === undefined || !isEntries(configured.data) || !isEntries(named.data)) return named;
   if (getPath(configured, at("address"))?.data !== target.address) return named;
@@ -165,14 +171,14 @@ function loginAt(target: PlainObject, configured: Value | undefined): Value {
 const withSsh = (state: Value, ssh: Value): Value =>
   isEntries(state.data) ? objectValue(new Map([...state.data, ["ssh", ssh]])) : state;
 
-const refusal = (code: string, summary: string, detail: string): Failure =>
+const importFailure = (code: string, summary: string, detail: string): Failure =>
   new Failure(errorDiagnostic(code, summary, detail));
 
 function checkSettings({ attributes }: BlockSchema, settings: PlainObject, id: string, form = ""): void {
   for (const [name, value] of Object.entries(settings)) {
     const problem = attributes[name]?.check?.(value, showValues);
     if (problem !== undefined)
-      throw refusal(
+      throw importFailure(
         "invalid-import-id",
         "Invalid import ID",
         `In the import ID "${id}", ${name} ${problem}. ${form}`.trimEnd(),

@@ -15,11 +15,11 @@ import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import { sshOf } from "../apply/applied.ts";
-import { type Context, Failure, sessionFor } from "../context.ts";
+import { getSshBlock } from "../apply/applied.ts";
+import { type Context, Failure, getSession } from "../context.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest, PlanRequest } from "../provider.ts";
-import type { AnyStep } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/ours.ts";
 import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 
@@ -27,16 +27,16 @@ import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 export interface MemberScope {
   readonly context: Context;
   readonly session: Session;
-  readonly kind: AnyStep;
+  readonly kind: AnyStepKind;
 }
 
-const registryFor = ({ context, session, kind }: MemberScope) =>
+const getRegistry = ({ context, session, kind }: MemberScope) =>
   context.plannedChanges.members(getHostIdentity(session), kind.type);
 
 /**
  * Returns the list members that an object declares, or an empty list while the settings that identify them are unknown.
  */
-function declaredMembers({ members, id }: AnyStep, object: Value): readonly string[] {
+function declaredMembers({ members, id }: AnyStepKind, object: Value): readonly string[] {
   const fields = fieldsOf(object);
   if (members === undefined || fields === undefined || wasSkipped(fields)) return [];
   return id.from.every((name) => isWhollyKnown(fields.get(name)!))
@@ -66,7 +66,7 @@ const addedMembers = (members: readonly string[], { added, existedBefore }: Priv
 
 /** Records that this process plans the whole run for the host. Called for each refresh. */
 export function recordRefresh(scope: MemberScope): void {
-  if (scope.kind.members !== undefined) registryFor(scope).hasWholePlan = true;
+  if (scope.kind.members !== undefined) getRegistry(scope).hasWholePlan = true;
 }
 
 /** Records the members of a planned instance, including one that does not change. Skips hosts whose address is unknown. */
@@ -78,8 +78,11 @@ export function recordPlannedMembers(
 ): void {
   if (kind.role === "action" || kind.members === undefined) return;
   try {
-    const session = sessionFor(context, isNull(planned) ? (login ?? sshOf(prior)) : sshOf(planned));
-    const registry = registryFor({ context, session, kind });
+    const session = getSession(
+      context,
+      isNull(planned) ? (login ?? getSshBlock(prior)) : getSshBlock(planned),
+    );
+    const registry = getRegistry({ context, session, kind });
     const members = declaredMembers(kind, planned);
     registry.declare(ownerName(prior, members), members);
     if (isNull(prior)) return;
@@ -92,7 +95,7 @@ export function recordPlannedMembers(
 
 /** Returns whether an instance other than the stored one declares a member. */
 const isShared = (scope: MemberScope, prior: PlainObject, member: string): boolean =>
-  registryFor(scope).otherLists(String(prior.revision), member).length > 0;
+  getRegistry(scope).otherLists(String(prior.revision), member).length > 0;
 
 /** Returns the stored object without the members that another instance declares. An update must not delete those. */
 export function withoutSharedMembers(scope: MemberScope, prior: PlainObject): PlainObject {
@@ -118,7 +121,7 @@ export function withRemovableMembers(scope: MemberScope, prior: PlainObject, dat
   const declared = members.declared(prior);
   const candidates = prior.on_remove === "delete" ? declared : addedMembers(declared, data);
   const isUnshared = (member: string) =>
-    registryFor(scope)
+    getRegistry(scope)
       .otherLists(String(prior.revision), member)
       .every((list) => isSameSet(list, declared));
   return members.filter(prior, (member) => candidates.includes(member) && isUnshared(member));
@@ -126,7 +129,7 @@ export function withRemovableMembers(scope: MemberScope, prior: PlainObject, dat
 
 /** Records that an instance was removed. */
 export function recordRemovedMembers(scope: MemberScope, prior: PlainObject): void {
-  if (scope.kind.members !== undefined) registryFor(scope).declare(String(prior.revision), []);
+  if (scope.kind.members !== undefined) getRegistry(scope).declare(String(prior.revision), []);
 }
 
 /**
@@ -144,7 +147,7 @@ export function recordAppliedMembers(
 ): PrivateData {
   const { kind } = scope;
   if (kind.members === undefined) return data;
-  const [registry, object, members] = [registryFor(scope), plainObject(state), declaredMembers(kind, state)];
+  const [registry, object, members] = [getRegistry(scope), plainObject(state), declaredMembers(kind, state)];
   registry.declare(ownerName(prior, members), []);
   registry.declare(String(object.revision), members);
   const former = declaredMembers(kind, prior);

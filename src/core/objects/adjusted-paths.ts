@@ -3,37 +3,39 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { formatEndpoint } from "../../host/login/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
-import { named, pointing } from "./holder.ts";
-import { disagree } from "./same-object.ts";
-import { type Claim, hidesPath, spelled } from "./shared-paths.ts";
+import { describeInstance, diagnosticLocation } from "./holder.ts";
+import { hasConflictingValues } from "./same-object.ts";
+import { describePath, hasSensitivePath, type PathClaim } from "./shared-paths.ts";
 
 /**
  * Returns an error for each instance that adjusts a path's mode or ownership in conflict with the instance that creates
  * the path.
  */
-export function adjustmentConflicts(claims: readonly Claim[]): readonly Diagnostic[] {
+export function findAttributeConflicts(claims: readonly PathClaim[]): readonly Diagnostic[] {
   const adjusters = claims.filter(({ adjusts }) => adjusts !== undefined);
   if (adjusters.length === 0) return [];
-  const pathOnHost = ({ path, host }: Claim) => `${path} ${host}`;
+  const pathOnHost = ({ path, host }: PathClaim) => `${path} ${host}`;
   // A kind's mode and owner apply only to its `path` setting, not to any other paths that it manages.
-  const makers = groupBy(
+  const creators = groupBy(
     claims.filter(({ adjusts, setting }) => adjusts === undefined && setting === "path"),
     pathOnHost,
   );
   return adjusters.flatMap((adjuster) =>
-    (makers.get(pathOnHost(adjuster)) ?? []).flatMap((maker) => {
-      const name = adjuster.adjusts?.find((one) => disagree(adjuster.holder, maker.holder, one));
-      return name === undefined ? [] : [conflict(maker, adjuster, name)];
+    (creators.get(pathOnHost(adjuster)) ?? []).flatMap((creator) => {
+      const name = adjuster.adjusts?.find((one) =>
+        hasConflictingValues(adjuster.holder, creator.holder, one),
+      );
+      return name === undefined ? [] : [attributeConflictError(creator, adjuster, name)];
     }),
   );
 }
 
-function conflict(maker: Claim, adjuster: Claim, name: string): Diagnostic {
-  const path = [maker, adjuster].some(hidesPath) ? "the same path" : spelled(adjuster, maker);
+function attributeConflictError(creator: PathClaim, adjuster: PathClaim, name: string): Diagnostic {
+  const path = [creator, adjuster].some(hasSensitivePath) ? "the same path" : describePath(adjuster, creator);
   return errorDiagnostic(
     "conflicting-path-attributes",
     "Conflicting path attributes",
-    `On ${formatEndpoint(adjuster.endpoint)}, ${named(maker.holder)} and ${named(adjuster.holder)} set different values for the ${name} of ${path}, so they would revert each other's change in every run. Set the ${name} in only one of them.`,
-    { ...pointing(adjuster.holder), attribute: at(name) },
+    `On ${formatEndpoint(adjuster.endpoint)}, ${describeInstance(creator.holder)} and ${describeInstance(adjuster.holder)} set different values for the ${name} of ${path}, so they would revert each other's change in every run. Set the ${name} in only one of them.`,
+    { ...diagnosticLocation(adjuster.holder), attribute: at(name) },
   );
 }

@@ -12,8 +12,8 @@ import type { PlainObject } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 import { Failure } from "../context.ts";
-import { type AnyStep, isOurs } from "../read/ours.ts";
-import { identitiesOf } from "./same-object.ts";
+import { type AnyStepKind, belongsToInstance } from "../read/ours.ts";
+import { getIdentities } from "./same-object.ts";
 
 /** Returns whether a decision adopts an existing object. A replacement does not: it may find the object that it deletes. */
 export const plansAdoption = ({ action, found }: Decision): boolean =>
@@ -26,7 +26,7 @@ export const plansAdoption = ({ action, found }: Decision): boolean =>
 export function adoptionKeys(type: string, planned: Value): readonly string[] {
   const schema = kinds.get(type)?.schema;
   if (schema === undefined) return [];
-  const identities = identitiesOf({ type: { name: type, schema }, planned });
+  const identities = getIdentities({ type: { name: type, schema }, planned });
   return identities.length === 0
     ? []
     : [`${identities.join()} ${getJumpPathKey(getPath(planned, at("ssh")))}`];
@@ -37,11 +37,13 @@ export function adoptionKeys(type: string, planned: Value): readonly string[] {
  *
  * @throws Failure if the object is missing
  */
-export function expectAdoptable(kind: AnyStep, want: PlainObject, found: ReadResult<unknown>): void {
+export function assertAdoptable(kind: AnyStepKind, want: PlainObject, found: ReadResult<unknown>): void {
   // The kind itself reports an object that cannot be read.
   if (!("on_remove" in kind.schema.attributes) || found.state === "unreadable") return;
   const exists =
-    found.state === "present" && isOurs(kind, found.facts, want) && (kind.isPresent?.(found.facts) ?? true);
+    found.state === "present" &&
+    belongsToInstance(kind, found.facts, want) &&
+    (kind.isPresent?.(found.facts) ?? true);
   if (exists) return;
   throw new Failure(
     errorDiagnostic(

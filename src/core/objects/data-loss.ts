@@ -9,7 +9,7 @@ import { isUnknown, type Value } from "../../values/value.ts";
 import { plainObject } from "../objects.ts";
 import { type ObjectChange, removesObject } from "./removes-object.ts";
 
-function declarationFor(type: string) {
+function getDataLossDeclaration(type: string) {
   const kind = kinds.get(type);
   return kind?.role === "step" ? kind.dataLoss : undefined;
 }
@@ -19,7 +19,7 @@ function declarationFor(type: string) {
  * call the provider for the old object of a tainted instance or of `-replace`.
  */
 export function removalDeletesData(type: string, stored: Value): boolean {
-  const declaration = declarationFor(type);
+  const declaration = getDataLossDeclaration(type);
   if (declaration === undefined) return false;
   const prior = plainObject(unmarkDeep(stored).value);
   return prior.on_remove === "delete" && (declaration.onRemoval?.(prior) ?? true);
@@ -28,7 +28,7 @@ export function removalDeletesData(type: string, stored: Value): boolean {
 /** Returns a clause such as "all data in the database is deleted", or undefined if the change deletes no data. */
 export function describeDataLoss(change: ObjectChange): string | undefined {
   const { type, decision, before, after } = change;
-  const declaration = declarationFor(type);
+  const declaration = getDataLossDeclaration(type);
   if (declaration === undefined) return undefined;
   const loss = `all data in ${declaration.location} is deleted`;
   const removes = decision.keeps === undefined ? removesObject(change) : "no";

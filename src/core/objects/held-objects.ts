@@ -8,43 +8,43 @@ import { at } from "../../values/path.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-key.ts";
 import { getPath } from "../../values/walk.ts";
-import { adjustmentConflicts } from "./adjusted-paths.ts";
-import type { Holder } from "./holder.ts";
-import { throughPlannedLinks } from "./planned-links.ts";
-import { purgeConflicts, searchesDirectory } from "./purged-paths.ts";
-import { conflicts, identitiesOf } from "./same-object.ts";
-import { claimsOf, contentConflicts, pathConflicts } from "./shared-paths.ts";
+import { findAttributeConflicts } from "./adjusted-paths.ts";
+import type { PlannedInstance } from "./holder.ts";
+import { resolvePlannedLinks } from "./planned-links.ts";
+import { findPurgeConflicts, traversesDirectory } from "./purged-paths.ts";
+import { findObjectConflicts, getIdentities } from "./same-object.ts";
+import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./shared-paths.ts";
 
 /** An index of planned instances that detects conflicts as the instances are added. */
-export interface HeldObjects {
+export interface ConflictIndex {
   /**
    * Adds an instance to the index, and returns its conflicts with the instances that were added earlier.
    * @param config the instance's configuration. An instance may be planned repeatedly, so an equal configuration counts
    *   as the same instance.
    */
-  meet(holder: Holder, config: Value): readonly Diagnostic[];
+  add(holder: PlannedInstance, config: Value): readonly Diagnostic[];
 }
 
-interface Met {
-  readonly holder: Holder;
+interface IndexEntry {
+  readonly holder: PlannedInstance;
   /** A key that is equal for equal configurations. */
   readonly config: string;
 }
 
-export function createHeldObjects(): HeldObjects {
-  const met = new Map<string, Set<Met>>();
-  const share = sharing();
+export function createConflictIndex(): ConflictIndex {
+  const entries = new Map<string, Set<IndexEntry>>();
+  const compact = createObjectCompactor();
   return {
-    meet(holder, config) {
+    add(holder, config) {
       const key = valueKey(config);
-      const { known, sought } = keysOf(holder);
-      const alike = [...new Set(sought.flatMap((one) => [...(met.get(one) ?? [])]))];
-      const others = alike.filter((other) => other.config !== key);
-      if (others.length === alike.length) {
-        const one = { holder: { ...holder, planned: share(holder.planned) }, config: key };
-        for (const name of known) met.set(name, (met.get(name) ?? new Set()).add(one));
+      const { known, sought } = indexKeys(holder);
+      const related = [...new Set(sought.flatMap((one) => [...(entries.get(one) ?? [])]))];
+      const others = related.filter((other) => other.config !== key);
+      if (others.length === related.length) {
+        const one = { holder: { ...holder, planned: compact(holder.planned) }, config: key };
+        for (const name of known) entries.set(name, (entries.get(name) ?? new Set()).add(one));
       }
-      return others.flatMap((other) => contradictions([other.holder, holder]));
+      return others.flatMap((other) => findConflicts([other.holder, holder]));
     },
   };
 }
@@ -53,11 +53,14 @@ export function createHeldObjects(): HeldObjects {
  * Returns the keys under which an instance is indexed (`known`), and the keys that find its possible conflicts
  * (`sought`). Keys represent objects, paths, and hosts on which a directory is purged or changed recursively.
  */
-function keysOf(holder: Holder): { readonly known: readonly string[]; readonly sought: readonly string[] } {
-  const claims = claimsOf(holder);
-  const searches = searchesDirectory(holder);
+function indexKeys(holder: PlannedInstance): {
+  readonly known: readonly string[];
+  readonly sought: readonly string[];
+} {
+  const claims = getPathClaims(holder);
+  const searches = traversesDirectory(holder);
   const hosts = [...new Set(claims.map(({ host }) => host))];
-  const objects = [...identitiesOf(holder), ...claims.map(({ path, host }) => `at ${path} ${host}`)];
+  const objects = [...getIdentities(holder), ...claims.map(({ path, host }) => `at ${path} ${host}`)];
   const all = hosts.map((host) => `all ${host}`);
   const searching = hosts.map((host) => `searching ${host}`);
   return {
@@ -67,16 +70,16 @@ function keysOf(holder: Holder): { readonly known: readonly string[]; readonly s
 }
 
 /** The maximum length of a string that the index stores. Longer strings are compared through their hash attributes. */
-const longestKept = 16 * 1024;
+const maxStoredStringLength = 16 * 1024;
 
 /**
  * Creates a function that reduces the memory use of an object, because the index holds thousands of them. It shares
  * equal logins and nulls, and drops long strings.
  */
-function sharing(): (object: Value) => Value {
+function createObjectCompactor(): (object: Value) => Value {
   const logins = new Map<string, Value>();
   const nulls = new Map<string, Value>();
-  const once = (values: Map<string, Value>, key: string, value: Value): Value => {
+  const intern = (values: Map<string, Value>, key: string, value: Value): Value => {
     const known = values.get(key);
     if (known === undefined) values.set(key, value);
     return known ?? value;
@@ -85,25 +88,25 @@ function sharing(): (object: Value) => Value {
     const fields = fieldsOf(object);
     if (fields === undefined) return object;
     const kept = [...fields].map(([name, value]): readonly [string, Value] => {
-      if (isNull(value)) return [name, once(nulls, name, value)];
-      const isLong = typeof value.data === "string" && value.data.length > longestKept;
+      if (isNull(value)) return [name, intern(nulls, name, value)];
+      const isLong = typeof value.data === "string" && value.data.length > maxStoredStringLength;
       return [name, isLong ? unknownValue(value.type) : value];
     });
     const ssh = getPath(object, at("ssh"));
-    const login = ssh === undefined ? undefined : once(logins, valueKey(ssh), ssh);
+    const login = ssh === undefined ? undefined : intern(logins, valueKey(ssh), ssh);
     return { type: object.type, data: new Map([...kept, ...(login ? [["ssh", login] as const] : [])]) };
   };
 }
 
 /** Returns errors for instances that conflict, meaning that every run would revert one of them to satisfy another. */
-export function contradictions(configured: readonly Holder[]): readonly Diagnostic[] {
-  const instances = throughPlannedLinks(configured);
-  const claims = instances.flatMap(claimsOf);
+export function findConflicts(configured: readonly PlannedInstance[]): readonly Diagnostic[] {
+  const instances = resolvePlannedLinks(configured);
+  const claims = instances.flatMap(getPathClaims);
   return [
-    ...conflicts(instances),
-    ...pathConflicts(claims),
-    ...contentConflicts(claims),
-    ...adjustmentConflicts(claims),
-    ...purgeConflicts(claims),
+    ...findObjectConflicts(instances),
+    ...findPathTypeConflicts(claims),
+    ...findContentConflicts(claims),
+    ...findAttributeConflicts(claims),
+    ...findPurgeConflicts(claims),
   ];
 }

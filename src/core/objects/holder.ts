@@ -12,7 +12,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 
 /** The information about a planned instance that is needed to detect conflicts with other instances. */
-export interface Holder {
+export interface PlannedInstance {
   readonly type: { readonly name: string; readonly schema: ResourceSchema };
   /** The planned object, without marks. */
   readonly planned: Value;
@@ -44,27 +44,27 @@ export interface Holder {
  * A cache that shares equal sets of setting names. There may be thousands of instances, but each kind has only a few
  * combinations.
  */
-const known = new WeakMap<ResourceSchema, Map<string, ReadonlySet<string>>>();
+const settingSetCache = new WeakMap<ResourceSchema, Map<string, ReadonlySet<string>>>();
 
 /**
  * Returns the names of the settings whose drift an instance reverts. These are the settings that are configured or have
  * a default, and the attributes derived from them. Externally managed settings are excluded.
  */
-export function wantedSettings(schema: ResourceSchema, config: Value): ReadonlySet<string> {
+export function enforcedSettings(schema: ResourceSchema, config: Value): ReadonlySet<string> {
   const fields = fieldsOf(config);
   if (fields === undefined) return new Set();
   const { mode, ignore } = ownershipOf(fields);
   if (mode !== "enabled") return new Set();
-  const isOurs = (name: string): boolean => {
+  const isEnforced = (name: string): boolean => {
     const value = fields.get(name);
-    const standard = schema.attributes[name]?.default;
-    return !ignore.has(name) && value !== undefined && (!isNull(value) || standard !== undefined);
+    const defaultValue = schema.attributes[name]?.default;
+    return !ignore.has(name) && value !== undefined && (!isNull(value) || defaultValue !== undefined);
   };
   const names = attributesOf(schema)
-    .filter(([name, { follows }]) => isOurs(name) || follows?.some(isOurs))
+    .filter(([name, { follows }]) => isEnforced(name) || follows?.some(isEnforced))
     .map(([name]) => name);
-  const sets = known.get(schema) ?? new Map<string, ReadonlySet<string>>();
-  known.set(schema, sets);
+  const sets = settingSetCache.get(schema) ?? new Map<string, ReadonlySet<string>>();
+  settingSetCache.set(schema, sets);
   const key = names.join(" ");
   const set = sets.get(key) ?? new Set(names);
   sets.set(key, set);
@@ -74,7 +74,7 @@ export function wantedSettings(schema: ResourceSchema, config: Value): ReadonlyS
 export const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
 
 /** Returns the display name of an instance, followed by its file and line if they are known. */
-export function named({ subject, loaded }: Holder): string {
+export function describeInstance({ subject, loaded }: PlannedInstance): string {
   const range = loaded?.resource.range;
   return range === undefined
     ? displayName(subject)
@@ -82,7 +82,7 @@ export function named({ subject, loaded }: Holder): string {
 }
 
 /** Returns the address, step name and source range for a diagnostic about an instance. */
-export function pointing({ subject, loaded }: Holder) {
+export function diagnosticLocation({ subject, loaded }: PlannedInstance) {
   const name = stepName(subject);
   const range = loaded?.resource.range;
   return loaded === undefined

@@ -18,11 +18,11 @@ import { getPath, isWhollyKnown, setPath } from "../../values/walk.ts";
 import { plainObject } from "../objects.ts";
 import { removalDeletesData } from "./data-loss.ts";
 import { isSkipped } from "./holder.ts";
-import { type HeldObject, possibleIdentities } from "./same-object.ts";
-import { type Claim, claimsOf } from "./shared-paths.ts";
+import { type InstanceObject, possibleIdentities } from "./same-object.ts";
+import { getPathClaims, type PathClaim } from "./shared-paths.ts";
 
 /** The stored or planned object of an instance, without marks. */
-export interface ManagedObject extends HeldObject {
+export interface ManagedObject extends InstanceObject {
   /**
    * The address of the instance or, if the address is unknown, any string that distinguishes it from other instances.
    */
@@ -73,7 +73,9 @@ export function findRetentions(
   return removed.map((object) => {
     const holders = claims
       .remove(object)
-      .filter((one) => one.address !== object.address || object.isDeletedLast || isRespelled(object, one));
+      .filter(
+        (one) => one.address !== object.address || object.isDeletedLast || isAliasOnlyChange(object, one),
+      );
     const keys = new Set(objectKeys(object));
     const same = holders.filter((one) => objectKeys(one).some((key) => keys.has(key)));
     const other = same.find(({ address }) => address !== object.address);
@@ -110,7 +112,7 @@ function findPresumedHolder(
       (one.realNames === undefined || removed.realNames === undefined) &&
       !isSkipped(one.planned) &&
       isWhollyKnown(field(one, "id")) &&
-      isRespelled(removed, one) &&
+      isAliasOnlyChange(removed, one) &&
       presumedKeys(one).some((key) => keys.has(key)),
   );
 }
@@ -119,7 +121,7 @@ function findPresumedHolder(
  * Returns whether a replacement that declares the old object only changes the name of an object with data. A replacement with an
  * unchanged id, as with `-replace`, is meant to delete the object.
  */
-export const isRespelled = (old: ManagedObject, replacement: ManagedObject): boolean =>
+export const isAliasOnlyChange = (old: ManagedObject, replacement: ManagedObject): boolean =>
   !valuesEqual(field(old, "id"), field(replacement, "id")) && removalDeletesData(old.type.name, old.planned);
 
 function addAndMatch(
@@ -130,7 +132,7 @@ function addAndMatch(
 ): readonly ManagedObject[] {
   for (const key of new Set(keys)) if (own.get(key)?.push(object) === undefined) own.set(key, [object]);
   const matches = new Set(keys.flatMap((key) => opposite.get(key) ?? []));
-  return [...matches].filter((other) => !differOutsideId(object, other));
+  return [...matches].filter((other) => !differsOutsideId(object, other));
 }
 
 function declaredKeys(object: ManagedObject): readonly string[] {
@@ -194,19 +196,19 @@ const withId = (object: ManagedObject, id: string): ManagedObject => ({
   planned: setPath(object.planned, at("id"), () => stringValue(id)),
 });
 
-const pathClaims = (object: ManagedObject): readonly Claim[] =>
-  claimsOf({ ...object, marks: [], subject: object });
+const pathClaims = (object: ManagedObject): readonly PathClaim[] =>
+  getPathClaims({ ...object, marks: [], subject: object });
 
-const spellings = ({ path, written }: Claim): readonly string[] => [path, written];
+const spellings = ({ path, written }: PathClaim): readonly string[] => [path, written];
 
 /**
  * Returns the keys for a claim on a whole file. Kinds such as `file` and `download` manage the same object if their
  * paths are equal.
  */
-const fileKeys = (claim: Claim): readonly string[] =>
+const fileKeys = (claim: PathClaim): readonly string[] =>
   claim.whole === undefined ? [] : spellings(claim).map((path) => `file ${path} ${claim.host}`);
 
-const treeKey = (path: string, { host }: Claim): string => `tree ${path} ${host}`;
+const treeKey = (path: string, { host }: PathClaim): string => `tree ${path} ${host}`;
 
 const withAncestors = (path: string): readonly string[] =>
   [...path.matchAll(/(?<=.)(?:\/|$)/g)].map(({ index }) => path.slice(0, index));
@@ -217,7 +219,7 @@ const field = ({ planned }: ManagedObject, name: string): Value => fieldsOf(plan
  * Checks whether two objects differ in an identifying setting that is not part of their ID, such as the `engine` of a
  * volume.
  */
-function differOutsideId(a: ManagedObject, b: ManagedObject): boolean {
+function differsOutsideId(a: ManagedObject, b: ManagedObject): boolean {
   if (a.type.name !== b.type.name) return false;
   const { schema } = a.type;
   return attributesOf(schema).some(([name, attribute]) => {

@@ -3,26 +3,26 @@
  */
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
-import type { Holder } from "./holder.ts";
-import { type Claim, claimsOf } from "./shared-paths.ts";
+import type { PlannedInstance } from "./holder.ts";
+import { getPathClaims, type PathClaim } from "./shared-paths.ts";
 
 /** A symbolic link that the run will create or change on a host. */
 interface PlannedLink {
-  readonly claim: Claim;
+  readonly claim: PathClaim;
   readonly target: string;
 }
 
 /** The maximum number of symbolic links that the kernel follows in one path. See path_resolution(7). */
-const mostLinks = 40;
+const maxSymlinks = 40;
 
 /** Returns the instances with their paths resolved through the symbolic links that the run will create. */
-export function throughPlannedLinks(instances: readonly Holder[]): readonly Holder[] {
-  const links = instances.flatMap(linksOf);
+export function resolvePlannedLinks(instances: readonly PlannedInstance[]): readonly PlannedInstance[] {
+  const links = instances.flatMap(getPlannedLinks);
   if (links.length === 0) return instances;
   const byHost = groupBy(links, ({ claim }) => claim.host);
   return instances.map((instance) => {
-    const found = claimsOf(instance).flatMap((claim) => {
-      const real = pathThrough(byHost.get(claim.host) ?? [], claim);
+    const found = getPathClaims(instance).flatMap((claim) => {
+      const real = followLinks(byHost.get(claim.host) ?? [], claim);
       return real === claim.written ? [] : [[claim.configured, real]];
     });
     if (found.length === 0) return instance;
@@ -34,16 +34,16 @@ export function throughPlannedLinks(instances: readonly Holder[]): readonly Hold
  * Returns the links that an instance will create or change. An unchanged link is omitted because the host has already
  * resolved it.
  */
-function linksOf(instance: Holder): readonly PlannedLink[] {
+function getPlannedLinks(instance: PlannedInstance): readonly PlannedLink[] {
   if (instance.decision?.action === "none") return [];
-  return claimsOf(instance).flatMap((claim) =>
+  return getPathClaims(instance).flatMap((claim) =>
     claim.what === "link" && claim.leadsTo !== undefined ? [{ claim, target: claim.leadsTo }] : [],
   );
 }
 
-function pathThrough(links: readonly PlannedLink[], { written, followsLinks, holder }: Claim): string {
+function followLinks(links: readonly PlannedLink[], { written, followsLinks, holder }: PathClaim): string {
   let path = written;
-  for (let followed = 0; followed < mostLinks; followed += 1) {
+  for (let followed = 0; followed < maxSymlinks; followed += 1) {
     const link = links.find(
       ({ claim }) =>
         path.startsWith(`${claim.written}/`) ||
@@ -54,19 +54,19 @@ function pathThrough(links: readonly PlannedLink[], { written, followsLinks, hol
     const target = link.target.startsWith("/")
       ? link.target
       : `${at.slice(0, at.lastIndexOf("/"))}/${link.target}`;
-    path = withoutDots(`${target}${path.slice(at.length)}`);
+    path = removeDotSegments(`${target}${path.slice(at.length)}`);
   }
   return written;
 }
 
-const isAfter = ({ loaded }: Holder, link: Holder): boolean =>
+const isAfter = ({ loaded }: PlannedInstance, link: PlannedInstance): boolean =>
   link.loaded !== undefined && loaded?.allAfter.includes(link.loaded.resource.address) === true;
 
 /**
  * Resolves `.` and `..` in a path lexically. The result differs from the kernel's only if `..` follows another symbolic
  * link.
  */
-function withoutDots(path: string): string {
+function removeDotSegments(path: string): string {
   const parts: string[] = [];
   for (const part of plainPath(path).split("/").slice(1)) {
     if (part === "..") parts.pop();

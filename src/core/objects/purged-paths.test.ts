@@ -3,11 +3,15 @@ import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import type { Holder } from "./holder.ts";
-import { purgeConflicts } from "./purged-paths.ts";
-import { claimsOf } from "./shared-paths.ts";
+import type { PlannedInstance } from "./holder.ts";
+import { findPurgeConflicts } from "./purged-paths.ts";
+import { getPathClaims } from "./shared-paths.ts";
 
-function holder(kind: string, settings: PlainObject, marks: Holder["marks"] = []): Holder {
+function plannedInstance(
+  kind: string,
+  settings: PlainObject,
+  marks: PlannedInstance["marks"] = [],
+): PlannedInstance {
   const { schema } = kinds.get(`conn3x_${kind}`)!;
   const address = `conn3x_${kind}.x`;
   return {
@@ -16,13 +20,15 @@ function holder(kind: string, settings: PlainObject, marks: Holder["marks"] = []
     planned: fromPlain({ ssh: { address: "10.0.0.1" }, ...settings }, schemaType(schema)),
     marks,
     loaded: { resource: { address }, allAfter: [] },
-  } as unknown as Holder;
+  } as unknown as PlannedInstance;
 }
-const purge = (more: PlainObject = {}) => holder("directory", { path: "/etc/d/", purge: true, ...more });
-const file = (path: string, more: PlainObject = {}) => holder("file", { path, content: "", ...more });
+const purge = (more: PlainObject = {}) =>
+  plannedInstance("directory", { path: "/etc/d/", purge: true, ...more });
+const file = (path: string, more: PlainObject = {}) =>
+  plannedInstance("file", { path, content: "", ...more });
 
 test("names the managed path that a purge would delete, and suggests a fix", () => {
-  expect(purgeConflicts([purge(), file("/etc/d/sub/f")].flatMap(claimsOf))).toMatchObject([
+  expect(findPurgeConflicts([purge(), file("/etc/d/sub/f")].flatMap(getPathClaims))).toMatchObject([
     {
       severity: "error",
       summary: "Purge would delete a managed path",
@@ -35,8 +41,8 @@ test("names the managed path that a purge would delete, and suggests a fix", () 
 });
 
 test("names the managed path that a recursion would change", () => {
-  const recursion = holder("directory", { path: "/etc/d", recurse: true, owner: "root" });
-  expect(purgeConflicts([recursion, file("/etc/d/sub/f")].flatMap(claimsOf))).toMatchObject([
+  const recursion = plannedInstance("directory", { path: "/etc/d", recurse: true, owner: "root" });
+  expect(findPurgeConflicts([recursion, file("/etc/d/sub/f")].flatMap(getPathClaims))).toMatchObject([
     {
       summary: "Recursion would change a managed path",
       detail: expect.stringContaining(
@@ -46,18 +52,21 @@ test("names the managed path that a recursion would change", () => {
     },
   ]);
   for (const more of [{ managed: ["/etc/d/sub/f"] }, { keep: ["sub"] }, { recurse: false }]) {
-    const spared = holder("directory", { path: "/etc/d", recurse: true, owner: "root", ...more });
-    expect(purgeConflicts([spared, file("/etc/d/sub/f")].flatMap(claimsOf))).toEqual([]);
+    const spared = plannedInstance("directory", { path: "/etc/d", recurse: true, owner: "root", ...more });
+    expect(findPurgeConflicts([spared, file("/etc/d/sub/f")].flatMap(getPathClaims))).toEqual([]);
   }
 });
 
 describe("reports a purge conflict", () => {
-  test.each<[string, readonly Holder[]]>([
+  test.each<[string, readonly PlannedInstance[]]>([
     ["regardless of the order of the instances", [file("/etc/d/f"), purge()]],
-    ["for links", [purge(), holder("link", { path: "/etc/d/l", target: "/x" })]],
-    ["for directories", [purge(), holder("directory", { path: "/etc/d/e" })]],
-    ["for lines", [purge(), holder("line", { path: "/etc/d/f", line: "x" })]],
-    ["for a path that a command creates", [purge(), holder("command", { run: "x", creates: "/etc/d/c" })]],
+    ["for links", [purge(), plannedInstance("link", { path: "/etc/d/l", target: "/x" })]],
+    ["for directories", [purge(), plannedInstance("directory", { path: "/etc/d/e" })]],
+    ["for lines", [purge(), plannedInstance("line", { path: "/etc/d/f", line: "x" })]],
+    [
+      "for a path that a command creates",
+      [purge(), plannedInstance("command", { run: "x", creates: "/etc/d/c" })],
+    ],
     [
       "if only other paths are exempt",
       [purge({ keep: ["g", "f?"], managed: ["/etc/d/h"] }), file("/etc/d/f")],
@@ -66,12 +75,12 @@ describe("reports a purge conflict", () => {
     ["only once for each directory", [purge(), file("/etc/d/f"), file("/etc/d/g")]],
     ["if the keep pattern matches only a literal asterisk", [purge({ keep: ["[*]"] }), file("/etc/d/f")]],
   ])("%s", (_, instances) => {
-    expect(purgeConflicts(instances.flatMap(claimsOf))).toHaveLength(1);
+    expect(findPurgeConflicts(instances.flatMap(getPathClaims))).toHaveLength(1);
   });
 });
 
 describe("reports no purge conflict", () => {
-  test.each<[string, readonly Holder[]]>([
+  test.each<[string, readonly PlannedInstance[]]>([
     ["if purge is false", [purge({ purge: false }), file("/etc/d/f")]],
     [
       "for paths that are not inside the directory",
@@ -86,22 +95,22 @@ describe("reports no purge conflict", () => {
     ["if a negated character class matches the path", [purge({ keep: ["[!a]"] }), file("/etc/d/f")]],
     [
       "if keep lists a path inside the managed directory",
-      [purge({ keep: ["e/f"] }), holder("directory", { path: "/etc/d/e" })],
+      [purge({ keep: ["e/f"] }), plannedInstance("directory", { path: "/etc/d/e" })],
     ],
     ["for a skipped step", [purge(), file("/etc/d/f", { skipped: true })]],
     [
       "for an absent line, which needs no file",
-      [purge(), holder("line", { path: "/etc/d/f", line: "x", state: "absent" })],
+      [purge(), plannedInstance("line", { path: "/etc/d/f", line: "x", state: "absent" })],
     ],
   ])("%s", (_, instances) => {
-    expect(purgeConflicts(instances.flatMap(claimsOf))).toEqual([]);
+    expect(findPurgeConflicts(instances.flatMap(getPathClaims))).toEqual([]);
   });
 });
 
 test("omits a sensitive path from the error", () => {
-  const marks = [{ path: at("path"), marks: ["sensitive"] }] as unknown as Holder["marks"];
-  const [problem] = purgeConflicts(
-    [purge(), holder("file", { path: "/etc/d/f", content: "" }, marks)].flatMap(claimsOf),
+  const marks = [{ path: at("path"), marks: ["sensitive"] }] as unknown as PlannedInstance["marks"];
+  const [problem] = findPurgeConflicts(
+    [purge(), plannedInstance("file", { path: "/etc/d/f", content: "" }, marks)].flatMap(getPathClaims),
   );
   expect(problem!.detail).toContain("would delete a path, which conn3x_file.x manages");
   expect(problem!.detail).not.toContain("/etc/d");

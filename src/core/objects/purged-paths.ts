@@ -13,12 +13,12 @@ import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { at } from "../../values/path.ts";
 import { hideValues } from "../../values/schema/schema.ts";
-import { type Holder, named, pointing } from "./holder.ts";
-import { type Claim, hidesPath, knownSetting } from "./shared-paths.ts";
+import { describeInstance, diagnosticLocation, type PlannedInstance } from "./holder.ts";
+import { hasSensitivePath, knownSetting, type PathClaim } from "./shared-paths.ts";
 
 /** A directory on one host whose contents are purged or changed recursively. */
-interface Purged {
-  readonly claim: Claim;
+interface TraversedDirectory {
+  readonly claim: PathClaim;
   readonly by: "purge" | "recurse";
   /** The name of the setting that lists the exempt paths: `keep` or `exclude`. */
   readonly setting: string;
@@ -28,7 +28,7 @@ interface Purged {
 }
 
 /** Checks whether an instance purges or recursively changes the contents of its directory. */
-export const searchesDirectory = ({ type, planned }: Holder): boolean =>
+export const traversesDirectory = ({ type, planned }: PlannedInstance): boolean =>
   type.schema.attributes.managed !== undefined &&
   (["purge", "recurse"] as const).some((name) => knownSetting(planned, name) === true);
 
@@ -36,8 +36,8 @@ export const searchesDirectory = ({ type, planned }: Holder): boolean =>
  * Returns one error for each directory whose purge or recursion would affect a managed path. The error names the first
  * such path.
  */
-export function purgeConflicts(claims: readonly Claim[]): readonly Diagnostic[] {
-  const purged = claims.flatMap(purgedBy);
+export function findPurgeConflicts(claims: readonly PathClaim[]): readonly Diagnostic[] {
+  const purged = claims.flatMap(getTraversedDirectories);
   if (purged.length === 0) return [];
   const byHost = groupBy(claims, ({ host }) => host);
   return purged.flatMap((directory) => {
@@ -47,15 +47,15 @@ export function purgeConflicts(claims: readonly Claim[]): readonly Diagnostic[] 
       (other) => other.fills && other.path === claim.path && other.holder !== claim.holder,
     );
     if (rival !== undefined && directory.by === "purge" && !directory.hasExceptions)
-      return [wouldEmpty(directory, rival)];
+      return [sharedDirectoryError(directory, rival)];
     const lost = here.find(
       ({ path, what }) =>
         what !== "nothing" &&
         what !== "absent" &&
         isBelow(path, claim.path) &&
-        !spares(asSearched(path, claim)),
+        !spares(toTraversalPath(path, claim)),
     );
-    return lost === undefined ? [] : [wouldLose(directory, lost)];
+    return lost === undefined ? [] : [managedPathError(directory, lost)];
   });
 }
 
@@ -63,10 +63,10 @@ export function purgeConflicts(claims: readonly Claim[]): readonly Diagnostic[] 
  * Converts a canonical path inside a directory to the form that the traversal sees, which starts with the directory's
  * configured path.
  */
-const asSearched = (path: string, { path: real, written }: Claim): string =>
+const toTraversalPath = (path: string, { path: real, written }: PathClaim): string =>
   `${written}${path.slice(real.length)}`;
 
-function purgedBy(claim: Claim): readonly Purged[] {
+function getTraversedDirectories(claim: PathClaim): readonly TraversedDirectory[] {
   const { type, planned } = claim.holder;
   if (type.schema.attributes.managed === undefined) return [];
   const by = (["purge", "recurse"] as const).find((name) => knownSetting(planned, name) === true);
@@ -75,55 +75,62 @@ function purgedBy(claim: Claim): readonly Purged[] {
   const [managed, keep] = ["managed", setting].map((name) => knownSetting(planned, name));
   // An unknown list may turn out to exempt the path.
   if (managed === undefined || keep === undefined) return [];
-  const isKept = sparing(claim.written, texts(managed), setting === "keep" ? texts(keep) : []);
+  const isKept = createKeepMatcher(
+    claim.written,
+    toStrings(managed),
+    setting === "keep" ? toStrings(keep) : [],
+  );
   const isExcluded = createExcludeMatcher(
-    setting === "exclude" ? texts(keep).filter((one) => !checkGlob(one, hideValues)) : [],
+    setting === "exclude" ? toStrings(keep).filter((one) => !checkGlob(one, hideValues)) : [],
   );
   return [
     {
       claim,
       by,
       setting,
-      hasExceptions: texts(keep).length > 0,
+      hasExceptions: toStrings(keep).length > 0,
       spares: (path) => isKept(path) || isExcluded(path.slice(claim.written.length + 1)),
     },
   ];
 }
 
-const texts = (list: unknown): readonly string[] => (Array.isArray(list) ? list.map(String) : []);
+const toStrings = (list: unknown): readonly string[] => (Array.isArray(list) ? list.map(String) : []);
 
 /**
  * Creates a predicate for the paths that a purge keeps. They include the contents of kept paths, and also their parent
  * directories, because only empty directories are deleted.
  */
-function sparing(directory: string, managed: readonly string[], keep: readonly string[]) {
+function createKeepMatcher(directory: string, managed: readonly string[], keep: readonly string[]) {
   const managedPaths = managed.map(plainPath);
   const kept = keep.map((path) => plainPath(path.startsWith("/") ? path : `${directory}/${path}`));
   const patterns = kept.map((pattern) => compileFnmatch(pattern));
   return (path: string): boolean =>
     managedPaths.some((managedPath) => managedPath === path || isBelow(managedPath, path)) ||
-    patterns.some((matches) => upwards(path, directory).some(matches)) ||
+    patterns.some((matches) => pathAndParents(path, directory).some(matches)) ||
     kept.some((one) => isBelow(one, path));
 }
 
 /** Returns a path and its parent directories, up to but excluding `directory`. */
-function upwards(path: string, directory: string): readonly string[] {
+function pathAndParents(path: string, directory: string): readonly string[] {
   const above = path.slice(0, path.lastIndexOf("/"));
-  return above.length <= directory.length ? [path] : [path, ...upwards(above, directory)];
+  return above.length <= directory.length ? [path] : [path, ...pathAndParents(above, directory)];
 }
 
 const isBelow = (path: string, directory: string): boolean => path.startsWith(`${directory}/`);
 
-const wouldEmpty = ({ claim, setting }: Purged, rival: Claim): Diagnostic =>
+const sharedDirectoryError = ({ claim, setting }: TraversedDirectory, rival: PathClaim): Diagnostic =>
   errorDiagnostic(
     "purge-removes-managed-path",
     "Purge would delete a managed path",
-    `On ${formatEndpoint(claim.endpoint)}, ${named(claim.holder)} purges the directory that ${named(rival.holder)} writes to, and would delete those files. List them in ${setting}, or use a separate directory for each step.`,
-    { ...pointing(claim.holder), attribute: at("purge") },
+    `On ${formatEndpoint(claim.endpoint)}, ${describeInstance(claim.holder)} purges the directory that ${describeInstance(rival.holder)} writes to, and would delete those files. List them in ${setting}, or use a separate directory for each step.`,
+    { ...diagnosticLocation(claim.holder), attribute: at("purge") },
   );
 
-function wouldLose({ claim: directory, by, setting }: Purged, lost: Claim): Diagnostic {
-  const isSecret = [directory, lost].some(hidesPath);
+function managedPathError(
+  { claim: directory, by, setting }: TraversedDirectory,
+  lost: PathClaim,
+): Diagnostic {
+  const isSecret = [directory, lost].some(hasSensitivePath);
   const [from, what, name] = isSecret
     ? ["its directory", "a path", "that path"]
     : [directory.written, lost.written, `"${lost.path.slice(directory.path.length + 1)}"`];
@@ -142,7 +149,7 @@ function wouldLose({ claim: directory, by, setting }: Purged, lost: Claim): Diag
   return errorDiagnostic(
     code,
     summary,
-    `On ${formatEndpoint(directory.endpoint)}, ${named(directory.holder)} ${does}, which ${named(lost.holder)} manages. A circuit does not automatically exclude paths that modules and resource blocks manage. Add ${name} to ${setting}.`,
-    { ...pointing(directory.holder), attribute: at(by) },
+    `On ${formatEndpoint(directory.endpoint)}, ${describeInstance(directory.holder)} ${does}, which ${describeInstance(lost.holder)} manages. A circuit does not automatically exclude paths that modules and resource blocks manage. Add ${name} to ${setting}.`,
+    { ...diagnosticLocation(directory.holder), attribute: at(by) },
   );
 }

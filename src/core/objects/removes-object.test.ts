@@ -1,20 +1,20 @@
 import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
-import type { AnyStep } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/ours.ts";
 import { noPrivateData } from "../stored/private-data.ts";
-import { keptOnRemoval } from "./removes-object.ts";
+import { getKeepReason } from "./removes-object.ts";
 
-const steps = [...kinds.values()].filter((kind): kind is AnyStep => kind.role === "step");
+const steps = [...kinds.values()].filter((kind): kind is AnyStepKind => kind.role === "step");
 
 /** Returns the reason to keep an object that Conn3x created and that has only default settings. */
-const reasonFor = (kind: AnyStep) => {
+const defaultKeepReason = (kind: AnyStepKind) => {
   const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
-  return keptOnRemoval(kind, unset, { ...noPrivateData, existedBefore: false });
+  return getKeepReason(kind, unset, { ...noPrivateData, existedBefore: false });
 };
 
 test("keeps packages and services by default, and deletes the files that Conn3x created", () => {
   const reasons = steps.flatMap((kind) => {
-    const reason = reasonFor(kind);
+    const reason = defaultKeepReason(kind);
     return reason === "no_object" ? [] : [[kind.name, reason]];
   });
   expect(Object.fromEntries(reasons)).toMatchObject({

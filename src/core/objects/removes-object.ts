@@ -6,7 +6,7 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import { skips, wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import type { AnyStep } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/ours.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
 /** The planned change of one instance, as all engines and the provider know it. */
@@ -51,8 +51,8 @@ export function keepObject(
  * Returns why an object stays on its host when its instance is removed, or undefined if it is deleted. By default, an object that
  * existed before Conn3x is kept.
  */
-export function keptOnRemoval(
-  kind: AnyStep,
+export function getKeepReason(
+  kind: AnyStepKind,
   prior: PlainObject,
   { existedBefore, added = [] }: PrivateData,
 ): KeptBecause | undefined {

@@ -3,10 +3,10 @@ import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import type { Holder } from "./holder.ts";
-import { conflicts } from "./same-object.ts";
+import type { PlannedInstance } from "./holder.ts";
+import { findObjectConflicts } from "./same-object.ts";
 
-function planned(kind: string, address: string, settings: PlainObject): Holder {
+function plannedInstance(kind: string, address: string, settings: PlainObject): PlannedInstance {
   const { schema } = kinds.get(`conn3x_${kind}`)!;
   const object = fromPlain({ ssh: { address: "10.0.0.1" }, ...settings }, schemaType(schema));
   return {
@@ -14,18 +14,22 @@ function planned(kind: string, address: string, settings: PlainObject): Holder {
     subject: { address },
     planned: object,
     marks: [],
-  } as unknown as Holder;
+  } as unknown as PlannedInstance;
 }
 
 const line = (address: string, text: string) =>
-  planned("line", address, { id: `/etc/hosts:${text}`, path: "/etc/hosts", line: text });
+  plannedInstance("line", address, { id: `/etc/hosts:${text}`, path: "/etc/hosts", line: text });
 const file = (address: string, content: string, more: PlainObject = {}) =>
-  planned("file", address, { id: "/a", path: "/a", content, ...more });
+  plannedInstance("file", address, { id: "/a", path: "/a", content, ...more });
 
 describe("findObjectConflicts", () => {
   test.each([
     ["one file with two contents", [file("a", "x"), file("b", "y")], 1],
-    ["two time zones", ["UTC", "CET"].map((name) => planned("timezone", name, { id: "timezone", name })), 1],
+    [
+      "two time zones",
+      ["UTC", "CET"].map((name) => plannedInstance("timezone", name, { id: "timezone", name })),
+      1,
+    ],
     ["one file that is declared twice with the same content", [file("a", "x"), file("b", "x")], 0],
     [
       "one file in two spellings of its path",
@@ -34,12 +38,16 @@ describe("findObjectConflicts", () => {
     ],
     [
       "one unit in two spellings",
-      ["ssh", "ssh.service"].map((name, i) => planned("service", name, { id: name, name, running: i === 0 })),
+      ["ssh", "ssh.service"].map((name, i) =>
+        plannedInstance("service", name, { id: name, name, running: i === 0 }),
+      ),
       1,
     ],
     [
       "a service and its socket",
-      ["ssh", "ssh.socket"].map((name, i) => planned("service", name, { id: name, name, running: i === 0 })),
+      ["ssh", "ssh.socket"].map((name, i) =>
+        plannedInstance("service", name, { id: name, name, running: i === 0 }),
+      ),
       0,
     ],
     [
@@ -70,7 +78,11 @@ describe("findObjectConflicts", () => {
     [
       "two lines that replace the same line",
       ["Port 22", "Port 2222"].map((text) =>
-        planned("line", text, { id: "/etc/ssh/sshd_config:^Port", path: "/etc/ssh/sshd_config", line: text }),
+        plannedInstance("line", text, {
+          id: "/etc/ssh/sshd_config:^Port",
+          path: "/etc/ssh/sshd_config",
+          line: text,
+        }),
       ),
       1,
     ],
@@ -78,50 +90,54 @@ describe("findObjectConflicts", () => {
     [
       "two commands",
       [
-        planned("command", "a", { id: "command", run: "x" }),
-        planned("command", "b", { id: "command", run: "y" }),
+        plannedInstance("command", "a", { id: "command", run: "x" }),
+        plannedInstance("command", "b", { id: "command", run: "y" }),
       ],
       0,
     ],
   ] as const)("counts the conflicts for %s", (_, instances, count) => {
-    expect(conflicts(instances)).toHaveLength(count);
+    expect(findObjectConflicts(instances)).toHaveLength(count);
   });
 });
 
 /** Returns an instance with the canonical names that its host would report. */
-const as = (holder: Holder, realNames: NonNullable<Holder["realNames"]>): Holder => ({
+const withRealNames = (
+  holder: PlannedInstance,
+  realNames: NonNullable<PlannedInstance["realNames"]>,
+): PlannedInstance => ({
   ...holder,
   realNames,
 });
-const service = (name: string, more: PlainObject) => planned("service", name, { id: name, name, ...more });
-const packages = (address: string, more: PlainObject) => planned("package", address, more);
+const service = (name: string, more: PlainObject) =>
+  plannedInstance("service", name, { id: name, name, ...more });
+const packages = (address: string, more: PlainObject) => plannedInstance("package", address, more);
 const fileAt = (path: string, content: string) => file(path, content, { id: path, path });
 
 describe("one object under two names", () => {
   const dbus = { messagebus: "dbus.service", "messagebus.service": "dbus.service" };
-  test.each<[string, readonly Holder[], string]>([
+  test.each<[string, readonly PlannedInstance[], string]>([
     [
       "a unit and its alias",
-      [service("dbus", { running: true }), as(service("messagebus", { running: false }), dbus)],
+      [service("dbus", { running: true }), withRealNames(service("messagebus", { running: false }), dbus)],
       "dbus and messagebus both manage dbus and messagebus, which are the same object, on 10.0.0.1 with different values for running",
     ],
     [
       "an alias in two spellings",
       [
-        as(service("messagebus.service", { enabled: true }), dbus),
-        as(service("messagebus", { enabled: false }), dbus),
+        withRealNames(service("messagebus.service", { enabled: true }), dbus),
+        withRealNames(service("messagebus", { enabled: false }), dbus),
       ],
       "both manage messagebus on 10.0.0.1 with different values for enabled",
     ],
     [
       "a file below a link to its directory",
-      [fileAt("/run/x", "a"), as(fileAt("/var/run/x", "b"), { "/var/run/x": "/run/x" })],
+      [fileAt("/run/x", "a"), withRealNames(fileAt("/var/run/x", "b"), { "/var/run/x": "/run/x" })],
       "both manage /run/x and /var/run/x, which are the same object,",
     ],
     [
       "a line of one file",
       ["/lib/x", "/usr/lib/x"].map((path) =>
-        as(planned("line", path, { id: `${path}:^a`, path, regexp: "^a", line: path }), {
+        withRealNames(plannedInstance("line", path, { id: `${path}:^a`, path, regexp: "^a", line: path }), {
           "/lib/x": "/usr/lib/x",
         }),
       ),
@@ -131,7 +147,9 @@ describe("one object under two names", () => {
       "a package with the architecture of its host",
       [
         packages("a", { id: "vim", name: "vim" }),
-        as(packages("b", { id: "vim:amd64", name: "vim:amd64", state: "absent" }), { "vim:amd64": "vim" }),
+        withRealNames(packages("b", { id: "vim:amd64", name: "vim:amd64", state: "absent" }), {
+          "vim:amd64": "vim",
+        }),
       ],
       "with different values for state",
     ],
@@ -161,14 +179,14 @@ describe("one object under two names", () => {
       "with different values for running",
     ],
   ])("reports a conflict for %s", (_, instances, text) => {
-    expect(conflicts(instances)).toMatchObject([{ summary: "Object is managed more than once" }]);
-    expect(conflicts(instances)[0]!.detail).toContain(text);
+    expect(findObjectConflicts(instances)).toMatchObject([{ summary: "Object is managed more than once" }]);
+    expect(findObjectConflicts(instances)[0]!.detail).toContain(text);
   });
 
-  test.each<[string, readonly Holder[]]>([
+  test.each<[string, readonly PlannedInstance[]]>([
     [
       "settings that do not overlap",
-      [service("dbus", { running: true }), as(service("messagebus", { enabled: true }), dbus)],
+      [service("dbus", { running: true }), withRealNames(service("messagebus", { enabled: true }), dbus)],
     ],
     [
       "lists that share a package",
@@ -207,13 +225,13 @@ describe("one object under two names", () => {
       ],
     ],
   ])("reports no conflict for %s", (_, instances) => {
-    expect(conflicts(instances)).toEqual([]);
+    expect(findObjectConflicts(instances)).toEqual([]);
   });
 });
 
 test("omits a sensitive path from the error", () => {
   const hidden = { ...file("b", "y"), marks: [{ path: at("path"), marks: new Set(["sensitive"] as const) }] };
-  const [conflict] = conflicts([file("a", "x"), hidden]);
+  const [conflict] = findObjectConflicts([file("a", "x"), hidden]);
   expect(conflict!.detail).toContain("a and b both manage the same object on");
   expect(conflict!.detail).not.toContain("/a");
 });

@@ -16,13 +16,19 @@ import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
 import { aliasKey } from "../read/known-names.ts";
-import { type Holder, isSkipped, named, pointing, wantedSettings } from "./holder.ts";
+import {
+  describeInstance,
+  diagnosticLocation,
+  enforcedSettings,
+  isSkipped,
+  type PlannedInstance,
+} from "./holder.ts";
 
 /** The type, planned value and canonical names that identify an instance's object. */
-export type HeldObject = Pick<Holder, "type" | "planned" | "realNames">;
+export type InstanceObject = Pick<PlannedInstance, "type" | "planned" | "realNames">;
 
 /** The name of one host object that an instance manages. */
-interface HeldName {
+interface ObjectName {
   /** The name from the configuration, in normalised form. */
   readonly written: string;
   /** A key that is equal for the same object at the same host address. It does not include the jump path. */
@@ -34,40 +40,44 @@ interface HeldName {
  * with a list, such as a list of packages, has several. The result is empty for actions and commands, and while the ID
  * or host is unknown.
  */
-function heldNames({ type: { name, schema }, planned, realNames }: HeldObject): readonly HeldName[] {
+function getObjectNames({
+  type: { name, schema },
+  planned,
+  realNames,
+}: InstanceObject): readonly ObjectName[] {
   const fields = fieldsOf(planned);
   const endpoint = fields && getEndpoint(fields.get("ssh"));
   const id = fields?.get("id")?.data;
-  const isObject = Object.values(schema.attributes).some(({ identity }) => identity) || isSingle(schema);
+  const isObject = Object.values(schema.attributes).some(({ identity }) => identity) || isSingleton(schema);
   if (!isObject || endpoint === undefined || typeof id !== "string") return [];
-  const lists = namesIn(schema).map((list) => fields!.get(list));
+  const lists = nameListSettings(schema).map((list) => fields!.get(list));
   const list = lists.find((value) => value !== undefined && isElements(value.data) && isWhollyKnown(value));
   const ids = list === undefined ? [id] : (toPlain(list) as readonly unknown[]).map(String);
   return ids.map((one) => ({
-    written: spelledAlike(one),
-    identity: JSON.stringify([name, spelledAlike(realId(one, realNames)), endpoint]),
+    written: normalizeId(one),
+    identity: JSON.stringify([name, normalizeId(canonicalId(one, realNames)), endpoint]),
   }));
 }
 
 /**
  * Returns a key for each host object that an instance manages. The keys include the host address but not the jump path.
  */
-export const identitiesOf = (held: HeldObject): readonly string[] =>
-  heldNames(held).map(({ identity }) => identity);
+export const getIdentities = (held: InstanceObject): readonly string[] =>
+  getObjectNames(held).map(({ identity }) => identity);
 
 /**
  * Returns every identity under which another instance may know the same objects. The configured spelling is included because
  * the host may have been read for only one of two instances, as with `-refresh=false`.
  */
-export function possibleIdentities({ type, planned, realNames }: HeldObject): readonly string[] {
-  const written = identitiesOf({ type, planned });
+export function possibleIdentities({ type, planned, realNames }: InstanceObject): readonly string[] {
+  const written = getIdentities({ type, planned });
   const id = fieldsOf(planned)?.get("id")?.data;
   if (realNames === undefined || typeof id !== "string") return written;
   const alias = realNames[aliasKey(id)];
   return [
     ...written,
-    ...identitiesOf({ type, planned, realNames }),
-    ...(alias === undefined ? [] : identitiesOf({ type, planned, realNames: { [id]: alias } })),
+    ...getIdentities({ type, planned, realNames }),
+    ...(alias === undefined ? [] : getIdentities({ type, planned, realNames: { [id]: alias } })),
   ];
 }
 
@@ -75,7 +85,7 @@ export function possibleIdentities({ type, planned, realNames }: HeldObject): re
  * Checks whether each host has exactly one object of a kind, such as its hostname or time zone. Such a kind has no
  * identifying settings.
  */
-const isSingle = ({ attributes }: ResourceSchema): boolean =>
+const isSingleton = ({ attributes }: ResourceSchema): boolean =>
   attributes.id?.reveals?.length === 0 &&
   Object.values(attributes).some(({ required, observed }) => required && observed);
 
@@ -83,7 +93,7 @@ const isSingle = ({ attributes }: ResourceSchema): boolean =>
  * Returns the settings that list several objects. A list that is itself an identity, such as the key path of a value in
  * a file, identifies only one object.
  */
-const namesIn = ({ attributes }: ResourceSchema): readonly string[] =>
+const nameListSettings = ({ attributes }: ResourceSchema): readonly string[] =>
   (attributes.id?.reveals ?? []).filter(
     (name) => attributes[name]?.type.kind !== "string" && !attributes[name]?.identity,
   );
@@ -92,7 +102,7 @@ const namesIn = ({ attributes }: ResourceSchema): readonly string[] =>
  * Returns an ID with the object's name replaced by its canonical name. The name is the whole ID or a prefix, such as
  * the file path in the ID of a line.
  */
-export function realId(id: string, realNames: RealNames | undefined): string {
+export function canonicalId(id: string, realNames: RealNames | undefined): string {
   if (realNames === undefined) return id;
   const whole = realNames[id];
   if (whole !== undefined) return whole;
@@ -103,7 +113,7 @@ export function realId(id: string, realNames: RealNames | undefined): string {
 /**
  * Normalises an ID by removing repeated and trailing slashes from a path, or the `.service` suffix from a unit name.
  */
-const spelledAlike = (id: string): string =>
+const normalizeId = (id: string): string =>
   id.startsWith("/") ? plainPath(id) : id.replace(/\.service$/, "");
 
 /**
@@ -111,8 +121,8 @@ const spelledAlike = (id: string): string =>
  * detected before planning.
  * @returns undefined if those settings are unknown or sensitive, or if the instance may be skipped
  */
-export function identified(
-  { schema }: Pick<Holder["type"], "schema">,
+export function withProvisionalId(
+  { schema }: Pick<PlannedInstance["type"], "schema">,
   config: Value,
   marks: readonly MarkedPath[],
 ): Value | undefined {
@@ -121,7 +131,7 @@ export function identified(
   const parts = names.map((name) => fields?.get(name));
   const when = fields?.get("when");
   const isHidden = marks.some(
-    ({ path: [step] }) => step === undefined || names.some((name) => isAt(step, name)),
+    ({ path: [step] }) => step === undefined || names.some((name) => isAttributeStep(step, name)),
   );
   if (fields === undefined || names.length === 0 || isHidden) return undefined;
   if (when !== undefined && !isNull(when) && when.data !== true) return undefined;
@@ -130,62 +140,66 @@ export function identified(
   return { type: config.type, data: new Map([...fields, ["id", stringValue(id)]]) };
 }
 
-const isAt = (step: PathStep, name: string): boolean => "attribute" in step && step.attribute === name;
+const isAttributeStep = (step: PathStep, name: string): boolean =>
+  "attribute" in step && step.attribute === name;
 
 /**
  * Returns errors for instances that manage the same object on the same host with different settings, and so would never
  * converge.
  */
-export function conflicts(instances: readonly Holder[]): readonly Diagnostic[] {
-  const holders = new Map<string, HeldBy[]>();
-  const fights = new Map<string, Fight>();
+export function findObjectConflicts(instances: readonly PlannedInstance[]): readonly Diagnostic[] {
+  const holders = new Map<string, ObjectDeclaration[]>();
+  const conflictsByObject = new Map<string, ObjectConflict>();
   for (const holder of instances) {
     if (isSkipped(holder.planned)) continue;
     const jumpPath = getJumpPathKey(getPath(holder.planned, at("ssh")));
-    for (const { written, identity } of heldNames(holder)) {
+    for (const { written, identity } of getObjectNames(holder)) {
       const object = `${identity} ${jumpPath}`;
       const before = holders.get(object) ?? [];
       holders.set(object, before);
-      const found = fightAbout(holder, before);
+      const found = findFirstConflict(holder, before);
       before.push({ holder, written });
       if (found === undefined) continue;
-      const fight = fights.get(object) ?? { ...found, others: [] };
-      fights.set(object, { ...fight, others: [...fight.others, { holder, written }] });
+      const conflict = conflictsByObject.get(object) ?? { ...found, others: [] };
+      conflictsByObject.set(object, { ...conflict, others: [...conflict.others, { holder, written }] });
     }
   }
-  return [...fights.values()].map(twice);
+  return [...conflictsByObject.values()].map(duplicateObjectError);
 }
 
-function fightAbout(holder: Holder, before: readonly HeldBy[]): Pick<Fight, "first" | "name"> | undefined {
+function findFirstConflict(
+  holder: PlannedInstance,
+  before: readonly ObjectDeclaration[],
+): Pick<ObjectConflict, "first" | "name"> | undefined {
   for (const first of before) {
-    const name = first.holder === holder ? undefined : contradicting(holder, first.holder);
+    const name = first.holder === holder ? undefined : findConflictingSetting(holder, first.holder);
     if (name !== undefined) return { first, name };
   }
   return undefined;
 }
 
-interface HeldBy {
-  readonly holder: Holder;
+interface ObjectDeclaration {
+  readonly holder: PlannedInstance;
   /** The name under which the instance declares the object. */
   readonly written: string;
 }
 
 /** A conflict in which several instances require different values for one setting of the same object. */
-interface Fight {
-  readonly first: HeldBy;
-  readonly others: readonly HeldBy[];
+interface ObjectConflict {
+  readonly first: ObjectDeclaration;
+  readonly others: readonly ObjectDeclaration[];
   readonly name: string;
 }
 
 /** The maximum number of instances that a message lists by name. Further instances are only counted. */
-const mostNamed = 2;
+const maxListedInstances = 2;
 
 /** Returns the name of the first observable setting for which two instances require different values. */
-function contradicting(a: Holder, b: Holder): string | undefined {
+function findConflictingSetting(a: PlannedInstance, b: PlannedInstance): string | undefined {
   const { schema } = a.type;
-  const names = namesIn(schema);
+  const names = nameListSettings(schema);
   return Object.entries(schema.attributes).find(
-    ([name, { observed }]) => observed && !names.includes(name) && disagree(a, b, name),
+    ([name, { observed }]) => observed && !names.includes(name) && hasConflictingValues(a, b, name),
   )?.[0];
 }
 
@@ -193,17 +207,22 @@ function contradicting(a: Holder, b: Holder): string | undefined {
  * Checks whether two instances enforce different values for a setting, using the comparison rules of the first
  * instance's kind.
  */
-export function disagree(a: Holder, b: Holder, name: string): boolean {
+export function hasConflictingValues(a: PlannedInstance, b: PlannedInstance, name: string): boolean {
   const [one, other] = [wantedValue(a, name), wantedValue(b, name)];
-  return one !== undefined && other !== undefined && !meansSame(a.type.schema.attributes[name]!, one, other);
+  return (
+    one !== undefined && other !== undefined && !isEquivalent(a.type.schema.attributes[name]!, one, other)
+  );
 }
 
 /**
  * Returns the value that an instance enforces for a setting, or undefined if it enforces no value or the value is
  * unknown.
  */
-function wantedValue({ type: { schema }, planned, wanted }: Holder, name: string): Value | undefined {
-  if (!(wanted ?? wantedSettings(schema, planned)).has(name)) return undefined;
+function wantedValue(
+  { type: { schema }, planned, wanted }: PlannedInstance,
+  name: string,
+): Value | undefined {
+  if (!(wanted ?? enforcedSettings(schema, planned)).has(name)) return undefined;
   const attribute = schema.attributes[name]!;
   const value = fieldsOf(planned)?.get(name);
   if (value === undefined || !isWhollyKnown(value)) return undefined;
@@ -211,7 +230,7 @@ function wantedValue({ type: { schema }, planned, wanted }: Holder, name: string
   return attribute.default === undefined ? undefined : fromPlain(attribute.default, attribute.type);
 }
 
-function meansSame(attribute: AttributeSchema, one: Value, other: Value): boolean {
+function isEquivalent(attribute: AttributeSchema, one: Value, other: Value): boolean {
   if (valuesEqual(one, other) || sameMeaning(attribute, one, other)) return true;
   const [a, b] = [one.data, other.data];
   const { fits } = attribute;
@@ -219,28 +238,30 @@ function meansSame(attribute: AttributeSchema, one: Value, other: Value): boolea
 }
 
 /** Checks whether the `id` of an instance is sensitive or is derived from a sensitive setting. */
-const hidesId = ({ type, marks }: Holder): boolean =>
-  withFollowing(type.schema, marks).some(({ path: [step] }) => step === undefined || isAt(step, "id"));
+const hasSensitiveId = ({ type, marks }: PlannedInstance): boolean =>
+  withFollowing(type.schema, marks).some(
+    ({ path: [step] }) => step === undefined || isAttributeStep(step, "id"),
+  );
 
 /** Creates a single error for an object, regardless of how many instances manage it. */
-function twice({ first, others, name }: Fight): Diagnostic {
+function duplicateObjectError({ first, others, name }: ObjectConflict): Diagnostic {
   const all = [first, ...others];
   const names = [...new Set(all.map(({ written }) => written))];
-  const id = all.some(({ holder }) => hidesId(holder))
+  const id = all.some(({ holder }) => hasSensitiveId(holder))
     ? "the same object"
     : names.length === 1
       ? names[0]!
-      : `${names.slice(0, mostNamed).join(" and ")}, which are the same object,`;
+      : `${names.slice(0, maxListedInstances).join(" and ")}, which are the same object,`;
   const endpoint = formatEndpoint(getEndpoint(getPath(first.holder.planned, at("ssh"))) ?? "");
   const both = all
-    .slice(0, mostNamed)
-    .map(({ holder }) => named(holder))
+    .slice(0, maxListedInstances)
+    .map(({ holder }) => describeInstance(holder))
     .join(" and ");
-  const more = others.length < mostNamed ? "both" : `and ${all.length - mostNamed} more`;
+  const more = others.length < maxListedInstances ? "both" : `and ${all.length - maxListedInstances} more`;
   return errorDiagnostic(
     "duplicate-managed-object",
     "Object is managed more than once",
     `${both} ${more} manage ${id} on ${endpoint} with different values for ${name}, so they would revert each other's changes in every run. Manage the object in only one place.`,
-    pointing(others[0]!.holder),
+    diagnosticLocation(others[0]!.holder),
   );
 }

@@ -3,12 +3,17 @@ import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import { contradictions } from "./held-objects.ts";
-import type { Holder } from "./holder.ts";
-import { claimsOf, contentConflicts, pathConflicts } from "./shared-paths.ts";
+import { findConflicts } from "./held-objects.ts";
+import type { PlannedInstance } from "./holder.ts";
+import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./shared-paths.ts";
 
 /** Creates an instance of the resource `conn3x_KIND.NAME` that is applied after the resources in `after`. */
-function holder(kind: string, name: string, settings: PlainObject, after: readonly string[] = []): Holder {
+function plannedInstance(
+  kind: string,
+  name: string,
+  settings: PlainObject,
+  after: readonly string[] = [],
+): PlannedInstance {
   const { schema } = kinds.get(`conn3x_${kind}`)!;
   const object = { ssh: { address: "10.0.0.1" }, ...settings };
   const address = `conn3x_${kind}.${name}`;
@@ -18,19 +23,20 @@ function holder(kind: string, name: string, settings: PlainObject, after: readon
     planned: fromPlain(object, schemaType(schema)),
     marks: [],
     loaded: { resource: { address }, allAfter: after },
-  } as unknown as Holder;
+  } as unknown as PlannedInstance;
 }
 const file = (more: PlainObject = {}, after?: readonly string[]) =>
-  holder("file", "f", { path: "/srv/x", ...more }, after);
+  plannedInstance("file", "f", { path: "/srv/x", ...more }, after);
 const directory = (more: PlainObject = {}, after?: readonly string[]) =>
-  holder("directory", "d", { path: "/srv/x", ...more }, after);
+  plannedInstance("directory", "d", { path: "/srv/x", ...more }, after);
 const link = (more: PlainObject = {}, after?: readonly string[]) =>
-  holder("link", "l", { path: "/srv/x", target: "/srv/y", ...more }, after);
-const line = (more: PlainObject = {}) => holder("line", "t", { path: "/srv/x", line: "x", ...more });
-const command = (more: PlainObject = {}) => holder("command", "c", { run: "x", creates: "/srv/x", ...more });
+  plannedInstance("link", "l", { path: "/srv/x", target: "/srv/y", ...more }, after);
+const line = (more: PlainObject = {}) => plannedInstance("line", "t", { path: "/srv/x", line: "x", ...more });
+const command = (more: PlainObject = {}) =>
+  plannedInstance("command", "c", { run: "x", creates: "/srv/x", ...more });
 
 describe("instances that share a path", () => {
-  test.each<[string, readonly Holder[]]>([
+  test.each<[string, readonly PlannedInstance[]]>([
     ["a file and a directory", [file(), directory()]],
     ["a directory and a file", [directory(), file()]],
     ["a directory and a line", [directory(), line()]],
@@ -42,18 +48,20 @@ describe("instances that share a path", () => {
     ["one path in two spellings", [file({ path: "/srv//x" }), directory({ path: "/srv/x/" })]],
     [
       "three instances, with a single error",
-      [file(), directory(), holder("directory", "e", { path: "/srv/x" })],
+      [file(), directory(), plannedInstance("directory", "e", { path: "/srv/x" })],
     ],
   ])("conflict in the case of %s", (_, instances) => {
-    expect(pathConflicts(instances.flatMap(claimsOf))).toMatchObject([{ summary: "Conflicting path types" }]);
+    expect(findPathTypeConflicts(instances.flatMap(getPathClaims))).toMatchObject([
+      { summary: "Conflicting path types" },
+    ]);
   });
 
-  test.each<[string, readonly Holder[]]>([
+  test.each<[string, readonly PlannedInstance[]]>([
     ["a file and its lines", [file(), line(), line({ line: "y" })]],
     ["a file and a hard link", [file(), link({ kind: "hard" })]],
     [
       "two objects of one kind, which another check compares",
-      [file(), holder("file", "g", { path: "/srv/x", content: "y" })],
+      [file(), plannedInstance("file", "g", { path: "/srv/x", content: "y" })],
     ],
     ["a directory and an absent line", [directory(), line({ state: "absent" })]],
     ["a path that a command creates", [command(), file(), command(), directory({ path: "/srv/z" })]],
@@ -67,11 +75,11 @@ describe("instances that share a path", () => {
     ["different SSH ports", [file(), directory({ ssh: { address: "10.0.0.1", port: 2222 } })]],
     ["a skipped step", [file({ skipped: true }), directory()]],
   ])("do not conflict in the case of %s", (_, instances) => {
-    expect(pathConflicts(instances.flatMap(claimsOf))).toEqual([]);
+    expect(findPathTypeConflicts(instances.flatMap(getPathClaims))).toEqual([]);
   });
 
   test("are reported with both addresses, the host and the setting", () => {
-    expect(pathConflicts([file(), directory()].flatMap(claimsOf))).toMatchObject([
+    expect(findPathTypeConflicts([file(), directory()].flatMap(getPathClaims))).toMatchObject([
       {
         severity: "error",
         detail:
@@ -86,37 +94,42 @@ describe("instances that share a path", () => {
     const secret = {
       ...directory(),
       marks: [{ path: at("path"), marks: ["sensitive"] }],
-    } as unknown as Holder;
-    const [problem] = pathConflicts([file(), secret].flatMap(claimsOf));
+    } as unknown as PlannedInstance;
+    const [problem] = findPathTypeConflicts([file(), secret].flatMap(getPathClaims));
     expect(problem!.detail).toContain("requires a path to be a file");
     expect(problem!.detail).not.toContain("/srv/x");
   });
 });
 
 describe("paths through links", () => {
-  const seen = (one: Holder, realNames: NonNullable<Holder["realNames"]>): Holder => ({ ...one, realNames });
-  const current = holder("link", "current", { path: "/srv/current", target: "v1" });
-  const fileIn = (path: string, name = path) => holder("file", name, { path, content: "x" });
-  test.each<[string, readonly Holder[], string]>([
+  const withRealNames = (
+    one: PlannedInstance,
+    realNames: NonNullable<PlannedInstance["realNames"]>,
+  ): PlannedInstance => ({ ...one, realNames });
+  const current = plannedInstance("link", "current", { path: "/srv/current", target: "v1" });
+  const fileIn = (path: string, name = path) => plannedInstance("file", name, { path, content: "x" });
+  test.each<[string, readonly PlannedInstance[], string]>([
     [
       "an existing link",
       [
-        holder("directory", "d", { path: "/run/x" }),
-        seen(holder("file", "f", { path: "/var/run/x" }), { "/var/run/x": "/run/x" }),
+        plannedInstance("directory", "d", { path: "/run/x" }),
+        withRealNames(plannedInstance("file", "f", { path: "/var/run/x" }), { "/var/run/x": "/run/x" }),
       ],
       "Conflicting path types",
     ],
     [
       "an existing link between a file and its line",
       [
-        holder("file", "f", { path: "/run/x", content: "a" }),
-        seen(holder("line", "t", { path: "/var/run/x", line: "b" }), { "/var/run/x": "/run/x" }),
+        plannedInstance("file", "f", { path: "/run/x", content: "a" }),
+        withRealNames(plannedInstance("line", "t", { path: "/var/run/x", line: "b" }), {
+          "/var/run/x": "/run/x",
+        }),
       ],
       "Conflicting file contents",
     ],
     [
       "a planned link",
-      [current, fileIn("/srv/v1/a"), holder("directory", "d", { path: "/srv/current/a" })],
+      [current, fileIn("/srv/v1/a"), plannedInstance("directory", "d", { path: "/srv/current/a" })],
       "Conflicting path types",
     ],
     [
@@ -128,29 +141,36 @@ describe("paths through links", () => {
       "a chain of planned links",
       [
         current,
-        holder("link", "up", { path: "/srv/v1/up", target: "../shared" }),
+        plannedInstance("link", "up", { path: "/srv/v1/up", target: "../shared" }),
         fileIn("/srv/current/up/a"),
-        holder("directory", "d", { path: "/srv/shared/a" }),
+        plannedInstance("directory", "d", { path: "/srv/shared/a" }),
       ],
       "Conflicting path types",
     ],
     [
       "a planned link into a purged directory",
-      [current, holder("directory", "d", { path: "/srv/v1", purge: true }), fileIn("/srv/current/a")],
+      [
+        current,
+        plannedInstance("directory", "d", { path: "/srv/v1", purge: true }),
+        fileIn("/srv/current/a"),
+      ],
       "Purge would delete a managed path",
     ],
   ])("reports a conflict through %s", (_, instances, summary) => {
-    expect(contradictions(instances)).toMatchObject([{ summary }]);
+    expect(findConflicts(instances)).toMatchObject([{ summary }]);
   });
 
-  test.each<[string, readonly Holder[]]>([
+  test.each<[string, readonly PlannedInstance[]]>([
     [
       "a purged directory behind a link and the files that its own circuit manages",
       [
-        seen(holder("directory", "d", { path: "/var/run/a", purge: true, managed: ["/var/run/a/f"] }), {
-          "/var/run/a": "/run/a",
-        }),
-        seen(fileIn("/var/run/a/f"), { "/var/run/a/f": "/run/a/f" }),
+        withRealNames(
+          plannedInstance("directory", "d", { path: "/var/run/a", purge: true, managed: ["/var/run/a/f"] }),
+          {
+            "/var/run/a": "/run/a",
+          },
+        ),
+        withRealNames(fileIn("/var/run/a/f"), { "/var/run/a/f": "/run/a/f" }),
       ],
     ],
     [
@@ -158,27 +178,29 @@ describe("paths through links", () => {
       [
         { ...current, decision: { action: "update" } },
         fileIn("/srv/v0/a"),
-        seen(holder("directory", "d", { path: "/srv/current/a" }), { "/srv/current/a": "/srv/v0/a" }),
+        withRealNames(plannedInstance("directory", "d", { path: "/srv/current/a" }), {
+          "/srv/current/a": "/srv/v0/a",
+        }),
       ],
     ],
     [
       "a cycle of links",
       [
-        holder("link", "a", { path: "/a", target: "/b" }),
-        holder("link", "b", { path: "/b", target: "/a" }),
+        plannedInstance("link", "a", { path: "/a", target: "/b" }),
+        plannedInstance("link", "b", { path: "/b", target: "/a" }),
         fileIn("/a/x"),
       ],
     ],
   ])("reports no conflict for %s", (_, instances) => {
-    expect(contradictions(instances)).toEqual([]);
+    expect(findConflicts(instances)).toEqual([]);
   });
 });
 
 describe("permissions of a path", () => {
   const permissions = (more: PlainObject) =>
-    holder("permissions", "p", { id: "/srv/x", path: "/srv/x", ...more });
+    plannedInstance("permissions", "p", { id: "/srv/x", path: "/srv/x", ...more });
 
-  test.each<[PlainObject, string | undefined, Holder]>([
+  test.each<[PlainObject, string | undefined, PlannedInstance]>([
     [{ mode: "0600" }, "Conflicting path attributes", file({ mode: "0644" })],
     [{ mode: "go-w" }, "Conflicting path attributes", directory({ mode: "0775" })],
     [{ owner: "mail" }, "Conflicting path attributes", file({ owner: "root" })],
@@ -190,18 +212,18 @@ describe("permissions of a path", () => {
     [{ mode: "0600" }, undefined, file({ mode: "0644", path: "/srv/y" })],
     [{ mode: "0600" }, undefined, line()],
   ])("compares the permissions %j with another step: %s (%#)", (settings, summary, other) => {
-    expect(contradictions([other, permissions(settings)])).toMatchObject(summary ? [{ summary }] : []);
+    expect(findConflicts([other, permissions(settings)])).toMatchObject(summary ? [{ summary }] : []);
   });
 });
 
-function identifiedFile(path: string): Holder {
-  return holder("file", path, { id: path, path, content: path });
+function identifiedFile(path: string): PlannedInstance {
+  return plannedInstance("file", path, { id: path, path, content: path });
 }
 
 const text = "a = 1\nx\n";
 
 describe("a file whose whole content a step writes", () => {
-  test.each<[string, readonly Holder[]]>([
+  test.each<[string, readonly PlannedInstance[]]>([
     ["a line that the content lacks", [file({ content: "a" }), line()]],
     ["a line that is declared before the file", [line(), file({ content: "a" })]],
     [
@@ -213,12 +235,12 @@ describe("a file whose whole content a step writes", () => {
     ["a line if the content is not known", [file({ source: "/a" }), line()]],
     ["a line that uses another spelling of the path", [file({ content: "a" }), line({ path: "/srv//x" })]],
   ])("conflicts with %s", (_, instances) => {
-    expect(contentConflicts(instances.flatMap(claimsOf))).toMatchObject([
+    expect(findContentConflicts(instances.flatMap(getPathClaims))).toMatchObject([
       { summary: "Conflicting file contents" },
     ]);
   });
 
-  test.each<[string, readonly Holder[]]>([
+  test.each<[string, readonly PlannedInstance[]]>([
     [
       "lines that the content contains",
       [file({ content: text }), line(), line({ regexp: "^a", line: "a = 1" })],
@@ -235,6 +257,6 @@ describe("a file whose whole content a step writes", () => {
     ["lines on another host", [file({ content: "a" }), line({ ssh: { address: "10.0.0.2" } })]],
     ["lines if no step writes the content", [line(), line({ line: "y" })]],
   ])("does not conflict with %s", (_, instances) => {
-    expect(contentConflicts(instances.flatMap(claimsOf))).toEqual([]);
+    expect(findContentConflicts(instances.flatMap(getPathClaims))).toEqual([]);
   });
 });

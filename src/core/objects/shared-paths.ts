@@ -16,10 +16,10 @@ import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../valu
 import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
-import { type Holder, isSkipped, named, pointing } from "./holder.ts";
+import { describeInstance, diagnosticLocation, isSkipped, type PlannedInstance } from "./holder.ts";
 
 /** An instance's requirement for the type or content of one path on a host. */
-export interface Claim extends Occupant {
+export interface PathClaim extends Occupant {
   /** The normalised path, with symbolic links resolved if the host was read. */
   readonly path: string;
   /** The normalised path, without symbolic links resolved. */
@@ -32,17 +32,17 @@ export interface Claim extends Occupant {
   readonly endpoint: Endpoint;
   /** A key that identifies the host by its endpoint and jump path. */
   readonly host: string;
-  readonly holder: Holder;
+  readonly holder: PlannedInstance;
 }
 
 /** Returns one error for each path for which instances require incompatible types, such as a file and a directory. */
-export const pathConflicts = (claims: readonly Claim[]): readonly Diagnostic[] =>
+export const findPathTypeConflicts = (claims: readonly PathClaim[]): readonly Diagnostic[] =>
   [
-    ...groupBy([...claims, ...neededDirectories(claims)], ({ path, host }) => `${path} ${host}`).values(),
+    ...groupBy([...claims, ...impliedDirectories(claims)], ({ path, host }) => `${path} ${host}`).values(),
   ].flatMap((here) => {
     for (const [i, claim] of here.entries()) {
-      const other = here.slice(0, i).find((earlier) => excludes(earlier, claim));
-      if (other !== undefined) return [twoThings(other, claim)];
+      const other = here.slice(0, i).find((earlier) => isIncompatible(earlier, claim));
+      if (other !== undefined) return [pathTypeConflictError(other, claim)];
     }
     return [];
   });
@@ -51,7 +51,7 @@ export const pathConflicts = (claims: readonly Claim[]): readonly Diagnostic[] =
  * Returns directory claims for the absent paths that have managed paths below them, because a parent must be a
  * directory.
  */
-function neededDirectories(claims: readonly Claim[]): readonly Claim[] {
+function impliedDirectories(claims: readonly PathClaim[]): readonly PathClaim[] {
   const absent = new Set(
     claims.flatMap(({ what, path, host }) => (what === "absent" ? `${path} ${host}` : [])),
   );
@@ -62,7 +62,7 @@ function neededDirectories(claims: readonly Claim[]): readonly Claim[] {
       [...claim.path.matchAll(/\//g)]
         .map(({ index }) => claim.path.slice(0, index))
         .filter((path) => absent.has(`${path} ${claim.host}`))
-        .map((path): Claim => ({ ...claim, what: "directory", path, written: path })),
+        .map((path): PathClaim => ({ ...claim, what: "directory", path, written: path })),
     );
 }
 
@@ -70,31 +70,31 @@ function neededDirectories(claims: readonly Claim[]): readonly Claim[] {
  * Returns one error for each file whose entire content is written by one instance and is overwritten or edited by
  * another.
  */
-export const contentConflicts = (claims: readonly Claim[]): readonly Diagnostic[] =>
+export const findContentConflicts = (claims: readonly PathClaim[]): readonly Diagnostic[] =>
   [...groupBy(claims, ({ path, host }) => `${path} ${host}`).values()].flatMap((here) => {
     const writer = here.find(({ whole }) => whole !== undefined);
     // Two instances of one kind are compared setting by setting.
     const rival = here.find(
       ({ whole, holder }) => whole !== undefined && holder.type.name !== writer?.holder.type.name,
     );
-    if (writer !== undefined && rival !== undefined) return [twoWriters(writer, rival)];
+    if (writer !== undefined && rival !== undefined) return [duplicateWriterError(writer, rival)];
     const text = writer?.whole?.text;
     const editor = writer && here.find(({ edits }) => edits?.(text ?? new Uint8Array()));
-    return writer === undefined || editor === undefined ? [] : [undone(writer, editor)];
+    return writer === undefined || editor === undefined ? [] : [overwrittenEditError(writer, editor)];
   });
 
-function twoWriters(first: Claim, second: Claim): Diagnostic {
-  const path = [first, second].some(hidesPath) ? "the same file" : spelled(second, first);
+function duplicateWriterError(first: PathClaim, second: PathClaim): Diagnostic {
+  const path = [first, second].some(hasSensitivePath) ? "the same file" : describePath(second, first);
   return errorDiagnostic(
     "conflicting-file-contents",
     "Conflicting file contents",
-    `On ${formatEndpoint(second.endpoint)}, ${named(first.holder)} and ${named(second.holder)} both write the entire content of ${path}, so they would overwrite each other in every run. Remove one of them, or use different paths.`,
-    { ...pointing(second.holder), attribute: at(second.setting) },
+    `On ${formatEndpoint(second.endpoint)}, ${describeInstance(first.holder)} and ${describeInstance(second.holder)} both write the entire content of ${path}, so they would overwrite each other in every run. Remove one of them, or use different paths.`,
+    { ...diagnosticLocation(second.holder), attribute: at(second.setting) },
   );
 }
 
-function undone(writer: Claim, editor: Claim): Diagnostic {
-  const path = [writer, editor].some(hidesPath) ? "a file" : spelled(editor, writer);
+function overwrittenEditError(writer: PathClaim, editor: PathClaim): Diagnostic {
+  const path = [writer, editor].some(hasSensitivePath) ? "a file" : describePath(editor, writer);
   const advice =
     "content_base64" in writer.holder.type.schema.attributes
       ? 'Add the line to the content, or mark the content as externally managed with drift { ignore = ["content"] } (or "source").'
@@ -102,13 +102,13 @@ function undone(writer: Claim, editor: Claim): Diagnostic {
   return errorDiagnostic(
     "conflicting-file-contents",
     "Conflicting file contents",
-    `On ${formatEndpoint(editor.endpoint)}, ${named(writer.holder)} writes the entire content of ${path}, and ${named(editor.holder)} edits part of it, so they would revert each other's changes in every run. ${advice}`,
-    { ...pointing(editor.holder), attribute: at(editor.setting) },
+    `On ${formatEndpoint(editor.endpoint)}, ${describeInstance(writer.holder)} writes the entire content of ${path}, and ${describeInstance(editor.holder)} edits part of it, so they would revert each other's changes in every run. ${advice}`,
+    { ...diagnosticLocation(editor.holder), attribute: at(editor.setting) },
   );
 }
 
 /** Formats the path of a claim for a message, and adds the other claim's path if it is spelled differently. */
-export const spelled = ({ written }: Claim, other: Claim): string =>
+export const describePath = ({ written }: PathClaim, other: PathClaim): string =>
   written === other.written ? written : `${written} (the same path as ${other.written} on this host)`;
 
 /** Returns the value of a setting, or undefined if any part of it is unknown. */
@@ -117,24 +117,30 @@ export function knownSetting(planned: Value, name: string): Plain | undefined {
   return value !== undefined && isWhollyKnown(value) ? toPlain(value) : undefined;
 }
 
-interface OccupyingSetting {
+interface PathSetting {
   readonly setting: string;
   readonly occupies: Occupies;
   /** Returns the path, or a value that is not a string if the path is unset or unknown. */
   readonly pathOf: (known: Parameters<Occupies>[0]) => Plain | undefined;
 }
 
-const occupyingSettings = memoize((schema: ResourceSchema): readonly OccupyingSetting[] => {
+const getPathSettings = memoize((schema: ResourceSchema): readonly PathSetting[] => {
   const named = Object.entries(schema.attributes).flatMap(
-    ([setting, { occupies, default: standard }]): OccupyingSetting[] =>
+    ([setting, { occupies, default: defaultValue }]): PathSetting[] =>
       occupies === undefined
         ? []
-        : [{ setting, occupies, pathOf: (known) => (known(setting) === null ? standard : known(setting)) }],
+        : [
+            {
+              setting,
+              occupies,
+              pathOf: (known) => (known(setting) === null ? defaultValue : known(setting)),
+            },
+          ],
   );
   return [...named, ...(schema.paths ?? []).map((path) => derivedSetting(schema, path))];
 });
 
-function derivedSetting(schema: ResourceSchema, path: DerivedPath): OccupyingSetting {
+function derivedSetting(schema: ResourceSchema, path: DerivedPath): PathSetting {
   const names = settingsOfPath(path);
   return {
     setting: names[0] ?? "id",
@@ -149,9 +155,9 @@ function derivedSetting(schema: ResourceSchema, path: DerivedPath): OccupyingSet
 }
 
 /** Returns the paths that an instance manages on its host, each with the type of object that it requires there. */
-export function claimsOf(holder: Holder): readonly Claim[] {
+export function getPathClaims(holder: PlannedInstance): readonly PathClaim[] {
   const { type, planned, realNames } = holder;
-  const occupying = occupyingSettings(type.schema);
+  const occupying = getPathSettings(type.schema);
   const fields = occupying.length === 0 ? undefined : fieldsOf(planned);
   if (fields === undefined || isSkipped(planned)) return [];
   const known = (name: string) => knownSetting(planned, name);
@@ -184,17 +190,17 @@ export function claimsOf(holder: Holder): readonly Claim[] {
  * Checks whether two claims on the same path are incompatible. A link is compatible with a claim that follows links and
  * is applied after it, because that claim refers to the link's target.
  */
-function excludes(a: Claim, b: Claim): boolean {
-  const isAny = ({ what }: Claim) => what === "anything" || what === "nothing";
+function isIncompatible(a: PathClaim, b: PathClaim): boolean {
+  const isAny = ({ what }: PathClaim) => what === "anything" || what === "nothing";
   if (a.what === b.what || isAny(a) || isAny(b)) return false;
   const [link, other] = a.what === "link" ? [a, b] : [b, a];
   if (link.what !== "link") return true;
-  const made = link.holder.loaded?.resource.address;
-  const isAfter = made !== undefined && other.holder.loaded?.allAfter.includes(made) === true;
+  const linkAddress = link.holder.loaded?.resource.address;
+  const isAfter = linkAddress !== undefined && other.holder.loaded?.allAfter.includes(linkAddress) === true;
   return !(other.followsLinks && isAfter);
 }
 
-const words: Record<Occupant["what"], string> = {
+const occupantDescriptions: Record<Occupant["what"], string> = {
   file: "a file",
   directory: "a directory",
   link: "a symbolic link",
@@ -203,17 +209,17 @@ const words: Record<Occupant["what"], string> = {
   absent: "absent",
 };
 
-function twoThings(first: Claim, second: Claim): Diagnostic {
-  const path = [first, second].some(hidesPath) ? "a path" : spelled(second, first);
+function pathTypeConflictError(first: PathClaim, second: PathClaim): Diagnostic {
+  const path = [first, second].some(hasSensitivePath) ? "a path" : describePath(second, first);
   return errorDiagnostic(
     "conflicting-path-types",
     "Conflicting path types",
-    `On ${formatEndpoint(second.endpoint)}, ${named(first.holder)} requires ${path} to be ${words[first.what]}, but ${named(second.holder)} requires it to be ${words[second.what]}. Change the path of one of them, or remove one of them.`,
-    { ...pointing(second.holder), attribute: at(second.setting) },
+    `On ${formatEndpoint(second.endpoint)}, ${describeInstance(first.holder)} requires ${path} to be ${occupantDescriptions[first.what]}, but ${describeInstance(second.holder)} requires it to be ${occupantDescriptions[second.what]}. Change the path of one of them, or remove one of them.`,
+    { ...diagnosticLocation(second.holder), attribute: at(second.setting) },
   );
 }
 
-export const hidesPath = ({ holder: { type, marks }, setting }: Claim): boolean =>
+export const hasSensitivePath = ({ holder: { type, marks }, setting }: PathClaim): boolean =>
   withFollowing(type.schema, marks).some(
     ({ path: [step] }) => step === undefined || ("attribute" in step && step.attribute === setting),
   );

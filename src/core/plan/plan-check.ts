@@ -26,16 +26,22 @@ import { containsHidden, withMark } from "../../values/marks.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { isNull, isUnknown, Unknown, type Value } from "../../values/value.ts";
 import { isWhollyKnown, rebuild } from "../../values/walk.ts";
-import { goingOf, withAdvice, withClaims } from "../apply/claims.ts";
-import { type Context, Failure, NotKnownYet, sessionFor } from "../context.ts";
+import { getPlannedRemovals, withAdvisorySettings, withExplicitSettingsOnly } from "../apply/claims.ts";
+import { type Context, Failure, getSession, UnknownLoginFailure } from "../context.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
 import { plainObject, withPlain } from "../objects.ts";
-import type { Existing, ExistingRequest } from "../provider.ts";
-import { type AnyStep, isOurs } from "../read/ours.ts";
+import type { ExistingObject, ExistingObjectRequest } from "../provider.ts";
+import { type AnyStepKind, belongsToInstance } from "../read/ours.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only.ts";
-import { aroundRun, besidesIn, lookAt, nothingSeen, type PlanOutlook } from "./plan-outlook.ts";
+import {
+  checkRelatedObject,
+  emptyCheckResult,
+  getRunContext,
+  getSideEffects,
+  type PlanCheckResult,
+} from "./plan-outlook.ts";
 
 /** The planned change of an instance, together with the inputs from which it was decided. */
 export interface CheckedPlan extends Outcome {
@@ -51,42 +57,43 @@ export async function checkPlan(
   context: Context,
   kind: Kind,
   { planned, decision, diagnostics, config, local, prior, priorPrivate }: CheckedPlan,
-): Promise<PlanOutlook> {
+): Promise<PlanCheckResult> {
   if (decision.action === "none" || decision.action === "delete" || hasErrors(diagnostics))
-    return nothingSeen;
-  const session = sessionOf(context, planned);
-  if (session === undefined) return nothingSeen;
+    return emptyCheckResult;
+  const session = tryGetSession(context, planned);
+  if (session === undefined) return emptyCheckResult;
   if ("diagnostics" in session) return session;
   const written = withWriteOnly(kind.schema, plainObject(planned), config);
-  const object = kind.role === "action" ? written : withAdvice(kind, written, config);
+  const object = kind.role === "action" ? written : withAdvisorySettings(kind, written, config);
   const host = getHostIdentity(session);
   const instance = `${kind.type} ${JSON.stringify(object.id)}`;
   context.plannedChanges.add(host, instance);
-  if (wasSkipped(fieldsOf(planned))) return nothingSeen;
-  if (context.down.has(session)) return { diagnostics: [], unseen: true };
+  if (wasSkipped(fieldsOf(planned))) return emptyCheckResult;
+  if (context.failedSessions.has(session)) return { diagnostics: [], unseen: true };
   if (kind.role === "action") {
     // A replacement is checked in its second plan, which plans the new object as a create.
     const look = decision.action === "create" ? kind.planCheck?.(object) : undefined;
-    if (look === undefined) return entering(context, session);
+    if (look === undefined) return checkPrivilegeEscalation(context, session);
     return checkAction(context, session, look, context.plannedChanges.hasOthers(host, instance));
   }
-  if (object.id instanceof Unknown) return entering(context, session);
-  context.plannedChanges.takeAway(host, kind.type, kind.removedNames?.(object) ?? []);
+  if (object.id instanceof Unknown) return checkPrivilegeEscalation(context, session);
+  context.plannedChanges.recordRemovals(host, kind.type, kind.removedNames?.(object) ?? []);
   context.plannedChanges.provide(host, kind.type, kind.provides?.(object) ?? []);
   const isEnabledNow = wasSkipped(fieldsOf(prior)) && !(object.when instanceof Unknown);
   const creating = (decision.action === "create" || isEnabledNow) && readsHost(kind);
-  const arriving = readsHost(kind) && isNewObject(decision.action, prior, object);
+  const isNew = readsHost(kind) && isNewObject(decision.action, prior, object);
   const needs = kind.needs?.(object, local) ?? [];
-  if (kind.planCheck === undefined && needs.length === 0 && !arriving) return entering(context, session);
+  if (kind.planCheck === undefined && needs.length === 0 && !isNew)
+    return checkPrivilegeEscalation(context, session);
   try {
     const [found, warning, ...needed] = await Promise.all([
-      context.facts.read(session, kind, object, arriving ? "plan_create" : "plan_check"),
-      context.machines.meet(session),
+      context.facts.read(session, kind, object, isNew ? "plan_create" : "plan_check"),
+      context.machines.register(session),
       ...needs.map((need) => readNeed(context, session, need)),
     ]);
-    const going = goingOf(context, host, kind);
+    const removals = getPlannedRemovals(context, host, kind);
     const others = context.plannedChanges.hasOthers(host, instance);
-    const run = aroundRun(context, session);
+    const run = getRunContext(context, session);
     const checked = [
       ...(warning === undefined ? [] : [warning]),
       ...withholdContents(
@@ -94,8 +101,14 @@ export async function checkPlan(
         kind.planCheck?.(object, found, {
           ...(isNull(prior)
             ? {}
-            : { prior: withClaims(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate)) }),
-          removals: going,
+            : {
+                prior: withExplicitSettingsOnly(
+                  kind,
+                  plainObject(prior),
+                  decodePrivate(kind.schema, priorPrivate),
+                ),
+              }),
+          removals: removals,
           hasOtherChanges: others,
           ...run,
         }) ?? [],
@@ -104,14 +117,14 @@ export async function checkPlan(
     ];
     return {
       diagnostics: selectPlanDiagnostics(ensureUnsafePathReported(checked, String(object.id), found), others),
-      ...besidesIn(kind, found, object, going),
+      ...getSideEffects(kind, found, object, removals),
       ...(found.state === "present" && { facts: found.facts }),
       contents: found.state === "present" ? kind.contents?.(found.facts, object, local) : undefined,
       ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
-      ...(arriving ? foundAlready(kind, config, object, found, planned) : {}),
+      ...(isNew ? describeExistingObject(kind, config, object, found, planned) : {}),
       ...(creating && kind.predict !== undefined
         ? {
-            planned: expectedObject(
+            planned: withPredictedValues(
               kind,
               planned,
               context.plannedChanges.predicted(host, instance, kind.predict(found, object)),
@@ -120,7 +133,7 @@ export async function checkPlan(
         : {}),
     };
   } catch (error) {
-    return unseen(context, session, error);
+    return handleHostError(context, session, error);
   }
 }
 
@@ -138,29 +151,29 @@ async function checkAction(
   session: Session,
   look: HostCheck,
   others: boolean,
-): Promise<PlanOutlook> {
-  context.entered.add(session);
+): Promise<PlanCheckResult> {
+  context.becomeChecked.add(session);
   try {
-    return { diagnostics: selectPlanDiagnostics(await lookAt(context, session, look), others) };
+    return { diagnostics: selectPlanDiagnostics(await checkRelatedObject(context, session, look), others) };
   } catch (error) {
-    return unseen(context, session, error);
+    return handleHostError(context, session, error);
   }
 }
 
 /** Reads the host again before an apply to determine whether the object of a planned create exists. */
-export async function lookForExisting(
+export async function findExistingObject(
   context: Context,
   kind: Kind,
-  { config, planned }: ExistingRequest,
-): Promise<Existing> {
-  const session = sessionOf(context, planned);
-  if (session === undefined || "diagnostics" in session || context.down.has(session)) return {};
+  { config, planned }: ExistingObjectRequest,
+): Promise<ExistingObject> {
+  const session = tryGetSession(context, planned);
+  if (session === undefined || "diagnostics" in session || context.failedSessions.has(session)) return {};
   const object = withWriteOnly(kind.schema, plainObject(planned), config);
-  const isThing = kind.role !== "action" && readsHost(kind) && !wasSkipped(fieldsOf(planned));
-  if (!isThing || object.id instanceof Unknown) return {};
+  const hasHostObject = kind.role !== "action" && readsHost(kind) && !wasSkipped(fieldsOf(planned));
+  if (!hasHostObject || object.id instanceof Unknown) return {};
   try {
     const found = await context.facts.read(session, kind, object, "in_place");
-    const { found: is, removing } = foundAlready(kind, config, object, found, planned);
+    const { found: is, removing } = describeExistingObject(kind, config, object, found, planned);
     return { ...(is && { found: is }), ...(removing !== undefined && { removing }) };
   } catch (error) {
     if (error instanceof HostError) return {};
@@ -172,9 +185,9 @@ export async function lookForExisting(
  * Marks a session as failed and converts its error into a check result. An unreachable host is a warning, and any other
  * host error is an error.
  */
-function unseen(context: Context, session: Session, error: unknown): PlanOutlook {
+function handleHostError(context: Context, session: Session, error: unknown): PlanCheckResult {
   if (!(error instanceof HostError)) throw error;
-  context.down.add(session);
+  context.failedSessions.add(session);
   if (!error.hostDown) return { diagnostics: [hostError(error)] };
   return { diagnostics: [hostWarning(error)], unseen: true };
 }
@@ -183,14 +196,14 @@ function unseen(context: Context, session: Session, error: unknown): PlanOutlook
  * Checks privilege escalation for a change that needs no other read. The check runs once for each session and shares a
  * round trip with other queries.
  */
-async function entering(context: Context, session: Session): Promise<PlanOutlook> {
-  if (!session.login.become || context.entered.has(session)) return nothingSeen;
-  context.entered.add(session);
+async function checkPrivilegeEscalation(context: Context, session: Session): Promise<PlanCheckResult> {
+  if (!session.login.become || context.becomeChecked.has(session)) return emptyCheckResult;
+  context.becomeChecked.add(session);
   try {
     await session.ask(raw(":"), { purpose: "check privilege escalation" });
-    return nothingSeen;
+    return emptyCheckResult;
   } catch (error) {
-    return unseen(context, session, error);
+    return handleHostError(context, session, error);
   }
 }
 
@@ -207,14 +220,14 @@ const readNeed = (
   );
 
 /** Checks whether a kind has any attribute that can be observed on a host. */
-const readsHost = (kind: AnyStep): boolean =>
+const readsHost = (kind: AnyStepKind): boolean =>
   Object.values(kind.schema.attributes).some(({ observed }) => observed);
 
 /**
  * Returns the planned object with its unknown attributes set to the kind's predictions. Volatile attributes stay
  * unknown.
  */
-function expectedObject(kind: AnyStep, planned: Value, wanted: PlainObject): Value {
+function withPredictedValues(kind: AnyStepKind, planned: Value, wanted: PlainObject): Value {
   const object = plainObject(planned);
   const known = Object.entries(wanted).filter(
     ([name]) => object[name] instanceof Unknown && !kind.schema.attributes[name]?.volatile,
@@ -222,19 +235,20 @@ function expectedObject(kind: AnyStep, planned: Value, wanted: PlainObject): Val
   return withPlain(kind.schema, planned, { ...object, ...Object.fromEntries(known) });
 }
 
-const hashOfNames = (names: readonly string[]): string =>
+const hashNames = (names: readonly string[]): string =>
   createHash("sha256").update(JSON.stringify(names)).digest("hex").slice(0, 16);
 
 /** Determines whether the object of a planned create already exists and, if so, whether it is in the desired state. */
-function foundAlready(
-  kind: AnyStep,
+function describeExistingObject(
+  kind: AnyStepKind,
   config: Value,
   object: PlainObject,
   found: ReadResult<unknown>,
   planned: Value,
-): Pick<PlanOutlook, "existedBefore" | "found" | "removing" | "existing"> {
+): Pick<PlanCheckResult, "existedBefore" | "found" | "removing" | "existing"> {
   if (found.state === "unreadable") return {};
-  if (found.state === "absent" || !isOurs(kind, found.facts, object)) return { existedBefore: false };
+  if (found.state === "absent" || !belongsToInstance(kind, found.facts, object))
+    return { existedBefore: false };
   if (!(kind.isPresent?.(found.facts) ?? true)) return { existedBefore: true };
   // The object exists, but it cannot be compared with a configuration that contains unknown values.
   if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
@@ -243,7 +257,7 @@ function foundAlready(
   );
   const operations = kind.operate(want, found);
   if (operations.length === 0) return { existedBefore: true, found: "as_wanted" };
-  const removing = kind.removes && hashOfNames(kind.removes(object, found.facts));
+  const removing = kind.removes && hashNames(kind.removes(object, found.facts));
   return {
     existedBefore: true,
     found: "different",
@@ -256,7 +270,7 @@ function foundAlready(
  * Returns the planned object with the values observed on the host. The observed value of a sensitive setting is marked
  * as sensitive too.
  */
-function existingObject(kind: AnyStep, planned: Value, observed: PlainObject): Value {
+function existingObject(kind: AnyStepKind, planned: Value, observed: PlainObject): Value {
   return rebuild(planned, (value, step) => {
     const name = "attribute" in step ? step.attribute : "";
     const attribute = kind.schema.attributes[name];
@@ -271,11 +285,11 @@ function existingObject(kind: AnyStep, planned: Value, observed: PlainObject): V
  * Returns the session for a planned object, undefined if the login is still unknown, or a result with an error if the
  * login is invalid.
  */
-function sessionOf(context: Context, planned: Value): Session | PlanOutlook | undefined {
+function tryGetSession(context: Context, planned: Value): Session | PlanCheckResult | undefined {
   try {
-    return sessionFor(context, fieldsOf(planned)!.get("ssh"));
+    return getSession(context, fieldsOf(planned)!.get("ssh"));
   } catch (error) {
-    if (error instanceof NotKnownYet) return undefined;
+    if (error instanceof UnknownLoginFailure) return undefined;
     if (error instanceof Failure) return { diagnostics: [error.diagnostic] };
     throw error;
   }

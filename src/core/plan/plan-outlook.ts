@@ -8,10 +8,10 @@ import type { Decision } from "../../revision/decision.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
 import type { Context } from "../context.ts";
-import type { AnyStep } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/ours.ts";
 
 /** The information that a plan check has read from a host. */
-export interface PlanOutlook {
+export interface PlanCheckResult {
   readonly diagnostics: readonly Diagnostic[];
   /** Whether the object of a create already exists, or undefined if that is unknown. */
   readonly existedBefore?: boolean;
@@ -31,21 +31,21 @@ export interface PlanOutlook {
   readonly realNames?: RealNames;
 }
 
-export const nothingSeen: PlanOutlook = { diagnostics: [] };
+export const emptyCheckResult: PlanCheckResult = { diagnostics: [] };
 
 /** Returns the side effects of a change, as the kind derives them from the facts. */
-export function besidesIn(
-  kind: AnyStep,
+export function getSideEffects(
+  kind: AnyStepKind,
   found: ReadResult<unknown>,
   object: PlainObject,
-  going: PlannedRemovals,
-): Pick<PlanOutlook, "besides"> {
-  const besides = found.state === "present" ? kind.sideEffects?.(found.facts, object, going) : undefined;
+  removals: PlannedRemovals,
+): Pick<PlanCheckResult, "besides"> {
+  const besides = found.state === "present" ? kind.sideEffects?.(found.facts, object, removals) : undefined;
   return besides === undefined ? {} : { besides };
 }
 
 /** Returns the facts about the whole run that plan checks need. The login is only known after the host has responded. */
-export function aroundRun(
+export function getRunContext(
   { plannedChanges }: Context,
   session: Session,
 ): Pick<PlanContext, "provided" | "login"> {
@@ -68,7 +68,7 @@ export function aroundRun(
  *
  * @throws HostError if the host cannot be queried
  */
-export async function lookAt(
+export async function checkRelatedObject(
   { facts, plannedChanges }: Pick<Context, "facts" | "plannedChanges">,
   session: Session,
   { kind, object, about, evaluate }: HostCheck,
@@ -76,5 +76,5 @@ export async function lookAt(
   const found = await facts.read(session, kind, object, "plan_check");
   // Instances are planned concurrently, so the other instances have recorded their removals by the time the read
   // returns.
-  return evaluate(found, { named: plannedChanges.takenAway(getHostIdentity(session), about) });
+  return evaluate(found, { named: plannedChanges.removedNames(getHostIdentity(session), about) });
 }

@@ -13,59 +13,66 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { skips, wasSkipped } from "../../revision/skip.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { sshOf } from "../apply/applied.ts";
-import { withAdvice } from "../apply/claims.ts";
-import { type Context, diagnosticOf } from "../context.ts";
+import { getSshBlock } from "../apply/applied.ts";
+import { withAdvisorySettings } from "../apply/claims.ts";
+import { type Context, toDiagnostic } from "../context.ts";
 import { recordPlannedMembers } from "../members/track-members.ts";
-import { keptOnRemoval } from "../objects/removes-object.ts";
+import { getKeepReason } from "../objects/removes-object.ts";
 import { plainObject } from "../objects.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
-import { localFilesOf } from "../read/local-files.ts";
-import { localTreeOf } from "../read/local-tree.ts";
+import { inspectLocalFiles } from "../read/local-files.ts";
+import { readLocalTree } from "../read/local-tree.ts";
 import { visibleSideEffects } from "../read/untrusted-reads.ts";
-import { decodePlanned, encodePlanned, privateOfCreate, privateOfDelete } from "../stored/planned-data.ts";
+import {
+  decodePlanned,
+  encodePlanned,
+  privateDataForCreate,
+  privateDataForDelete,
+} from "../stored/planned-data.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
-import { planIntact, sameSecrets, writeOnlyEdits } from "../stored/write-only.ts";
+import { findUnchangedSecrets, planIntactFlags, writeOnlyEdits } from "../stored/write-only.ts";
 import { checkPlan } from "./plan-check.ts";
-import { nothingSeen, type PlanOutlook } from "./plan-outlook.ts";
+import { emptyCheckResult, type PlanCheckResult } from "./plan-outlook.ts";
 import { checkRemoval } from "./removal-check.ts";
 
 /** Plans the change of one instance. Failures are returned as diagnostics in the response. */
 export async function planResource(context: Context, request: PlanRequest): Promise<PlanResponse> {
   const kind = context.kinds.get(request.type)!;
   try {
-    const local: LocalFiles = isNull(request.config) ? new Map() : await localFilesOf(kind, request.config);
-    const outcome = await decideAbout(context, kind, request, local);
+    const local: LocalFiles = isNull(request.config)
+      ? new Map()
+      : await inspectLocalFiles(kind, request.config);
+    const outcome = await decideChange(context, kind, request, local);
     const { planned, decision, diagnostics } = outcome;
     recordPlannedMembers(context, kind, request, planned);
-    const [outlook, ending] = await Promise.all([
+    const [checkResult, removalResult] = await Promise.all([
       checkPlan(context, kind, { ...request, ...outcome, local }),
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, request, decision, planned),
     ]);
-    const besides = [ending?.besides, outlook.besides].flatMap(visibleSideEffects);
+    const besides = [removalResult?.besides, checkResult.besides].flatMap(visibleSideEffects);
     // An untrusted checkout could name any file, such as /etc/shadow, to see its diff.
-    const { existing, contents } = isCheckoutUntrusted() ? nothingSeen : outlook;
+    const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;
     return {
-      planned: outlook.planned ?? planned,
+      planned: checkResult.planned ?? planned,
       decision: {
         ...decision,
-        ...(outlook.found === undefined ? {} : { found: outlook.found }),
+        ...(checkResult.found === undefined ? {} : { found: checkResult.found }),
         ...(existing === undefined ? {} : { existing }),
         ...(contents === undefined ? {} : { contents }),
-        ...(outlook.removing === undefined ? {} : { removing: outlook.removing }),
+        ...(checkResult.removing === undefined ? {} : { removing: checkResult.removing }),
         ...(besides.length === 0 ? {} : { besides }),
-        ...(applyDeletesData(kind, request.config, outcome, outlook) && { deletesData: true }),
-        ...keeping(kind, request, decision),
+        ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
+        ...getKeepDecision(kind, request, decision),
       },
-      diagnostics: [...diagnostics, ...outlook.diagnostics, ...(ending?.diagnostics ?? [])],
+      diagnostics: [...diagnostics, ...checkResult.diagnostics, ...(removalResult?.diagnostics ?? [])],
       requiresReplace: decision.requiresReplace,
-      private: withShown(
+      private: withShownRemovals(
         kind,
-        plannedPrivate(kind, request, outcome, outlook),
-        (decision.action === "delete" ? ending : outlook)?.besides?.removes,
+        plannedPrivate(kind, request, outcome, checkResult),
+        (decision.action === "delete" ? removalResult : checkResult)?.besides?.removes,
       ),
-      ...(outlook.unseen ? { unseen: true } : {}),
-      ...(outlook.realNames === undefined ? {} : { realNames: outlook.realNames }),
+      ...(checkResult.unseen ? { unseen: true } : {}),
+      ...(checkResult.realNames === undefined ? {} : { realNames: checkResult.realNames }),
     };
   } catch (error) {
     return {
@@ -73,7 +80,7 @@ export async function planResource(context: Context, request: PlanRequest): Prom
       decision: { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] },
       requiresReplace: [],
       private: request.priorPrivate,
-      diagnostics: [diagnosticOf(error)],
+      diagnostics: [toDiagnostic(error)],
     };
   }
 }
@@ -82,12 +89,12 @@ export async function planResource(context: Context, request: PlanRequest): Prom
  * Returns the reason why an object stays on its host when its instance is deleted, replaced or skipped. The result is
  * empty if there is no such reason.
  */
-function keeping(kind: Kind, { config, prior, priorPrivate }: PlanRequest, { action }: Decision) {
+function getKeepDecision(kind: Kind, { config, prior, priorPrivate }: PlanRequest, { action }: Decision) {
   const ends =
     action === "delete" || action === "replace" || (action === "update" && skips(fieldsOf(config)!));
   if (!ends || kind.role === "action") return {};
   if (wasSkipped(fieldsOf(prior))) return {};
-  const keeps = keptOnRemoval(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate));
+  const keeps = getKeepReason(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate));
   return keeps === undefined ? {} : { keeps };
 }
 
@@ -96,17 +103,17 @@ function applyDeletesData(
   kind: Kind,
   config: Value,
   { decision, planned }: Outcome,
-  { facts }: PlanOutlook,
+  { facts }: PlanCheckResult,
 ): boolean {
   if (kind.role === "action" || kind.dataLoss?.onApply === undefined) return false;
   if (decision.action === "none" || isNull(planned) || wasSkipped(fieldsOf(planned))) return false;
-  return kind.dataLoss.onApply(withAdvice(kind, plainObject(planned), config), facts);
+  return kind.dataLoss.onApply(withAdvisorySettings(kind, plainObject(planned), config), facts);
 }
 
 /**
  * Records in the private data which side-effect removals this plan displays, replacing the list from any earlier plan.
  */
-function withShown(kind: Kind, bytes: Uint8Array, shown: readonly string[] | undefined): Uint8Array {
+function withShownRemovals(kind: Kind, bytes: Uint8Array, shown: readonly string[] | undefined): Uint8Array {
   if (kind.role === "action" || kind.sideEffects === undefined) return bytes;
   const { shown: before, ...planned } = decodePlanned(bytes);
   if (before === undefined && shown === undefined) return bytes;
@@ -120,20 +127,20 @@ function plannedPrivate(
   kind: Kind,
   { priorPrivate }: PlanRequest,
   { decision, planned }: Outcome,
-  outlook: PlanOutlook,
+  checkResult: PlanCheckResult,
 ): Uint8Array {
-  if (decision.action === "delete") return privateOfDelete(kind.schema, priorPrivate);
+  if (decision.action === "delete") return privateDataForDelete(kind.schema, priorPrivate);
   if (decision.action !== "create" || kind.role === "action") return priorPrivate;
   const id = fieldsOf(planned)?.get("id")?.data;
-  return privateOfCreate(
+  return privateDataForCreate(
     kind.schema,
     priorPrivate,
     typeof id === "string" ? id : undefined,
-    outlook.existedBefore,
+    checkResult.existedBefore,
   );
 }
 
-async function decideAbout(
+async function decideChange(
   { hashes }: Context,
   kind: Kind,
   { config, prior, priorPrivate, unsettled = false, dependencies = [], sensitivePaths = [] }: PlanRequest,
@@ -142,7 +149,7 @@ async function decideAbout(
   if (isNull(config)) return decideDelete(prior, { kind: "removed" });
   const data = decodePrivate(kind.schema, priorPrivate);
   const applied = isNull(prior) ? prior : lastApplied(prior, data);
-  const tree = await localTreeOf(kind, config);
+  const tree = await readLocalTree(kind, config);
   const plan = (diff: ResourceDiff) => planWithId(kind, diff, local, tree);
   const subject: DecisionInput = {
     config,
@@ -150,7 +157,7 @@ async function decideAbout(
     lastApplied: applied,
     unsettled: unsettled || data.unsettled === true,
     imported: data.imported === true,
-    elsewhere: !isNull(prior) && hasEndpointChanged(sshOf(prior), sshOf(config), data.readAt),
+    elsewhere: !isNull(prior) && hasEndpointChanged(getSshBlock(prior), getSshBlock(config), data.readAt),
     ...(data.exact && { exact: data.exact }),
     dependencies,
     sensitive: sensitivePaths,
@@ -158,7 +165,13 @@ async function decideAbout(
   };
   const outcome = decide({ ...kind, plan }, subject);
   if (subject.writeOnlyEdits!.length === 0) return outcome;
-  const same = await sameSecrets(hashes, kind, config, { prior, applied, planned: outcome.planned }, data);
+  const same = await findUnchangedSecrets(
+    hashes,
+    kind,
+    config,
+    { prior, applied, planned: outcome.planned },
+    data,
+  );
   return same.size === 0 ? outcome : decide({ ...kind, plan }, { ...subject, sameSecrets: same });
 }
 
@@ -178,6 +191,6 @@ export function planWithId(
   if (known !== null) diff.setNew("id", known);
   else if (!from.every((name) => diff.isKnown(name))) diff.setNewComputed("id");
   else diff.setNew("id", of(Object.fromEntries(from.map((name) => [name, diff.get(name)]))));
-  planIntact(kind.schema, diff);
+  planIntactFlags(kind.schema, diff);
   kind.plan?.(diff, local, tree);
 }

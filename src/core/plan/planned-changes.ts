@@ -15,9 +15,9 @@ export interface PlannedChanges {
   /** Checks whether any other instance will change the host. */
   hasOthers(host: string, instance: string): boolean;
   /** Records the names of the objects that an instance of the given type will remove from the host. */
-  takeAway(host: string, type: string, names: readonly string[]): void;
+  recordRemovals(host: string, type: string, names: readonly string[]): void;
   /** Returns the names of the objects of the given type that the run will remove from the host. */
-  takenAway(host: string, type: string): ReadonlySet<string>;
+  removedNames(host: string, type: string): ReadonlySet<string>;
   /** Records the names of the objects that an instance of the given type will provide on the host. */
   provide(host: string, type: string, names: readonly string[]): void;
   /** Returns the names of the objects of the given type that the run will provide on the host. */
@@ -34,8 +34,8 @@ export interface PlannedChanges {
 
 export function createPlannedChanges(): PlannedChanges {
   const byHost = new Map<string, Set<string>>();
-  const [away, brought] = [namesByKind(), namesByKind()];
-  const promised = new Map<string, PlainObject>();
+  const [removed, provided] = [namesByKind(), namesByKind()];
+  const predictions = new Map<string, PlainObject>();
   const registries = new Map<string, MemberRegistry>();
   return {
     members(host, type) {
@@ -45,8 +45,8 @@ export function createPlannedChanges(): PlannedChanges {
     },
     predicted(host, instance, now) {
       const key = `${host} ${instance}`;
-      const values = { ...now, ...promised.get(key) };
-      promised.set(key, values);
+      const values = { ...now, ...predictions.get(key) };
+      predictions.set(key, values);
       return values;
     },
     add(host, instance) {
@@ -57,10 +57,10 @@ export function createPlannedChanges(): PlannedChanges {
       const changes = byHost.get(host) ?? new Set();
       return changes.size > (changes.has(instance) ? 1 : 0);
     },
-    takeAway: away.add,
-    takenAway: away.get,
-    provide: brought.add,
-    provided: brought.get,
+    recordRemovals: removed.add,
+    removedNames: removed.get,
+    provide: provided.add,
+    provided: provided.get,
   };
 }
 

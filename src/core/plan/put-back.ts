@@ -10,8 +10,8 @@ import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
 import { stringValue } from "../../values/value.ts";
 import { setPath } from "../../values/walk.ts";
-import { localFilesOf } from "../read/local-files.ts";
-import { localTreeOf } from "../read/local-tree.ts";
+import { inspectLocalFiles } from "../read/local-files.ts";
+import { readLocalTree } from "../read/local-tree.ts";
 import { validateResource } from "../validate/validate.ts";
 import { planWithId } from "./plan-resource.ts";
 
@@ -22,7 +22,7 @@ import { planWithId } from "./plan-resource.ts";
  *   included if the plan treats them as edited.
  * @returns undefined if the instance cannot be planned
  */
-export async function settingsPutBack(
+export async function findRevertedSettings(
   type: string,
   objects: Pick<DecisionInput, "config" | "prior" | "lastApplied">,
   substituted: readonly string[],
@@ -34,8 +34,8 @@ export async function settingsPutBack(
     ? setPath(objects.config, at("drift", "mode"), () => stringValue("enabled"))
     : objects.config;
   if (hasErrors(validateResource(kind, config))) return undefined;
-  const local = await localFilesOf(kind, config);
-  const tree = await localTreeOf(kind, config);
+  const local = await inspectLocalFiles(kind, config);
+  const tree = await readLocalTree(kind, config);
   const { planned, decision, diagnostics } = decide(
     { ...kind, plan: (diff) => planWithId(kind, diff, local, tree) },
     { ...objects, config },

@@ -11,16 +11,22 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { sshOf } from "../apply/applied.ts";
-import { goingOf, withClaims } from "../apply/claims.ts";
-import { type Context, Failure, sessionFor } from "../context.ts";
+import { getSshBlock } from "../apply/applied.ts";
+import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/claims.ts";
+import { type Context, Failure, getSession } from "../context.ts";
 import { withRemovableMembers } from "../members/track-members.ts";
-import { keptOnRemoval } from "../objects/removes-object.ts";
+import { getKeepReason } from "../objects/removes-object.ts";
 import { plainObject } from "../objects.ts";
 import type { PlanRequest } from "../provider.ts";
-import type { AnyStep } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/ours.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
-import { aroundRun, besidesIn, lookAt, nothingSeen, type PlanOutlook } from "./plan-outlook.ts";
+import {
+  checkRelatedObject,
+  emptyCheckResult,
+  getRunContext,
+  getSideEffects,
+  type PlanCheckResult,
+} from "./plan-outlook.ts";
 
 type Removal = Pick<PlanRequest, "prior" | "priorPrivate" | "login" | "forgets" | "mayFollow">;
 
@@ -34,66 +40,67 @@ export async function checkRemoval(
   { prior, priorPrivate, login, forgets, mayFollow = false }: Removal,
   decision: Decision,
   planned: Value,
-): Promise<PlanOutlook> {
+): Promise<PlanCheckResult> {
   if (kind.role === "action" || (kind.removalSettings === undefined && kind.leftover === undefined))
-    return nothingSeen;
-  if (forgets || isNull(prior) || wasSkipped(fieldsOf(prior)) || !ends(decision, planned)) return nothingSeen;
+    return emptyCheckResult;
+  if (forgets || isNull(prior) || wasSkipped(fieldsOf(prior)) || !endsManagement(decision, planned))
+    return emptyCheckResult;
   const stored = plainObject(prior);
   const data = decodePrivate(kind.schema, priorPrivate);
-  if (keptOnRemoval(kind, stored, data) !== undefined) return nothingSeen;
+  if (getKeepReason(kind, stored, data) !== undefined) return emptyCheckResult;
   try {
-    const session = sessionFor(context, login ?? sshOf(prior));
-    if (context.down.has(session)) return nothingSeen;
+    const session = getSession(context, login ?? getSshBlock(prior));
+    if (context.failedSessions.has(session)) return emptyCheckResult;
     const look = kind.leftover?.(stored);
-    const [outlook, left] = await Promise.all([
-      checkGone(context, kind, session, {
+    const [checkResult, left] = await Promise.all([
+      checkAbsentState(context, kind, session, {
         stored: withRemovableMembers({ context, session, kind }, stored, data),
         data,
         mayFollow,
       }),
-      look === undefined ? [] : lookAt(context, session, look),
+      look === undefined ? [] : checkRelatedObject(context, session, look),
     ]);
-    return { ...outlook, diagnostics: [...outlook.diagnostics, ...left] };
+    return { ...checkResult, diagnostics: [...checkResult.diagnostics, ...left] };
   } catch (error) {
-    if (error instanceof HostError || error instanceof Failure) return nothingSeen;
+    if (error instanceof HostError || error instanceof Failure) return emptyCheckResult;
     throw error;
   }
 }
 
-interface Stored {
+interface StoredRemoval {
   readonly stored: PlainObject;
   readonly data: PrivateData;
   readonly mayFollow: boolean;
 }
 
-async function checkGone(
+async function checkAbsentState(
   context: Context,
-  kind: AnyStep,
+  kind: AnyStepKind,
   session: Session,
-  { stored, data, mayFollow }: Stored,
-): Promise<PlanOutlook> {
-  if (kind.removalSettings === undefined) return nothingSeen;
+  { stored, data, mayFollow }: StoredRemoval,
+): Promise<PlanCheckResult> {
+  if (kind.removalSettings === undefined) return emptyCheckResult;
   const gone = kind.removalSettings(stored);
   const host = getHostIdentity(session);
-  context.plannedChanges.takeAway(host, kind.type, kind.removedNames?.(gone) ?? []);
-  if (kind.planCheck === undefined) return nothingSeen;
+  context.plannedChanges.recordRemovals(host, kind.type, kind.removedNames?.(gone) ?? []);
+  if (kind.planCheck === undefined) return emptyCheckResult;
   const found = await context.facts.read(session, kind, gone, "plan_check");
-  const going = goingOf(context, host, kind);
-  const prior = withClaims(kind, stored, data);
+  const removals = getPlannedRemovals(context, host, kind);
+  const prior = withExplicitSettingsOnly(kind, stored, data);
   const checked = kind.planCheck(gone, found, {
     prior,
-    removals: going,
+    removals: removals,
     hasOtherChanges: mayFollow,
-    ...aroundRun(context, session),
+    ...getRunContext(context, session),
   });
   return {
     diagnostics: downgradePersistentErrors(checked, mayFollow),
-    ...besidesIn(kind, found, gone, going),
+    ...getSideEffects(kind, found, gone, removals),
   };
 }
 
 /**
  * Checks whether a decision removes the stored object, through a delete, a replacement or a `when` that becomes false.
  */
-const ends = ({ action }: Decision, planned: Value): boolean =>
+const endsManagement = ({ action }: Decision, planned: Value): boolean =>
   action === "delete" || action === "replace" || (action === "update" && wasSkipped(fieldsOf(planned)));

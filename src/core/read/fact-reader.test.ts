@@ -8,7 +8,7 @@ import { scriptedSession } from "../testing/session.ts";
 import { createFactReader } from "./fact-reader.ts";
 
 /** Creates a test kind whose facts are the words of the response, one word for each subject. */
-function kindOf(closer?: FollowUpQuery<string>): StepKind<string> {
+function createWordKind(closer?: FollowUpQuery<string>): StepKind<string> {
   return {
     role: "step",
     name: "word",
@@ -43,7 +43,7 @@ const read = (
 describe("createFactReader", () => {
   test("combines the reads of one event loop turn into one query without duplicate subjects", async () => {
     const session = scriptedSession([{ stdout: "A B" }]);
-    const found = await read(session, kindOf(), "a", "b", "a");
+    const found = await read(session, createWordKind(), "a", "b", "a");
     expect(found).toEqual(["A", "B", "A"].map((facts) => ({ state: "present", facts })));
     expect(session.log).toEqual(["ask words a b"]);
   });
@@ -57,7 +57,7 @@ describe("createFactReader", () => {
         { stdout: "A" },
         { stdout: "B B", stderr: `words: b is two${end}\nmore` },
       ];
-      const found = await read(scriptedSession(replies), kindOf(), "a", "b");
+      const found = await read(scriptedSession(replies), createWordKind(), "a", "b");
       expect(found).toEqual([
         { state: "present", facts: "A" },
         { state: "unreadable", why: "could not be read: words: b is two", cause: "query-failed" },
@@ -70,14 +70,14 @@ describe("createFactReader", () => {
     async (code) => {
       const failure = new HostError(code, "web1", "it is away", "", true);
       const session = scriptedSession([failure]);
-      await expect(read(session, kindOf(), "a", "b")).rejects.toBe(failure);
+      await expect(read(session, createWordKind(), "a", "b")).rejects.toBe(failure);
       expect(session.log).toHaveLength(1);
     },
   );
 
   test("does not send an empty query", async () => {
     const session = scriptedSession();
-    const kind = kindOf();
+    const kind = createWordKind();
     const silent = {
       ...kind,
       facts: { ...kind.facts, buildScript: () => raw(""), parse: () => [{ state: "absent" } as const] },
@@ -92,7 +92,7 @@ describe("createFactReader", () => {
       buildProbe: (facts) => (facts === "B" ? { type: "command", script: "look" } : undefined),
       parse: ({ stdout }) => stdout.toString(),
     };
-    const found = await read(session, kindOf(closer), "a", "b");
+    const found = await read(session, createWordKind(closer), "a", "b");
     expect(found).toMatchObject([{ facts: "A" }, { facts: "closer" }]);
     expect(session.log[1]).toBe("run look");
   });
@@ -103,7 +103,7 @@ describe("createFactReader", () => {
       parse: () => "closer",
     };
     const slow = new HostError("timeout", "web1", "it took longer than 2 s", "", true);
-    const found = await read(scriptedSession([{ stdout: "A" }, slow]), kindOf(closer), "a");
+    const found = await read(scriptedSession([{ stdout: "A" }, slow]), createWordKind(closer), "a");
     expect(found).toMatchObject([{ state: "unreadable", why: expect.stringContaining("2 s") }]);
   });
 
@@ -114,7 +114,7 @@ describe("createFactReader", () => {
         throw new ResponseError("did not tell");
       },
     };
-    const found = await read(scriptedSession([{ stdout: "A" }]), kindOf(closer), "a");
+    const found = await read(scriptedSession([{ stdout: "A" }]), createWordKind(closer), "a");
     expect(found).toEqual([{ state: "unreadable", why: "did not tell" }]);
   });
 });

@@ -23,8 +23,8 @@ import {
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
-import { askHost, withoutAnswer, writtenUnless } from "../hosts/ask-host.ts";
-import { createKnownNames, type KnownNames, withHostIds } from "./known-names.ts";
+import { hiddenFileContents, logOptions, queryHost } from "../hosts/ask-host.ts";
+import { type CanonicalNames, createCanonicalNames, withHostIds } from "./known-names.ts";
 
 /** A reader that combines concurrent reads into batched queries. */
 export interface FactReader {
@@ -36,20 +36,20 @@ export interface FactReader {
    */
   read<F, S extends Plain>(
     session: Session,
-    kind: Readable<F, S>,
+    kind: ReadableKind<F, S>,
     object: PlainObject,
     look: ReadPurpose,
   ): Promise<ReadResult<F>>;
 }
 
 /** The members of a kind that are needed to read its facts. */
-export type Readable<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "followUp"> &
+export type ReadableKind<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "followUp"> &
   Partial<Pick<StepKind<F, S>, "id">>;
 
-type AnyFacts = Query<unknown, Plain>;
+type AnyQuery = Query<unknown, Plain>;
 
 /** A pending query that collects the subjects for one kind, or for one shared query, on one host. */
-interface Batch {
+interface QueryBatch {
   /** The resource types that use this query, for logging. */
   readonly types: Set<string>;
   /** The subjects to query, keyed by their JSON text to remove duplicates. */
@@ -67,12 +67,12 @@ const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));
  * Creates a fact reader.
  * @param names receives the canonical names that hosts report
  */
-export function createFactReader(names: KnownNames = createKnownNames()): FactReader {
-  const ask = createBatches();
+export function createFactReader(names: CanonicalNames = createCanonicalNames()): FactReader {
+  const ask = createQueryBatcher();
   return {
     async read<F, S extends Plain>(
       session: Session,
-      kind: Readable<F, S>,
+      kind: ReadableKind<F, S>,
       object: PlainObject,
       look: ReadPurpose,
     ): Promise<ReadResult<F>> {
@@ -82,10 +82,10 @@ export function createFactReader(names: KnownNames = createKnownNames()): FactRe
       const found =
         acts || facts.split === undefined
           ? await ask(session, type, lookup(facts, subject), acts ? `${type} acts` : type, acts)
-          : await joined(facts.split(subject), (part) => ask(session, type, part, part.query, false));
+          : await runSplitQuery(facts.split(subject), (part) => ask(session, type, part, part.query, false));
       names.learn(getHostIdentity(session), found.realNames);
       // Canonical IDs are not recorded for the whole host, because a database and a user may have the same ID.
-      return lookCloser(session, kind, object, withHostIds(kind.id, object, found), look);
+      return runFollowUpQuery(session, kind, object, withHostIds(kind.id, object, found), look);
     },
   };
 }
@@ -94,10 +94,10 @@ export function createFactReader(names: KnownNames = createKnownNames()): FactRe
  * Creates a function that adds a subject to the batch with a given key. Each batch is sent in the next turn of the
  * event loop.
  */
-function createBatches() {
-  const open = new Map<Session, Map<unknown, Batch>>();
-  const batchFor = (session: Session, key: unknown, query: AnyFacts, acts: boolean): Batch => {
-    const bySession = open.get(session) ?? new Map<unknown, Batch>();
+function createQueryBatcher() {
+  const open = new Map<Session, Map<unknown, QueryBatch>>();
+  const batchFor = (session: Session, key: unknown, query: AnyQuery, acts: boolean): QueryBatch => {
+    const bySession = open.get(session) ?? new Map<unknown, QueryBatch>();
     open.set(session, bySession);
     const existing = bySession.get(key);
     if (existing !== undefined) return existing;
@@ -105,7 +105,7 @@ function createBatches() {
     const answer = nextTurn().then(() => {
       bySession.delete(key);
       if (bySession.size === 0) open.delete(session);
-      return askAll(session, [...types].join(", "), query, [...subjects], acts);
+      return queryWithFallback(session, [...types].join(", "), query, [...subjects], acts);
     });
     const batch = { types, subjects, answer };
     bySession.set(key, batch);
@@ -126,13 +126,13 @@ function createBatches() {
   };
 }
 
-async function joined<F>(
+async function runSplitQuery<F>(
   { lookups, join }: SplitQuery<F>,
   ask: (part: Lookup<unknown>) => Promise<ReadResult<unknown>>,
 ): Promise<ReadResult<F>> {
-  const answers = await Promise.all(lookups.map(ask));
+  const results = await Promise.all(lookups.map(ask));
   try {
-    return join(<A>(part: Lookup<A>) => answers[lookups.indexOf(part)] as ReadResult<A>);
+    return join(<A>(part: Lookup<A>) => results[lookups.indexOf(part)] as ReadResult<A>);
   } catch (error) {
     if (!isResponseError(error)) throw error;
     return asUnreadable(error);
@@ -145,23 +145,23 @@ type Subjects = readonly (readonly [key: string, subject: Plain])[];
  * Queries all subjects at once. If the response cannot be parsed, it queries each subject separately, so that one bad
  * object does not fail the others. A `HostError` is not retried.
  */
-async function askAll(
+async function queryWithFallback(
   session: Session,
   type: string,
-  facts: AnyFacts,
+  facts: AnyQuery,
   subjects: Subjects,
   acts: boolean,
 ): Promise<ReadonlyMap<string, ReadResult<unknown>>> {
   try {
-    return await askTogether(session, type, facts, subjects, acts);
+    return await querySubjects(session, type, facts, subjects, acts);
   } catch (error) {
     if (!isResponseError(error)) throw error;
     const [first] = subjects;
     if (subjects.length === 1) return new Map([[first![0], asUnreadable(error)]]);
-    const answers = await Promise.all(
-      subjects.map((subject) => askAll(session, type, facts, [subject], acts)),
+    const results = await Promise.all(
+      subjects.map((subject) => queryWithFallback(session, type, facts, [subject], acts)),
     );
-    return new Map(answers.flatMap((answer) => [...answer]));
+    return new Map(results.flatMap((answer) => [...answer]));
   }
 }
 
@@ -170,12 +170,12 @@ async function askAll(
  * @param scriptCause the cause that the script reported, which is more specific than the error's cause
  */
 const asUnreadable = (error: ResponseError, scriptCause?: FailureCause): ReadResult<never> =>
-  unreadable(withoutEnd(error.message), scriptCause ?? error.failureCause);
+  unreadable(trimFinalPunctuation(error.message), scriptCause ?? error.failureCause);
 
 /** Converts a timeout into an error of the objects that were queried. Any other error is returned unchanged. */
-const timeoutAsAnswerError = (error: unknown): unknown =>
+const timeoutAsResponseError = (error: unknown): unknown =>
   error instanceof HostError && error.code === "timeout"
-    ? new ResponseError(`could not be read in time: ${withoutEnd(error.message)}`, {
+    ? new ResponseError(`could not be read in time: ${trimFinalPunctuation(error.message)}`, {
         cause: error,
         failureCause: "query-failed",
       })
@@ -184,43 +184,43 @@ const timeoutAsAnswerError = (error: unknown): unknown =>
 /**
  * Removes trailing full stops, ellipses and whitespace from a tool's message, so that it can be embedded in a sentence.
  */
-const withoutEnd = (text: string): string => text.replace(/[\s.\u2026]+$/u, "");
+const trimFinalPunctuation = (text: string): string => text.replace(/[\s.\u2026]+$/u, "");
 
-async function askTogether(
+async function querySubjects(
   session: Session,
   type: string,
-  facts: AnyFacts,
+  facts: AnyQuery,
   subjects: Subjects,
   acts: boolean,
 ) {
-  const asked = subjects.map(([, subject]) => subject);
-  const answer = await send(session, `read ${type}`, facts, asked, acts);
+  const queried = subjects.map(([, subject]) => subject);
+  const answer = await sendQuery(session, `read ${type}`, facts, queried, acts);
   try {
-    const found = facts.parse(answer.stdout, asked);
+    const found = facts.parse(answer.stdout, queried);
     return new Map(subjects.map(([key], i) => [key, found[i]!]));
   } catch (error) {
-    const complaint = answer.stderr.toString("utf8").trim();
-    if (!isResponseError(error) || complaint === "") throw error;
-    throw new ResponseError(`could not be read: ${complaint.split("\n", 1)[0]}`, {
+    const errorOutput = answer.stderr.toString("utf8").trim();
+    if (!isResponseError(error) || errorOutput === "") throw error;
+    throw new ResponseError(`could not be read: ${errorOutput.split("\n", 1)[0]}`, {
       cause: error,
       failureCause: answer.cause ?? "query-failed",
     });
   }
 }
 
-async function send(
+async function sendQuery(
   session: Session,
   purpose: string,
-  facts: AnyFacts,
+  facts: AnyQuery,
   subjects: readonly Plain[],
   acts: boolean,
 ) {
   const script = facts.buildScript(subjects, acts);
-  if (script.text === "") return nothing;
+  if (script.text === "") return emptyResponse;
   if (facts.ownChannel === undefined)
     return session.ask(
       script,
-      { purpose, ...(facts.hidesResponse && withoutAnswer) },
+      { purpose, ...(facts.hidesResponse && hiddenFileContents) },
       facts.maxResponseBytes?.(subjects.length),
     );
   const { timeout } = facts.ownChannel(subjects);
@@ -229,18 +229,18 @@ async function send(
       script: script.text,
       timeout,
       reads: true,
-      written: writtenUnless(true, purpose),
+      written: logOptions(true, purpose),
     });
   } catch (error) {
-    throw timeoutAsAnswerError(error);
+    throw timeoutAsResponseError(error);
   }
 }
 
-const nothing: CommandResponse = { status: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
+const emptyResponse: CommandResponse = { status: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
 
-async function lookCloser<F, S extends Plain>(
+async function runFollowUpQuery<F, S extends Plain>(
   session: Session,
-  { type, followUp: closer }: Readable<F, S>,
+  { type, followUp: closer }: ReadableKind<F, S>,
   object: PlainObject,
   found: ReadResult<F>,
   look: ReadPurpose,
@@ -250,14 +250,14 @@ async function lookCloser<F, S extends Plain>(
   if (question === undefined) return found;
   let answer: CommandResponse | undefined;
   try {
-    answer = await askHost(session, question, {
+    answer = await queryHost(session, question, {
       written: { purpose: `read details of ${type}` },
       reads: true,
     });
     const facts = closer.parse(answer, found.facts);
     return withRealNames({ state: "present", facts }, found.realNames);
   } catch (thrown) {
-    const error = timeoutAsAnswerError(thrown);
+    const error = timeoutAsResponseError(thrown);
     if (!isResponseError(error)) throw error;
     // The cause belongs to the message on standard error, which the kinds quote.
     return withRealNames(

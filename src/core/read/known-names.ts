@@ -8,15 +8,15 @@ import type { Identifier } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain.ts";
 
 /** The canonical object names that each host has reported. */
-export interface KnownNames {
+export interface CanonicalNames {
   learn(host: string, names: RealNames | undefined): void;
   /** Returns all canonical names for a host, keyed by the names that were queried. */
   of(host: string): RealNames;
   /** Returns the canonical form of a name on a host, or the name itself if no canonical form is known. */
-  real(host: string, name: string): string;
+  resolve(host: string, name: string): string;
 }
 
-export function createKnownNames(): KnownNames {
+export function createCanonicalNames(): CanonicalNames {
   const byHost = new Map<string, Record<string, string>>();
   const of = (host: string): RealNames => byHost.get(host) ?? {};
   return {
@@ -24,7 +24,7 @@ export function createKnownNames(): KnownNames {
       if (names !== undefined) byHost.set(host, Object.assign(byHost.get(host) ?? {}, names));
     },
     of,
-    real: (host, name) => of(host)[name] ?? name,
+    resolve: (host, name) => of(host)[name] ?? name,
   };
 }
 

@@ -13,15 +13,15 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import type { Value } from "../../values/value.ts";
 
 /** Returns the size and hash of each local file that an object's settings refer to. Unknown paths are skipped. */
-export async function localFilesOf(kind: Kind, object: Value): Promise<LocalFiles> {
+export async function inspectLocalFiles(kind: Kind, object: Value): Promise<LocalFiles> {
   const fields = fieldsOf(object)!;
   const paths = (kind.localFiles ?? [])
     .map((name) => fields.get(name)?.data)
     .filter((path) => typeof path === "string");
-  return new Map(await Promise.all(paths.map(async (path) => [path, await lookAt(path)] as const)));
+  return new Map(await Promise.all(paths.map(async (path) => [path, await inspectLocalFile(path)] as const)));
 }
 
-async function lookAt(path: string): Promise<LocalFile> {
+async function inspectLocalFile(path: string): Promise<LocalFile> {
   try {
     checkConfiguredPath(path, "read");
     const size = await getRegularFileSize(path);

@@ -13,19 +13,19 @@ import type { Value } from "../../values/value.ts";
 import { plainObject } from "../objects.ts";
 import { hashFile } from "./local-files.ts";
 
-const walking = new Map<string, Promise<LocalTree>>();
+const pendingWalks = new Map<string, Promise<LocalTree>>();
 const hashes = new Map<string, { readonly version: string; readonly sha256: string }>();
 
 /**
  * Lists the local directory that a configuration refers to. Returns undefined if the kind has no such directory or its
  * settings are unknown.
  */
-export function localTreeOf(kind: Kind, config: Value): Promise<LocalTree> | undefined {
+export function readLocalTree(kind: Kind, config: Value): Promise<LocalTree> | undefined {
   const request = kind.localTree?.(plainObject(config));
   if (request === undefined) return undefined;
   const key = JSON.stringify(request);
-  const tree = walking.get(key) ?? walk(request).finally(() => walking.delete(key));
-  walking.set(key, tree);
+  const tree = pendingWalks.get(key) ?? walk(request).finally(() => pendingWalks.delete(key));
+  pendingWalks.set(key, tree);
   return tree;
 }
 
@@ -37,7 +37,7 @@ async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTre
     for (const base of (await readdir(join(root, prefix))).sort()) {
       const name = prefix + base;
       if (isExcluded(name)) continue;
-      const entry = await entryAt(join(root, name));
+      const entry = await readEntry(join(root, name));
       entries.set(name, entry);
       if (entry.type === "directory") await visit(`${name}/`);
     }
@@ -56,15 +56,15 @@ async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTre
  * The minimum age, in milliseconds, of a file whose hash is cached. File timestamps are coarse, so a newer file could
  * change again without a new timestamp.
  */
-const settledAfter = 2000;
+const minCacheAgeMs = 2000;
 
-async function entryAt(path: string): Promise<LocalEntry> {
+async function readEntry(path: string): Promise<LocalEntry> {
   const found = await lstat(path);
   if (found.isDirectory()) return { type: "directory" };
   if (found.isSymbolicLink()) return { type: "link", target: await readlink(path) };
   if (!found.isFile()) return { type: "other" };
   const version = `${found.ino} ${found.size} ${found.mtimeMs} ${found.ctimeMs}`;
-  const isSettled = Date.now() - found.ctimeMs > settledAfter;
+  const isSettled = Date.now() - found.ctimeMs > minCacheAgeMs;
   const known = hashes.get(path);
   const sha256 = known?.version === version ? known.sha256 : await hashFile(path);
   if (isSettled) hashes.set(path, { version, sha256 });

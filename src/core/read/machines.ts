@@ -10,34 +10,34 @@ import { script, tidy } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 
 /** The identities of the machines that a run connects to. */
-export interface Machines {
+export interface MachineRegistry {
   /**
    * Identifies the machine of a session. The query runs once for each session, together with the other queries of this
    * event loop turn.
    * @returns a warning, on the first call only, if the same machine is already registered under another address
    */
-  meet(session: Session): Promise<Diagnostic | undefined>;
+  register(session: Session): Promise<Diagnostic | undefined>;
   /**
    * Returns an ID that distinguishes the machine from others at the same address. A reinstalled machine has a new ID.
    * @returns a keyed hash of the machine-id(5), which is confidential, or undefined if it is missing or cannot be read
    */
-  idOf(session: Session): Promise<string | undefined>;
+  getId(session: Session): Promise<string | undefined>;
   /**
    * Checks that the host is reachable by running the identity query. A command without guards sends no other query.
    * @throws HostError if the host is down
    */
-  reach(session: Session): Promise<void>;
+  checkReachable(session: Session): Promise<void>;
 }
 
 /**
  * The script that prints a machine's identity. Clones of an image share its machine-id(5), and containers share the
  * kernel's boot ID, so the network namespace (namespaces(7)) is also needed.
  */
-const identify =
+const identityScript =
   tidy(script`{ read -r m </etc/machine-id; read -r b </proc/sys/kernel/random/boot_id; } 2>/dev/null
 n=$(readlink /proc/self/ns/net); echo "machine $m,$b,$n"`);
 
-interface Identity {
+interface MachineIdentity {
   /** The hash of `/etc/machine-id`, or undefined if the file is missing or uninitialised. */
   readonly machine: string | undefined;
   /**
@@ -47,36 +47,38 @@ interface Identity {
   readonly running: string | undefined;
 }
 
-export function createMachines(): Machines {
-  const met = new Set<Session>();
-  const asked = new Map<Session, Promise<Identity>>();
+export function createMachineRegistry(): MachineRegistry {
+  const registered = new Set<Session>();
+  const identities = new Map<Session, Promise<MachineIdentity>>();
   /** The first session that was registered for each machine identity. */
   const known = new Map<string, Session>();
-  const answerOf = (session: Session): Promise<Identity> => {
-    const before = asked.get(session);
+  const getIdentity = (session: Session): Promise<MachineIdentity> => {
+    const before = identities.get(session);
     if (before !== undefined) return before;
-    const identity = ask(session);
-    asked.set(session, identity);
+    const identity = queryIdentity(session);
+    identities.set(session, identity);
     // Do not cache a failure, so that the next call queries the host again.
-    identity.catch(() => asked.delete(session));
+    identity.catch(() => identities.delete(session));
     return identity;
   };
-  const identityOf = (session: Session) => answerOf(session).catch(() => undefined);
+  const tryGetIdentity = (session: Session) => getIdentity(session).catch(() => undefined);
   return {
-    async meet(session) {
-      if (met.has(session) || session.login.transport === "local") return undefined;
-      met.add(session);
-      const { machine = "", running } = (await identityOf(session)) ?? {};
+    async register(session) {
+      if (registered.has(session) || session.login.transport === "local") return undefined;
+      registered.add(session);
+      const { machine = "", running } = (await tryGetIdentity(session)) ?? {};
       if (running === undefined) return undefined;
       const key = `${machine} ${running}`;
       const first = known.get(key);
       if (first === undefined) known.set(key, session);
-      return first === undefined || isOneAddress(first, session) ? undefined : sameMachine(first, session);
+      return first === undefined || isSameAddress(first, session)
+        ? undefined
+        : duplicateMachineWarning(first, session);
     },
-    idOf: async (session) => (await identityOf(session))?.machine,
-    async reach(session) {
+    getId: async (session) => (await tryGetIdentity(session))?.machine,
+    async checkReachable(session) {
       try {
-        await answerOf(session);
+        await getIdentity(session);
       } catch (error) {
         if (error instanceof HostError && error.hostDown) throw error;
       }
@@ -84,13 +86,13 @@ export function createMachines(): Machines {
   };
 }
 
-async function ask(session: Session): Promise<Identity> {
+async function queryIdentity(session: Session): Promise<MachineIdentity> {
   await new Promise<void>((resolve) => setImmediate(resolve));
-  const { stdout } = await session.ask(identify, { purpose: "identify the machine" });
+  const { stdout } = await session.ask(identityScript, { purpose: "identify the machine" });
   const found = /^machine (.*),(.*),(.*)$/m.exec(stdout.toString("utf8"));
   const [, machine = "", boot = "", network = ""] = found ?? [];
   return {
-    machine: /^[\da-f]{32}$/.test(machine) ? hashOf(machine) : undefined,
+    machine: /^[\da-f]{32}$/.test(machine) ? hashMachineId(machine) : undefined,
     running: boot === "" || network === "" ? undefined : `${boot} ${network}`,
   };
 }
@@ -99,20 +101,20 @@ async function ask(session: Session): Promise<Identity> {
  * Hashes a machine ID as machine-id(5) requires: "with a cryptographic, keyed hash function, using a fixed,
  * application-specific key".
  */
-const hashOf = (machine: string): string =>
+const hashMachineId = (machine: string): string =>
   createHmac("sha256", "conn3x machine").update(machine).digest("hex").slice(0, 32);
 
 /**
  * Checks whether two sessions use the same address, regardless of the user. All loopback addresses count as one,
  * because their ports are forwarded deliberately.
  */
-const isOneAddress = (a: Session, b: Session): boolean =>
+const isSameAddress = (a: Session, b: Session): boolean =>
   getHostIdentity(a) === getHostIdentity(b) || (isLoopback(a.login.address) && isLoopback(b.login.address));
 
 const isLoopback = (address: string): boolean =>
   address === "localhost" || address === "::1" || /^127\.\d+\.\d+\.\d+$/.test(address);
 
-const sameMachine = (a: Session, b: Session): Diagnostic =>
+const duplicateMachineWarning = (a: Session, b: Session): Diagnostic =>
   warningDiagnostic(
     "duplicate-machine",
     "Two hosts are the same machine",

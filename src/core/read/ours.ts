@@ -3,18 +3,22 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 
 /** A step kind with any type of facts. */
-export type AnyStep = StepKind<unknown, Plain>;
+export type AnyStepKind = StepKind<unknown, Plain>;
 
 /**
  * Checks whether the object that the facts describe is the one that an instance manages.
  * @param isCreatedByConn3x whether Conn3x is known to have created the object
  */
-export const isOurs = (kind: AnyStep, facts: unknown, object: PlainObject, made = false): boolean =>
-  kind.exists?.(facts, object, made) ?? true;
+export const belongsToInstance = (
+  kind: AnyStepKind,
+  facts: unknown,
+  object: PlainObject,
+  isCreatedByConn3x = false,
+): boolean => kind.exists?.(facts, object, isCreatedByConn3x) ?? true;
 
 /** Returns the host's exact names for the settings whose observed values are spelled differently. */
 export const exactNames = (
-  kind: AnyStep,
+  kind: AnyStepKind,
   facts: unknown,
   observed: PlainObject,
 ): ReadonlyMap<string, string> =>

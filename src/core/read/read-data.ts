@@ -4,9 +4,9 @@ import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import type { DataSource } from "../../resources/framework/data-source.ts";
 import { factsData } from "../../resources/index.ts";
 import { nullValue } from "../../values/value.ts";
-import { sshOf } from "../apply/applied.ts";
-import { perform } from "../apply/perform.ts";
-import { type Context, diagnosticOf, Failure, sessionFor } from "../context.ts";
+import { getSshBlock } from "../apply/applied.ts";
+import { performOperations } from "../apply/perform.ts";
+import { type Context, Failure, getSession, toDiagnostic } from "../context.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { DataRequest, DataResponse } from "../provider.ts";
 import { untrustedFailure } from "./untrusted-reads.ts";
@@ -24,7 +24,7 @@ export async function readData(
       throw untrustedFailure(
         `The data source ${source.type} would run a command or read a file that the untrusted configuration specifies`,
       );
-    const session = sessionFor(context, sshOf(config));
+    const session = getSession(context, getSshBlock(config));
     const settings = plainObject(config);
     // Reads are batched by type, and the kind with the same name uses a different query, so the type needs a prefix.
     const readable = { type: `data.${source.type}`, facts: source.facts };
@@ -40,10 +40,10 @@ export async function readData(
       );
     }
     const progress = { done: 0, stopping: context.stopping, isQuiet: sensitive };
-    const answers = await perform(session, source.run?.(settings, found.facts) ?? [], progress);
+    const answers = await performOperations(session, source.run?.(settings, found.facts) ?? [], progress);
     const result = { ...settings, ...source.result(settings, found.facts, answers) };
     return { state: withPlain(source.schema, config, result), diagnostics: [] };
   } catch (error) {
-    return { state: nullValue(config.type), diagnostics: [diagnosticOf(error)] };
+    return { state: nullValue(config.type), diagnostics: [toDiagnostic(error)] };
   }
 }

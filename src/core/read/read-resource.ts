@@ -14,8 +14,8 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { nullValue, type Value } from "../../values/value.ts";
-import { sshOf } from "../apply/applied.ts";
-import { type Context, diagnosticOf, NotKnownYet, sessionFor } from "../context.ts";
+import { getSshBlock } from "../apply/applied.ts";
+import { type Context, getSession, toDiagnostic, UnknownLoginFailure } from "../context.ts";
 import { hostWarning } from "../hosts/host-diagnostics.ts";
 import { recordRefresh } from "../members/track-members.ts";
 import { plainObject, withPlain } from "../objects.ts";
@@ -29,8 +29,8 @@ import {
   type PrivateData,
   rememberApplied,
 } from "../stored/private-data.ts";
-import { withIntact } from "../stored/write-only.ts";
-import { type AnyStep, exactNames, isOurs } from "./ours.ts";
+import { withIntactFlags } from "../stored/write-only.ts";
+import { type AnyStepKind, belongsToInstance, exactNames } from "./ours.ts";
 
 /**
  * Refreshes one instance from its host. An action has no object on the host, so a refresh never changes it (C10).
@@ -42,44 +42,44 @@ export async function readResource(
   why: "refresh" | "again" = "refresh",
 ): Promise<ReadResponse> {
   const kind = context.kinds.get(request.type)!;
-  if (kind.role === "action" || isLeftAlone(request.current)) return unchanged(request);
+  if (kind.role === "action" || skipsRefresh(request.current)) return unchangedResponse(request);
   try {
     const data = decodePrivate(kind.schema, request.private);
     // Search for the object that was last applied, not for the drifted version that an earlier refresh found.
     const applied = lastApplied(request.current, data);
-    const session = sessionFor(context, request.login ?? sshOf(request.current));
+    const session = getSession(context, request.login ?? getSshBlock(request.current));
     if (why === "refresh") context.writes.startOver(getHostIdentity(session));
     if (why === "refresh") recordRefresh({ context, session, kind });
     const [found, warning, machine] = await Promise.all([
       context.facts.read(session, kind, plainObject(applied), "refresh"),
-      context.machines.meet(session),
-      context.machines.idOf(session),
-      context.machines.reach(session),
+      context.machines.register(session),
+      context.machines.getId(session),
+      context.machines.checkReachable(session),
     ]);
     const { readAt: _, ...before } = data;
-    const known = { applied, data: { ...before, ...(machine && { machine }), ...readAt(request) } };
+    const known = { applied, data: { ...before, ...(machine && { machine }), ...getReadEndpoint(request) } };
     const response = isAnotherMachine(data, machine)
-      ? rebuilt(request, session)
-      : await observed(context, request, kind, known, found);
-    return withWarning(withWarning(response, warning), unreadable(request));
+      ? replacedMachineResponse(request, session)
+      : await buildReadResponse(context, request, kind, known, found);
+    return withWarning(withWarning(response, warning), invalidPrivateDataWarning(request));
   } catch (error) {
-    return unread(request, whyUnread(error));
+    return unreadResponse(request, readFailureDiagnostic(error));
   }
 }
 
 /** Returns the endpoint that a refresh connects to, if it differs from the stored endpoint. */
-function readAt({ login, current }: ReadRequest): Pick<PrivateData, "readAt"> {
+function getReadEndpoint({ login, current }: ReadRequest): Pick<PrivateData, "readAt"> {
   const endpoint = login && getEndpoint(login);
-  return endpoint === undefined || endpoint === getEndpoint(sshOf(current)) ? {} : { readAt: endpoint };
+  return endpoint === undefined || endpoint === getEndpoint(getSshBlock(current)) ? {} : { readAt: endpoint };
 }
 
 /**
  * Converts the error of a failed refresh into a diagnostic. An unreachable host or an unknown login is only a warning,
  * so that the plan can continue.
  */
-function whyUnread(error: unknown): Diagnostic {
+function readFailureDiagnostic(error: unknown): Diagnostic {
   if (error instanceof HostError && error.hostDown) return hostWarning(error);
-  if (!(error instanceof NotKnownYet)) return diagnosticOf(error);
+  if (!(error instanceof UnknownLoginFailure)) return toDiagnostic(error);
   const { detail } = error.diagnostic;
   return warningDiagnostic(
     "host-not-yet-known",
@@ -92,7 +92,7 @@ function whyUnread(error: unknown): Diagnostic {
  * Returns the response for a host whose machine has been replaced. The object counts as missing, even if the new
  * machine has a similar one.
  */
-const rebuilt = ({ current }: ReadRequest, { login }: Session): ReadResponse => ({
+const replacedMachineResponse = ({ current }: ReadRequest, { login }: Session): ReadResponse => ({
   state: nullValue(current.type),
   private: new Uint8Array(),
   rebuilt: true,
@@ -106,7 +106,7 @@ const rebuilt = ({ current }: ReadRequest, { login }: Session): ReadResponse => 
 });
 
 /** Checks whether an instance is exempt from refresh, because it is skipped or has `drift { mode = "disabled" }`. */
-function isLeftAlone(stored: Value): boolean {
+function skipsRefresh(stored: Value): boolean {
   const fields = fieldsOf(stored)!;
   return wasSkipped(fields) || ownershipOf(fields).mode === "disabled";
 }
@@ -115,7 +115,7 @@ function isLeftAlone(stored: Value): boolean {
  * Returns a warning if the private data cannot be decoded, as in an edited or damaged state. No other output would
  * reveal the problem.
  */
-const unreadable = ({ private: kept }: ReadRequest): Diagnostic | undefined =>
+const invalidPrivateDataWarning = ({ private: kept }: ReadRequest): Diagnostic | undefined =>
   isReadablePrivate(kept)
     ? undefined
     : warningDiagnostic(
@@ -124,7 +124,7 @@ const unreadable = ({ private: kept }: ReadRequest): Diagnostic | undefined =>
         'The "private" field of this resource is not in the format that Conn3x writes, so the state was probably edited or damaged. Conn3x ignores the field. It can no longer determine which settings have drifted since the last apply, or whether it created the object. The object will therefore be kept on the host when its step is removed.',
       );
 
-const onTrial = warningDiagnostic(
+const unconfirmedChangeWarning = warningDiagnostic(
   "unconfirmed-change",
   "Host has an unconfirmed change",
   "Another run has changed sshd or the firewall, and the host will roll that change back unless it is confirmed. Until then, Conn3x uses the stored state for these objects. To check them for drift, run plan again in a minute.",
@@ -134,14 +134,14 @@ const withWarning = (response: ReadResponse, warning: Diagnostic | undefined): R
   warning === undefined ? response : { ...response, diagnostics: [warning, ...response.diagnostics] };
 
 /** Returns a response that leaves the stored object and its private data unchanged. */
-const unchanged = (request: ReadRequest): ReadResponse => ({
+const unchangedResponse = (request: ReadRequest): ReadResponse => ({
   state: request.current,
   private: request.private,
   diagnostics: [],
 });
 
-const unread = (request: ReadRequest, why: Diagnostic): ReadResponse => ({
-  ...unchanged(request),
+const unreadResponse = (request: ReadRequest, why: Diagnostic): ReadResponse => ({
+  ...unchangedResponse(request),
   diagnostics: [why],
   unread: true,
 });
@@ -150,8 +150,8 @@ const unread = (request: ReadRequest, why: Diagnostic): ReadResponse => ({
  * Checks whether an interrupted create produced only the object's container, such as a live mount without its fstab
  * entry.
  */
-const isPartlyMade = (
-  kind: AnyStep,
+const isPartlyCreated = (
+  kind: AnyStepKind,
   data: PrivateData,
   planned: PlannedData,
   found: ReadResult<unknown>,
@@ -165,16 +165,16 @@ const isPartlyMade = (
  * Builds the refresh response from the facts. An object counts as deleted only if it is definitely absent, and an
  * unreadable object keeps its stored state.
  */
-async function observed(
+async function buildReadResponse(
   { hashes }: Context,
   request: ReadRequest,
-  kind: AnyStep,
+  kind: AnyStepKind,
   { applied, data }: { readonly applied: Value; readonly data: PrivateData },
   found: ReadResult<unknown>,
 ): Promise<ReadResponse> {
   const object = plainObject(applied);
   if (found.state === "unreadable") {
-    return unread(
+    return unreadResponse(
       request,
       warningDiagnostic(
         "host-read-failed",
@@ -184,16 +184,19 @@ async function observed(
     );
   }
   if (found.state === "present" && kind.isUnconfirmed?.(found.facts))
-    return withWarning(unchanged(request), onTrial);
+    return withWarning(unchangedResponse(request), unconfirmedChangeWarning);
   // The planned data is empty unless an interrupted run had started to create the object.
   const planned = decodePlanned(request.private);
-  if (found.state === "absent" || !isOurs(kind, found.facts, object, data.existedBefore === false)) {
-    if (isPartlyMade(kind, data, planned, found)) return unchanged(request);
+  if (
+    found.state === "absent" ||
+    !belongsToInstance(kind, found.facts, object, data.existedBefore === false)
+  ) {
+    if (isPartlyCreated(kind, data, planned, found)) return unchangedResponse(request);
     return { state: nullValue(request.current.type), private: new Uint8Array(), diagnostics: [] };
   }
   // Equivalent values keep the spelling that was last applied, so that drift which has been undone leaves no trace in
   // the state.
-  const seen = await withIntact(hashes, kind, kind.observe(found.facts, object), found.facts, data);
+  const seen = await withIntactFlags(hashes, kind, kind.observe(found.facts, object), found.facts, data);
   const state = withPlain(kind.schema, applied, seen);
   return {
     state,
@@ -213,7 +216,7 @@ async function observed(
  * reported.
  */
 function describeDrift(
-  { differences: hooks }: AnyStep,
+  { differences: hooks }: AnyStepKind,
   expected: PlainObject,
   found: PlainObject,
   facts: unknown,

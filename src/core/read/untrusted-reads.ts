@@ -10,7 +10,7 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { SideEffects } from "../../resources/framework/kind.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { Failure } from "../context.ts";
-import type { FactReader, Readable } from "./fact-reader.ts";
+import type { FactReader, ReadableKind } from "./fact-reader.ts";
 
 /**
  * Kinds whose follow-up query passes settings to a program that acts on them: `git ls-remote` connects with the host's
@@ -33,7 +33,7 @@ export const restrictReads = (reader: FactReader): FactReader => ({
   async read(session, kind, object, look) {
     if (look === "refresh")
       return runsScript(kind) || hasGuardScript(kind, object)
-        ? notRun
+        ? forbiddenRead
         : reader.read(session, kind, object, look);
     if (runsScript(kind))
       throw untrustedFailure(
@@ -53,7 +53,7 @@ export const restrictReads = (reader: FactReader): FactReader => ({
  * `-untrusted`, because the details can quote those files.
  */
 export function withholdContents<F, S extends Plain>(
-  { facts }: Readable<F, S>,
+  { facts }: ReadableKind<F, S>,
   diagnostics: readonly Diagnostic[],
 ): readonly Diagnostic[] {
   if (!isCheckoutUntrusted() || facts.hidesResponse !== true) return diagnostics;
@@ -68,13 +68,14 @@ export function withholdContents<F, S extends Plain>(
 export const visibleSideEffects = (besides: SideEffects | undefined): readonly string[] =>
   (isCheckoutUntrusted() ? besides?.textWithoutContents : undefined) ?? besides?.text ?? [];
 
-const notRun: ReadResult<never> = {
+const forbiddenRead: ReadResult<never> = {
   state: "unreadable",
   why: "is read by a script or request, which -untrusted does not allow",
 };
 
 /** Checks whether a kind's query runs a user's script or request. Only such queries use a separate channel. */
-const runsScript = <F, S extends Plain>({ facts }: Readable<F, S>): boolean => facts.ownChannel !== undefined;
+const runsScript = <F, S extends Plain>({ facts }: ReadableKind<F, S>): boolean =>
+  facts.ownChannel !== undefined;
 
 /**
  * Checks whether a command has a guard script. Guards run during a refresh and an apply, but not when a change is

@@ -5,15 +5,17 @@
 
 import { canSendInline } from "../../host/ssh/index.ts";
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
-import { smallLocalContent } from "../apply/local-content.ts";
+import { loadSmallLocalContent } from "../apply/local-content.ts";
 
 /**
  * Returns the operations with their local files loaded, or undefined if any operation cannot run in the host's fact
  * shell.
  * @throws Failure if a local file cannot be read or has changed since the plan
  */
-export async function chainable(operations: readonly Operation[]): Promise<readonly Operation[] | undefined> {
-  const all = await withSmallContents(operations);
+export async function prepareForPipeline(
+  operations: readonly Operation[],
+): Promise<readonly Operation[] | undefined> {
+  const all = await inlineSmallFiles(operations);
   return all.every((one) => (one.do === "script" ? !one.own : isInlinePut(one))) ? all : undefined;
 }
 
@@ -21,12 +23,12 @@ export async function chainable(operations: readonly Operation[]): Promise<reado
  * Returns the operations with the content of small local files loaded into memory.
  * @throws Failure if a local file cannot be read or has changed since the plan
  */
-export const withSmallContents = (operations: readonly Operation[]): Promise<readonly Operation[]> =>
+export const inlineSmallFiles = (operations: readonly Operation[]): Promise<readonly Operation[]> =>
   Promise.all(
     operations.map(async (one) =>
       one.do !== "put" || Buffer.isBuffer(one.content)
         ? one
-        : { ...one, content: (await smallLocalContent(one.content)) ?? one.content },
+        : { ...one, content: (await loadSmallLocalContent(one.content)) ?? one.content },
     ),
   );
 

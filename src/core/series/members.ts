@@ -3,29 +3,29 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
-import { hasMoved, workOn } from "../apply/apply-step.ts";
-import { decideOperations, type Work } from "../apply/converge.ts";
+import { createStepApply, hasMoved } from "../apply/apply-step.ts";
+import { decideOperations, type StepApply } from "../apply/converge.ts";
 import { type Context, Failure } from "../context.ts";
 import type { ApplyRequest } from "../provider.ts";
-import { chainable } from "./chain.ts";
+import { prepareForPipeline } from "./chain.ts";
 
 /** A step in a step batch, together with its operations. */
-export interface Member extends PreparedBatchStep {
-  readonly work: Work;
+export interface BatchMember extends PreparedBatchStep {
+  readonly work: StepApply;
 }
 
 /** Returns the steps from the start of the list that are eligible for one batch, judged without reading the host. */
-export function candidates(context: Context, requests: readonly ApplyRequest[]): readonly Work[] {
-  const works: Work[] = [];
+export function selectCandidates(context: Context, requests: readonly ApplyRequest[]): readonly StepApply[] {
+  const steps: StepApply[] = [];
   for (const request of requests) {
-    const work = candidate(context, request);
-    if (work === undefined || work.session !== (works[0] ?? work).session) break;
-    works.push(work);
+    const work = toCandidate(context, request);
+    if (work === undefined || work.session !== (steps[0] ?? work).session) break;
+    steps.push(work);
   }
-  return works;
+  return steps;
 }
 
-function candidate(context: Context, request: ApplyRequest): Work | undefined {
+function toCandidate(context: Context, request: ApplyRequest): StepApply | undefined {
   const kind = context.kinds.get(request.type)!;
   if (kind.role !== "step" || wasSkipped(fieldsOf(request.planned)) || hasMoved(kind, request))
     return undefined;
@@ -34,7 +34,7 @@ function candidate(context: Context, request: ApplyRequest): Work | undefined {
   // The messages of a merged transaction name the objects of all its steps, so they could reveal a sensitive value.
   if (request.sensitive === true && kind.batch!.merge !== undefined) return undefined;
   try {
-    return workOn(context, kind, request);
+    return createStepApply(context, kind, request);
   } catch (error) {
     if (error instanceof Failure) return undefined;
     throw error;
@@ -46,11 +46,11 @@ function candidate(context: Context, request: ApplyRequest): Work | undefined {
  * @param found the facts for each step, read before any of the steps was applied
  */
 export async function decideMembers(
-  works: readonly Work[],
+  steps: readonly StepApply[],
   found: readonly ReadResult<unknown>[],
-): Promise<readonly Member[]> {
-  const members: Member[] = [];
-  for (const [i, work] of works.entries()) {
+): Promise<readonly BatchMember[]> {
+  const members: BatchMember[] = [];
+  for (const [i, work] of steps.entries()) {
     const changing = members.filter(({ operations }) => operations.length > 0);
     // If determining the operations fails, the step is applied alone later and reports the error then.
     const member = await decideMember(work, found[i]!, changing).catch(() => undefined);
@@ -61,16 +61,16 @@ export async function decideMembers(
 }
 
 async function decideMember(
-  work: Work,
+  work: StepApply,
   read: ReadResult<unknown>,
-  earlier: readonly Member[],
-): Promise<Member | undefined> {
+  earlier: readonly BatchMember[],
+): Promise<BatchMember | undefined> {
   const { type, batch: series, exclusive } = work.kind;
   const key = exclusive?.(work.want) ?? "";
   const found = series!.predict({ type, key, want: work.want, found: read }, earlier);
   if (found === undefined) return undefined;
   const decided = await decideOperations(work, found);
-  const operations = series!.merge ? decided.operations : await chainable(decided.operations);
+  const operations = series!.merge ? decided.operations : await prepareForPipeline(decided.operations);
   if (operations === undefined || (operations.length === 0 && found.state !== "present")) return undefined;
   return { ...decided, work, type, key, operations };
 }

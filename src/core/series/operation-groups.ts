@@ -6,11 +6,11 @@ import { adjacentGroups } from "../../values/group-by.ts";
 import { isInlinePut } from "./chain.ts";
 
 /** The maximum number of operations that share a round trip. */
-const mostConcurrent = 16;
+const maxConcurrentOperations = 16;
 /** The maximum total size, in bytes, of the files that share one request and therefore one timeout. */
-const mostInRequest = 128 * 1024;
+const maxRequestBytes = 128 * 1024;
 
-export const isChained = (one: Operation | undefined) => one?.do === "script" && one.chained === true;
+export const isPipelined = (one: Operation | undefined) => one?.do === "script" && one.chained === true;
 export const isConcurrent = (one: Operation | undefined) => one?.do === "put" && one.concurrent === true;
 
 /** Splits operations into groups of adjacent operations that can be sent without waiting for responses. */
@@ -18,11 +18,12 @@ export const concurrentGroups = (operations: readonly Operation[]): readonly (re
   adjacentGroups(
     operations,
     (group, next) =>
-      group.length < mostConcurrent && [isChained, isConcurrent].some((is) => is(next) && is(group[0])),
+      group.length < maxConcurrentOperations &&
+      [isPipelined, isConcurrent].some((is) => is(next) && is(group[0])),
   );
 
 /** Groups operations into requests. Each request holds either one operation or several small new files. */
-export function requestsOf<T extends { readonly operation: Operation }>(
+export function groupIntoRequests<T extends { readonly operation: Operation }>(
   all: readonly T[],
 ): readonly (T | { readonly files: readonly NewFilePut[] })[] {
   const sized = all.map((one) => {
@@ -31,6 +32,6 @@ export function requestsOf<T extends { readonly operation: Operation }>(
   });
   return adjacentGroups(
     sized,
-    (group, next) => group.reduce((sum, { bytes }) => sum + bytes, next.bytes) <= mostInRequest,
+    (group, next) => group.reduce((sum, { bytes }) => sum + bytes, next.bytes) <= maxRequestBytes,
   ).map((group) => (group.length === 1 ? group[0].one : { files: group.map(({ file }) => file!) }));
 }

@@ -6,18 +6,18 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { createRequestPipeline, HostError, PipelineAbortedError } from "../../host/ssh/index.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
 import { resolveLockKey } from "../../resources/framework/step-batch.ts";
-import { type After, afterOperations, asFound, readAgain } from "../apply/converge.ts";
-import { performAtOnce } from "../apply/perform.ts";
-import { settled } from "../concurrency.ts";
-import type { Member } from "./members.ts";
-import { type Write, writesOf } from "./writes.ts";
+import { type ConvergeResult, readAfterApply, unchangedResult, verifiedResult } from "../apply/converge.ts";
+import { queueOperations } from "../apply/perform.ts";
+import { settle } from "../concurrency.ts";
+import type { BatchMember } from "./members.ts";
+import { type BatchWrite, planWrites } from "./writes.ts";
 
 /** The result of applying one step of a batch, or undefined if the step was not started. */
-export type Outcome = PromiseSettledResult<After> | undefined;
+export type MemberOutcome = PromiseSettledResult<ConvergeResult> | undefined;
 
 /** Applies the steps of a batch as a pipeline, and yields the outcome of each step in order as the responses arrive. */
-export async function* pipeline(members: readonly Member[]): AsyncIterable<Outcome> {
-  const results = await send(await writesOf(members));
+export async function* applyAsPipeline(members: readonly BatchMember[]): AsyncIterable<MemberOutcome> {
+  const results = await sendWrites(await planWrites(members));
   let isBroken = false;
   for (const member of members) {
     const { work, want, found } = member;
@@ -27,25 +27,26 @@ export async function* pipeline(members: readonly Member[]): AsyncIterable<Outco
       const isSkipped = result.status === "rejected" && result.reason instanceof PipelineAbortedError;
       yield isSkipped && work.progress.done === 0 ? undefined : result;
     } else if (isBroken || found.state !== "present") yield undefined;
-    else yield settled(Promise.resolve().then(() => asFound(work, want, found.facts)));
+    else yield settle(Promise.resolve().then(() => unchangedResult(work, want, found.facts)));
   }
 }
 
-async function send(
-  writes: readonly Write[],
-): Promise<ReadonlyMap<Member, Promise<PromiseSettledResult<After>>>> {
+async function sendWrites(
+  writes: readonly BatchWrite[],
+): Promise<ReadonlyMap<BatchMember, Promise<PromiseSettledResult<ConvergeResult>>>> {
   const chain = createRequestPipeline();
-  const results = new Map<Member, Promise<PromiseSettledResult<After>>>();
-  for (const group of verifiedTogether(writes)) {
+  const results = new Map<BatchMember, Promise<PromiseSettledResult<ConvergeResult>>>();
+  for (const group of groupForVerification(writes)) {
     const jobs = group.map(({ members: [first], operations }) => ({
       operations,
       progress: first.work.progress,
     }));
     const { session } = group[0]!.members[0].work;
-    for (const [i, performed] of performAtOnce(session, jobs, chain).entries()) {
+    for (const [i, performed] of queueOperations(session, jobs, chain).entries()) {
       const [first, ...others] = group[i]!.members;
-      results.set(first, settled(verify(first, performed)));
-      for (const other of others) results.set(other, settled(verify(other, along(other, performed))));
+      results.set(first, settle(verify(first, performed)));
+      for (const other of others)
+        results.set(other, settle(verify(other, awaitSharedWrite(other, performed))));
     }
     // The reads of this turn are queued as one query in the next turn, which must happen before the next group's
     // writes.
@@ -55,34 +56,34 @@ async function send(
 }
 
 async function verify(
-  { work, want }: Member,
+  { work, want }: BatchMember,
   performed: Promise<readonly CommandResponse[]>,
-): Promise<After> {
-  const after = readAgain(work, want);
+): Promise<ConvergeResult> {
+  const after = readAfterApply(work, want);
   await Promise.allSettled([performed, after]);
-  return afterOperations(work, want, await performed, await after);
+  return verifiedResult(work, want, await performed, await after);
 }
 
 /**
  * Waits for an earlier step's write that includes this step's edit. If the host refuses the write, only the earlier
  * step fails and this step counts as not started.
  */
-async function along({ work }: Member, performed: Promise<readonly CommandResponse[]>) {
-  const answers = await performed.catch((error: unknown) => {
+async function awaitSharedWrite({ work }: BatchMember, performed: Promise<readonly CommandResponse[]>) {
+  const responses = await performed.catch((error: unknown) => {
     throw error instanceof HostError && error.started
       ? error
       : new PipelineAbortedError(work.session.login.host);
   });
   work.progress.done++;
-  return answers;
+  return responses;
 }
 
 /**
  * Groups the writes that one read can verify. A second write to the same file starts a new group, so that the first
  * write is verified before it is replaced.
  */
-function verifiedTogether(writes: readonly Write[]): readonly (readonly Write[])[] {
-  const groups: Map<string, Write>[] = [];
+function groupForVerification(writes: readonly BatchWrite[]): readonly (readonly BatchWrite[])[] {
+  const groups: Map<string, BatchWrite>[] = [];
   for (const write of writes) {
     const key = resolveLockKey(write.members[0]);
     if (groups.at(-1)?.has(key) ?? true) groups.push(new Map());

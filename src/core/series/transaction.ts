@@ -5,35 +5,35 @@
 
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import {
-  type After,
-  afterOperations,
+  type ConvergeResult,
   converge,
   decideOperations,
-  readAgain,
-  readFirst,
-  type Work,
+  readAfterApply,
+  readBeforeApply,
+  type StepApply,
+  verifiedResult,
 } from "../apply/converge.ts";
-import { outwaitLeftRunning } from "../apply/left-running.ts";
-import { perform } from "../apply/perform.ts";
-import { settled } from "../concurrency.ts";
+import { waitForEarlierCommands } from "../apply/left-running.ts";
+import { performOperations } from "../apply/perform.ts";
+import { settle } from "../concurrency.ts";
 import { Failure } from "../context.ts";
-import type { Member } from "./members.ts";
-import type { Outcome } from "./pipeline.ts";
+import type { BatchMember } from "./members.ts";
+import type { MemberOutcome } from "./pipeline.ts";
 
 /**
  * Applies the steps of a batch as one transaction, and yields the outcome of each step in order. At least two steps
  * must have operations.
  */
-export async function* transaction(members: readonly Member[]): AsyncIterable<Outcome> {
-  const merged = await settled(performMerged(members.filter(({ operations }) => operations.length > 0)));
+export async function* applyAsTransaction(members: readonly BatchMember[]): AsyncIterable<MemberOutcome> {
+  const merged = await settle(performMerged(members.filter(({ operations }) => operations.length > 0)));
   // The connection was lost or the run was interrupted, so the result of every step is unknown.
   if (merged.status === "rejected") return yield* members.map(() => merged);
-  const read = await settled(Promise.all(members.map(({ work, want }) => readAgain(work, want))));
+  const read = await settle(Promise.all(members.map(({ work, want }) => readAfterApply(work, want))));
   // Fail every step here too. If a step counted as not started, its change would not be recorded and would notify no
   // handler.
   if (read.status === "rejected") return yield* members.map(() => read);
   const done = await Promise.all(
-    members.map((member, i) => ifDone(member, read.value[i]!).catch(() => undefined)),
+    members.map((member, i) => resultIfConverged(member, read.value[i]!).catch(() => undefined)),
   );
   // The transaction can fail although every step converged, for example because of an unrelated package. The first
   // changing step reports that failure, as it would if applied alone.
@@ -41,23 +41,23 @@ export async function* transaction(members: readonly Member[]): AsyncIterable<Ou
   let hasFailed = false;
   for (const [i, { work, operations }] of members.entries()) {
     const value = done[i];
-    let outcome: Outcome;
+    let outcome: MemberOutcome;
     if (hasFailed) outcome = operations.length > 0 && value ? { status: "fulfilled", value } : undefined;
     else if (unexplained && operations.length > 0) outcome = { status: "rejected", reason: unexplained };
     else if (value) outcome = { status: "fulfilled", value };
-    else if (!work.context.stopping.aborted) outcome = await settled(applyAlone(work));
+    else if (!work.context.stopping.aborted) outcome = await settle(applyAlone(work));
     hasFailed ||= outcome?.status !== "fulfilled";
     yield outcome;
   }
 }
 
 /** Runs the merged operations of several steps. Returns the failure if an operation fails on the host. */
-async function performMerged(members: readonly Member[]): Promise<Failure | undefined> {
+async function performMerged(members: readonly BatchMember[]): Promise<Failure | undefined> {
   const { session, kind, progress } = members[0]!.work;
   const operations = kind.batch!.merge!(members);
-  await outwaitLeftRunning(session, operations, progress);
+  await waitForEarlierCommands(session, operations, progress);
   try {
-    await perform(session, operations, progress);
+    await performOperations(session, operations, progress);
     return undefined;
   } catch (error) {
     if (error instanceof Failure) return error;
@@ -68,9 +68,13 @@ async function performMerged(members: readonly Member[]): Promise<Failure | unde
 }
 
 /** Returns the verified result of a step, or undefined if the step still needs operations. */
-async function ifDone({ work, want }: Member, after: ReadResult<unknown>): Promise<After | undefined> {
+async function resultIfConverged(
+  { work, want }: BatchMember,
+  after: ReadResult<unknown>,
+): Promise<ConvergeResult | undefined> {
   const { operations } = await decideOperations(work, after);
-  return operations.length === 0 ? afterOperations(work, want, [], after) : undefined;
+  return operations.length === 0 ? verifiedResult(work, want, [], after) : undefined;
 }
 
-const applyAlone = async (work: Work): Promise<After> => converge(work, await readFirst(work));
+const applyAlone = async (work: StepApply): Promise<ConvergeResult> =>
+  converge(work, await readBeforeApply(work));

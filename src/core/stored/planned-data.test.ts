@@ -4,9 +4,9 @@ import { stringValue } from "../../values/value.ts";
 import {
   decodePlanned,
   encodePlanned,
-  privateOfCreate,
-  privateOfDelete,
-  privateOfRemoved,
+  extractRemovedPrivateData,
+  privateDataForCreate,
+  privateDataForDelete,
 } from "./planned-data.ts";
 import { decodePrivate, encodePrivate, noPrivateData, type PrivateData } from "./private-data.ts";
 
@@ -57,23 +57,27 @@ describe("the two codecs", () => {
 });
 
 describe("a planned create", () => {
-  const interrupted = privateOfCreate(schema, new Uint8Array(), "/a", false);
+  const interrupted = privateDataForCreate(schema, new Uint8Array(), "/a", false);
 
   test("passes the private data of a replaced object to its delete", () => {
     const old = encodePrivate(schema, persistent);
-    expect(toText(privateOfRemoved(privateOfCreate(schema, old, "/b", false)))).toBe(toText(old));
+    expect(toText(extractRemovedPrivateData(privateDataForCreate(schema, old, "/b", false)))).toBe(
+      toText(old),
+    );
   });
 
   test("owns an existing object only if an interrupted run was creating the same object", () => {
-    expect(toText(privateOfCreate(schema, interrupted, "/a", true))).toBe(
+    expect(toText(privateDataForCreate(schema, interrupted, "/a", true))).toBe(
       '{"begun":true,"creating":"/a","existed_before":false}',
     );
-    expect(toText(privateOfCreate(schema, interrupted, "/b", true))).toBe(
+    expect(toText(privateDataForCreate(schema, interrupted, "/b", true))).toBe(
       '{"creating":"/b","existed_before":true}',
     );
   });
 
   test("keeps its origin when it was interrupted and the object is then deleted", () => {
-    expect(toText(privateOfRemoved(privateOfDelete(schema, interrupted)))).toBe('{"existed_before":false}');
+    expect(toText(extractRemovedPrivateData(privateDataForDelete(schema, interrupted)))).toBe(
+      '{"existed_before":false}',
+    );
   });
 });

@@ -62,7 +62,7 @@ export function decodePlanned(bytes: Uint8Array): PlannedData {
  * @param id the `id` of the new object, or undefined if it is not known yet
  * @param existedBefore whether the plan found the object on the host
  */
-export function privateOfCreate(
+export function privateDataForCreate(
   schema: ResourceSchema,
   prior: Uint8Array,
   id: string | undefined,
@@ -79,16 +79,16 @@ export function privateOfCreate(
 }
 
 /** Returns the private data of the object that a delete removes. In a replacement, that is the old object. */
-export function privateOfRemoved(bytes: Uint8Array): Uint8Array {
+export function extractRemovedPrivateData(bytes: Uint8Array): Uint8Array {
   const { creating, replaced } = decodePlanned(bytes);
   return replaced ?? (creating === undefined ? bytes : new Uint8Array());
 }
 
 /**
  * Returns the private data of a planned delete. It drops the planned data of an interrupted create, which
- * {@link privateOfRemoved} would mistake for the plan of a replacement.
+ * {@link extractRemovedPrivateData} would mistake for the plan of a replacement.
  */
-export function privateOfDelete(schema: ResourceSchema, prior: Uint8Array): Uint8Array {
+export function privateDataForDelete(schema: ResourceSchema, prior: Uint8Array): Uint8Array {
   const isInterrupted = decodePlanned(prior).creating !== undefined;
   return isInterrupted ? encodePrivate(schema, decodePrivate(schema, prior)) : prior;
 }

@@ -83,13 +83,13 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
 
 /** Encodes the protocol's `private` field: a JSON object with sorted keys, or no bytes if it has no members. */
 export const encodePrivateField = (json: JsonObject): Uint8Array =>
-  bytesOf(Object.keys(json).length === 0 ? "" : jsonText(json));
+  toSharedBytes(Object.keys(json).length === 0 ? "" : jsonText(json));
 
 /**
  * Encodes a string as bytes that instances with the same private data share. The bytes are copied because a small
  * Buffer would retain its whole 8 KB pool.
  */
-const bytesOf = memoizeByText(1000, (text) => new Uint8Array(Buffer.from(text)));
+const toSharedBytes = memoizeByText(1000, (text) => new Uint8Array(Buffer.from(text)));
 
 /** Decodes the persistent private data of an instance. Data in an unknown format is treated as empty. */
 export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): PrivateData {
@@ -105,8 +105,8 @@ export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): Privat
   return {
     applied,
     existedBefore: typeof existed === "boolean" ? existed : undefined,
-    secrets: textsIn(json.secrets),
-    ...(json.exact === undefined ? {} : { exact: textsIn(json.exact) }),
+    secrets: toStringMap(json.secrets),
+    ...(json.exact === undefined ? {} : { exact: toStringMap(json.exact) }),
     ...(json.holder_made === true ? { holderMade: true } : {}),
     ...(json.unsettled === true ? { unsettled: true } : {}),
     ...(json.imported === true ? { imported: true } : {}),
@@ -117,7 +117,7 @@ export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): Privat
   };
 }
 
-const textsIn = (json: Json | undefined): ReadonlyMap<string, string> =>
+const toStringMap = (json: Json | undefined): ReadonlyMap<string, string> =>
   new Map(
     Object.entries(asObject(json)).filter((entry): entry is [string, string] => typeof entry[1] === "string"),
   );

@@ -5,10 +5,10 @@
 import { randomBytes, scrypt, timingSafeEqual } from "node:crypto";
 
 /** The scrypt parameters. Each guess needs 16 MiB of memory and about 30 ms. */
-const cost = { N: 2 ** 14, r: 8, p: 1 };
-const bytes = 32;
+const scryptCost = { N: 2 ** 14, r: 8, p: 1 };
+const hashBytes = 32;
 
-export interface SlowHashes {
+export interface SlowHasher {
   /** Returns a salted hash of a string for storage in the state. */
   readonly of: (text: string) => Promise<string>;
   /** Checks whether a stored hash matches a string. Returns false if the hash is malformed. */
@@ -19,7 +19,7 @@ export interface SlowHashes {
  * Creates a hasher that uses one random salt for all new hashes and caches its results. A secret that a thousand hosts
  * share is therefore hashed only once.
  */
-export function createSlowHashes(): SlowHashes {
+export function createSlowHasher(): SlowHasher {
   const salt = randomBytes(16);
   const known = new Map<string, Promise<Buffer>>();
   const hash = (text: string, own: Buffer): Promise<Buffer> => {
@@ -38,7 +38,8 @@ export function createSlowHashes(): SlowHashes {
       if (name !== "scrypt" || own === undefined || wanted === undefined) return false;
       const expected = Buffer.from(wanted, "base64");
       return (
-        expected.length === bytes && timingSafeEqual(expected, await hash(text, Buffer.from(own, "base64")))
+        expected.length === hashBytes &&
+        timingSafeEqual(expected, await hash(text, Buffer.from(own, "base64")))
       );
     },
   };
@@ -46,5 +47,7 @@ export function createSlowHashes(): SlowHashes {
 
 const derive = (text: string, salt: Buffer): Promise<Buffer> =>
   new Promise((resolve, reject) => {
-    scrypt(text, salt, bytes, cost, (error, key) => (error === null ? resolve(key) : reject(error)));
+    scrypt(text, salt, hashBytes, scryptCost, (error, key) =>
+      error === null ? resolve(key) : reject(error),
+    );
   });

@@ -12,7 +12,7 @@ import { at } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import { setPath } from "../../values/walk.ts";
-import { storedValue, upgradeState } from "./upgrade-state.ts";
+import { decodeStoredObject, upgradeState } from "./upgrade-state.ts";
 
 /** Creates a function that returns the same results as {@link upgradeState}, but caches the parsed `ssh` blocks. */
 export function createStateUpgrader(): typeof upgradeState {
@@ -24,7 +24,9 @@ export function createStateUpgrader(): typeof upgradeState {
     const logins = loginsOf(ssh);
     const login = logins.get(parts.login);
     const upgraded =
-      login === undefined ? upgradeState(type, schema, version, text) : storedValue(type, schema, parts.rest);
+      login === undefined
+        ? upgradeState(type, schema, version, text)
+        : decodeStoredObject(type, schema, parts.rest);
     const { value, diagnostics } = upgraded;
     if (value === undefined) return upgraded;
     if (login !== undefined) return { value: setPath(value, at("ssh"), login), diagnostics };

@@ -11,9 +11,9 @@ import {
   schemaType,
 } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
-import { unfitSetting } from "../validate/validate-parts.ts";
+import { findBlockError } from "../validate/validate-parts.ts";
 
-type Upgraded = { readonly value?: Value; readonly diagnostics: readonly Diagnostic[] };
+type UpgradeResult = { readonly value?: Value; readonly diagnostics: readonly Diagnostic[] };
 
 /**
  * Converts a stored object to a value of the current schema, running the kind's upgrade function if the object is
@@ -21,9 +21,14 @@ type Upgraded = { readonly value?: Value; readonly diagnostics: readonly Diagnos
  * @param version the schema version of the stored object
  * @param text the stored object as JSON
  */
-export function upgradeState(type: string, schema: ResourceSchema, version: number, text: string): Upgraded {
+export function upgradeState(
+  type: string,
+  schema: ResourceSchema,
+  version: number,
+  text: string,
+): UpgradeResult {
   if (version > schema.version) {
-    return unusable(
+    return invalidObjectResult(
       type,
       `It was written by a newer version of Conn3x (schema version ${version}; this version supports up to ${schema.version}). Upgrade Conn3x.`,
     );
@@ -32,35 +37,39 @@ export function upgradeState(type: string, schema: ResourceSchema, version: numb
   try {
     json = parseJson(text);
   } catch {
-    return unusable(type, "It is not valid JSON. Restore the state from a backup.");
+    return invalidObjectResult(type, "It is not valid JSON. Restore the state from a backup.");
   }
-  if (!isJsonObject(json)) return unusable(type, "It is not a JSON object. Restore the state from a backup.");
-  const today = version < schema.version ? (schema.upgrade?.(json, version) ?? json) : json;
-  return storedValue(type, schema, today);
+  if (!isJsonObject(json))
+    return invalidObjectResult(type, "It is not a JSON object. Restore the state from a backup.");
+  const current = version < schema.version ? (schema.upgrade?.(json, version) ?? json) : json;
+  return decodeStoredObject(type, schema, current);
 }
 
 /** Decodes and validates a stored object that already has the current schema version. */
-export function storedValue(type: string, schema: ResourceSchema, today: Json): Upgraded {
-  const read = fromJson(knownSettings(schema, today), schemaType(schema));
-  if ("value" in read) return usable(type, schema, read.value);
-  return unusable(type, `${formatPath(read.path)}: ${read.error}. Restore the state from a backup.`);
+export function decodeStoredObject(type: string, schema: ResourceSchema, current: Json): UpgradeResult {
+  const read = fromJson(normalizeSettings(schema, current), schemaType(schema));
+  if ("value" in read) return validateStoredObject(type, schema, read.value);
+  return invalidObjectResult(
+    type,
+    `${formatPath(read.path)}: ${read.error}. Restore the state from a backup.`,
+  );
 }
 
 /**
  * Rejects a stored object with values that no configuration could produce, because they would not reach the host
  * unchanged.
  */
-function usable(type: string, schema: ResourceSchema, value: Value): Upgraded {
-  const unfit = unfitSetting(schema, value) && unfitSetting(asImported(schema), value);
-  if (unfit === undefined) return { value, diagnostics: [] };
-  return unusable(type, `${unfit.detail} Restore the state from a backup.`);
+function validateStoredObject(type: string, schema: ResourceSchema, value: Value): UpgradeResult {
+  const problem = findBlockError(schema, value) && findBlockError(relaxForImport(schema), value);
+  if (problem === undefined) return { value, diagnostics: [] };
+  return invalidObjectResult(type, `${problem.detail} Restore the state from a backup.`);
 }
 
 /**
  * Returns the schema without the requirements that an imported object cannot meet. An import sets only identifying and
  * observable settings, so it lacks the `command` of a timer, for example.
  */
-function asImported(schema: ResourceSchema): ResourceSchema {
+function relaxForImport(schema: ResourceSchema): ResourceSchema {
   const attributes = attributesOf(schema).map(([name, one]) => [
     name,
     one.required && !one.identity && !one.observed ? { ...one, required: false, optional: true } : one,
@@ -68,7 +77,7 @@ function asImported(schema: ResourceSchema): ResourceSchema {
   return { ...schema, attributes: Object.fromEntries(attributes) };
 }
 
-const unusable = (type: string, detail: string): Upgraded => ({
+const invalidObjectResult = (type: string, detail: string): UpgradeResult => ({
   diagnostics: [
     errorDiagnostic(
       "invalid-stored-object",
@@ -78,17 +87,18 @@ const unusable = (type: string, detail: string): Upgraded => ({
   ],
 });
 
-function knownSettings(schema: BlockSchema, json: Json): Json {
+function normalizeSettings(schema: BlockSchema, json: Json): Json {
   if (!isJsonObject(json)) return json;
-  const kept: Record<string, Json> = {};
+  const normalized: Record<string, Json> = {};
   // A later version of a plug-in may make a stored setting write-only.
   for (const [name, { writeOnly }] of attributesOf(schema))
-    kept[name] = writeOnly === undefined ? (json[name] ?? null) : null;
-  for (const [name, block] of Object.entries(schema.blocks)) kept[name] = knownBlock(block, json[name]);
-  return kept;
+    normalized[name] = writeOnly === undefined ? (json[name] ?? null) : null;
+  for (const [name, block] of Object.entries(schema.blocks))
+    normalized[name] = normalizeBlock(block, json[name]);
+  return normalized;
 }
 
-function knownBlock(block: BlockSchema, json: Json | undefined): Json {
-  if (!block.repeated) return knownSettings(block, json ?? null);
-  return Array.isArray(json) ? json.map((element) => knownSettings(block, element)) : (json ?? []);
+function normalizeBlock(block: BlockSchema, json: Json | undefined): Json {
+  if (!block.repeated) return normalizeSettings(block, json ?? null);
+  return Array.isArray(json) ? json.map((element) => normalizeSettings(block, element)) : (json ?? []);
 }

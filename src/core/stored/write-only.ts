@@ -15,15 +15,15 @@ import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import type { AnyStep } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/ours.ts";
 import type { PrivateData } from "./private-data.ts";
-import type { SlowHashes } from "./slow-hash.ts";
+import type { SlowHasher } from "./slow-hash.ts";
 
 /** The hashes of write-only values, keyed by setting name. */
 export type SecretHashes = ReadonlyMap<string, string>;
 
 /** Returns the lower-case hexadecimal SHA-256 hash of a UTF-8 string, or of the sorted entries of a map. */
-const fingerprintOf = (value: Plain): string =>
+const computeFingerprint = (value: Plain): string =>
   createHash("sha256")
     .update(isPlainObject(value) ? JSON.stringify(Object.entries(value).sort()) : String(value))
     .digest("hex");
@@ -32,7 +32,7 @@ const fingerprintOf = (value: Plain): string =>
  * Returns the key of the second hash that is stored if the host holds only a derived value, such as a password
  * verifier.
  */
-const onHost = (name: string): string => `${name} on host`;
+const hostHashKey = (name: string): string => `${name} on host`;
 
 /**
  * Returns the object with the configured values of its write-only settings. The result is for the kind only, and must
@@ -59,7 +59,7 @@ export function setsWriteOnly({ schema }: Pick<Kind, "schema">, config: Value): 
  * reveal no values: `before` and `after` are null or unknown.
  */
 export async function writeOnlyEdits(
-  hashes: SlowHashes,
+  hashes: SlowHasher,
   { schema }: Pick<Kind, "schema">,
   config: Value,
   { secrets }: PrivateData,
@@ -76,7 +76,7 @@ export async function writeOnlyEdits(
     const isRotated = stored !== undefined && !isNull(value) && isWhollyKnown(value);
     if (isRotated && schema.attributes[name]!.hostEffect === false) continue;
     if (!isWhollyKnown(value)) edits.push({ path: at(name), before, after: unknownValue(value.type) });
-    else if (stored === undefined || !(await hashes.matches(stored, fingerprintOf(toPlain(value))))) {
+    else if (stored === undefined || !(await hashes.matches(stored, computeFingerprint(toPlain(value))))) {
       edits.push({ path: at(name), before, after: before });
     }
   }
@@ -89,8 +89,8 @@ export async function writeOnlyEdits(
  * @param prior the refreshed object
  * @param planned the planned object
  */
-export async function sameSecrets(
-  hashes: SlowHashes,
+export async function findUnchangedSecrets(
+  hashes: SlowHasher,
   { schema }: Pick<Kind, "schema">,
   config: Value,
   { prior, applied, planned }: { readonly prior: Value; readonly applied: Value; readonly planned: Value },
@@ -104,7 +104,7 @@ export async function sameSecrets(
     if (twin === undefined || value === undefined || !isWhollyKnown(value)) continue;
     const stored = secrets.get(name);
     if (stored === undefined && !isNull(value)) {
-      const hash = fingerprintOf(toPlain(value));
+      const hash = computeFingerprint(toPlain(value));
       if (hash === hashIn(applied, twin) && hash === hashIn(prior, twin)) same.add(name);
     } else if (stored !== undefined && isNull(value) && hashIn(prior, intact) === true) {
       const hash = hashIn(planned, twin);
@@ -118,7 +118,7 @@ export async function sameSecrets(
  * Plans the `intact` flag of each write-only setting. A flag depends only on whether its setting is set, because an
  * ephemeral value may differ when the plan is repeated during the apply.
  */
-export function planIntact(schema: ResourceSchema, diff: ResourceDiff): void {
+export function planIntactFlags(schema: ResourceSchema, diff: ResourceDiff): void {
   for (const { name, intact } of writeOnlySettings(schema)) {
     if (diff.isIgnored(name)) continue;
     const value = diff.config(name);
@@ -131,56 +131,56 @@ export function planIntact(schema: ResourceSchema, diff: ResourceDiff): void {
  * Returns the hashes to store for the applied write-only values. Externally managed settings keep their existing
  * hashes.
  */
-export async function hashesOfApplied(
-  hashes: SlowHashes,
-  kind: AnyStep,
+export async function hashAppliedSecrets(
+  hashes: SlowHasher,
+  kind: AnyStepKind,
   { want, facts }: { readonly want: PlainObject; readonly facts: unknown },
   { secrets }: PrivateData,
-  theirs: ReadonlySet<string>,
+  ignored: ReadonlySet<string>,
 ): Promise<SecretHashes> {
-  const kept = new Map<string, string>();
+  const result = new Map<string, string>();
   for (const { name } of writeOnlySettings(kind.schema)) {
     const value = want[name] ?? null;
-    if (theirs.has(name)) {
-      for (const [key, hash] of secrets) if (key === name || key === onHost(name)) kept.set(key, hash);
+    if (ignored.has(name)) {
+      for (const [key, hash] of secrets) if (key === name || key === hostHashKey(name)) result.set(key, hash);
     } else if (value !== null) {
-      const [written, found] = [fingerprintOf(value), kind.fingerprint?.(facts, name)];
-      kept.set(name, await hashes.of(written));
-      if (found !== undefined && found !== written) kept.set(onHost(name), await hashes.of(found));
+      const [written, found] = [computeFingerprint(value), kind.fingerprint?.(facts, name)];
+      result.set(name, await hashes.of(written));
+      if (found !== undefined && found !== written) result.set(hostHashKey(name), await hashes.of(found));
     }
   }
-  return kept;
+  return result;
 }
 
 /** Returns the hashes to store for the write-only values that an import found on the host. */
-export async function hashesOfFound(
-  hashes: SlowHashes,
-  kind: AnyStep,
+export async function hashImportedSecrets(
+  hashes: SlowHasher,
+  kind: AnyStepKind,
   observed: PlainObject,
   facts: unknown,
 ): Promise<SecretHashes> {
-  const kept = new Map<string, string>();
+  const result = new Map<string, string>();
   for (const { name, intact } of writeOnlySettings(kind.schema)) {
     const found = kind.fingerprint?.(facts, name);
-    if (observed[intact] === true && found !== undefined) kept.set(name, await hashes.of(found));
+    if (observed[intact] === true && found !== undefined) result.set(name, await hashes.of(found));
   }
-  return kept;
+  return result;
 }
 
 /**
  * Returns the object with its `intact` flags set to whether each write-only value on the host still matches the last
  * applied value.
  */
-export async function withIntact(
-  hashes: SlowHashes,
-  kind: AnyStep,
+export async function withIntactFlags(
+  hashes: SlowHasher,
+  kind: AnyStepKind,
   object: PlainObject,
   facts: unknown,
   { secrets }: PrivateData,
 ): Promise<PlainObject> {
   const reported: Record<string, boolean> = {};
   for (const { name, intact } of writeOnlySettings(kind.schema)) {
-    const stored = secrets.get(onHost(name)) ?? secrets.get(name);
+    const stored = secrets.get(hostHashKey(name)) ?? secrets.get(name);
     if (object[intact] === null || stored === undefined) continue;
     // A credential is not stored on the host, so there is no value to compare.
     if (kind.schema.attributes[intact]?.observed !== true) continue;

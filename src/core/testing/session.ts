@@ -17,11 +17,11 @@ export interface ScriptedSession extends Session {
  * succeeds with empty output.
  */
 export function scriptedSession(replies: readonly Reply[] = []): ScriptedSession {
-  const left = [...replies];
+  const remaining = [...replies];
   const log: string[] = [];
-  const answer = async (entry: string): Promise<CommandResult> => {
+  const respond = async (entry: string): Promise<CommandResult> => {
     log.push(entry);
-    const reply = left.shift() ?? {};
+    const reply = remaining.shift() ?? {};
     if (reply instanceof Error) throw reply;
     const { status = 0, stdout = "", stderr = "", cause } = reply;
     return { status, stdout: Buffer.from(stdout), stderr: Buffer.from(stderr), ...(cause && { cause }) };
@@ -30,16 +30,16 @@ export function scriptedSession(replies: readonly Reply[] = []): ScriptedSession
     login: resolveLogin({ address: "192.0.2.1" }),
     counters: { flushes: 0, requests: 0, channels: 0 },
     log,
-    ask: (script) => answer(`ask ${script.text}`),
-    act: (script) => answer(`act ${script.text}`),
-    run: ({ script }) => answer(`run ${script}`),
+    ask: (script) => respond(`ask ${script.text}`),
+    act: (script) => respond(`act ${script.text}`),
+    run: ({ script }) => respond(`run ${script}`),
     access: noAccess,
     leftRunning: async () => undefined,
     put: async ({ path, content }: FilePut) => {
-      await answer(`put ${path} ${Buffer.isBuffer(content) ? content : `${content.size} bytes`}`);
+      await respond(`put ${path} ${Buffer.isBuffer(content) ? content : `${content.size} bytes`}`);
     },
     putNew: async (files) => {
-      await answer(`put ${files.map(({ path }) => path).join(" ")}`);
+      await respond(`put ${files.map(({ path }) => path).join(" ")}`);
       return { placed: files.length };
     },
     reset: async () => {

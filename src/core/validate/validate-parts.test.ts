@@ -13,13 +13,13 @@ import {
 import { stringType } from "../../values/type.ts";
 import { unknownValue } from "../../values/value.ts";
 import { createProvider } from "../create-provider.ts";
-import { unfitPart } from "./validate-parts.ts";
+import { findValueError } from "./validate-parts.ts";
 
 const plain = { optional: true, description: "" } as const;
 const text = string(plain);
 
 const problem = (attribute: AttributeSchema, value: Plain) =>
-  unfitPart(attribute, fromPlain(value, attribute.type), [{ attribute: "x" }])?.detail;
+  findValueError(attribute, fromPlain(value, attribute.type), [{ attribute: "x" }])?.detail;
 
 describe("findValueError", () => {
   test("accepts null unless the setting is required", () => {
@@ -54,7 +54,7 @@ describe("findValueError", () => {
   );
 
   test("accepts an unknown value", () => {
-    expect(unfitPart(text, unknownValue(stringType), [])).toBeUndefined();
+    expect(findValueError(text, unknownValue(stringType), [])).toBeUndefined();
   });
 });
 

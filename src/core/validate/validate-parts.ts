@@ -16,68 +16,73 @@ import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries, isWhollyFinite } from "../../values/walk.ts";
 
 /** Returns the first error in the value of one setting, or undefined if the value is valid. */
-export function unfitPart(attribute: AttributeSchema, value: Value, path: Path): Diagnostic | undefined {
+export function findValueError(attribute: AttributeSchema, value: Value, path: Path): Diagnostic | undefined {
   if (isNull(value))
-    return attribute.required ? invalid(path, "is required, but its value is null") : undefined;
-  if (attribute.type.kind !== "dynamic") return unfit(value, path, attribute.anyCharacter === true);
-  return isWhollyFinite(value) ? undefined : invalid(path, infinite);
+    return attribute.required ? invalidValueError(path, "is required, but its value is null") : undefined;
+  if (attribute.type.kind !== "dynamic") return findNestedError(value, path, attribute.anyCharacter === true);
+  return isWhollyFinite(value) ? undefined : invalidValueError(path, infinityProblem);
 }
 
 /**
  * Returns the first error in the configurable settings of a block and its nested blocks, or undefined if all values are
  * valid.
  */
-export function unfitSetting(schema: BlockSchema, block: Value, path: Path = []): Diagnostic | undefined {
+export function findBlockError(schema: BlockSchema, block: Value, path: Path = []): Diagnostic | undefined {
   if (isElements(block.data)) {
-    return firstOf(block.data.entries(), ([index, one]) => unfitSetting(schema, one, [...path, { index }]));
+    return firstError(block.data.entries(), ([index, one]) =>
+      findBlockError(schema, one, [...path, { index }]),
+    );
   }
   const fields = fieldsOf(block);
   if (fields === undefined) return undefined;
   return (
-    firstOf(attributesOf(schema), ([name, one]) =>
-      isConfigurable(one) ? unfitPart(one, fields.get(name)!, [...path, { attribute: name }]) : undefined,
+    firstError(attributesOf(schema), ([name, one]) =>
+      isConfigurable(one)
+        ? findValueError(one, fields.get(name)!, [...path, { attribute: name }])
+        : undefined,
     ) ??
-    firstOf(Object.entries(schema.blocks), ([name, one]) =>
-      unfitSetting(one, fields.get(name)!, [...path, { attribute: name }]),
+    firstError(Object.entries(schema.blocks), ([name, one]) =>
+      findBlockError(one, fields.get(name)!, [...path, { attribute: name }]),
     )
   );
 }
 
-const infinite = "must be a finite number, not infinity";
+const infinityProblem = "must be a finite number, not infinity";
 
-function unfit(value: Value, path: Path, anyCharacter: boolean): Diagnostic | undefined {
+function findNestedError(value: Value, path: Path, anyCharacter: boolean): Diagnostic | undefined {
   const { data } = value;
   if (isElements(data)) {
-    return firstOf(data.entries(), ([index, element]) => {
+    return firstError(data.entries(), ([index, element]) => {
       const attribute = [...path, { index }];
       return isNull(element)
-        ? invalid(attribute, "must not be null")
-        : unfit(element, attribute, anyCharacter);
+        ? invalidValueError(attribute, "must not be null")
+        : findNestedError(element, attribute, anyCharacter);
     });
   }
   if (isEntries(data)) {
-    return firstOf(data, ([key, inner]) => {
+    return firstError(data, ([key, inner]) => {
       const attribute = [...path, value.type.kind === "map" ? { key } : { attribute: key }];
       return hasNul(key) && !anyCharacter
-        ? invalid(path, `${nul} in its keys`)
-        : unfit(inner, attribute, anyCharacter);
+        ? invalidValueError(path, `${nulProblem} in its keys`)
+        : findNestedError(inner, attribute, anyCharacter);
     });
   }
-  if (typeof data === "string") return hasNul(data) && !anyCharacter ? invalid(path, nul) : undefined;
-  return value.type.kind === "number" ? unfitNumber(value, path) : undefined;
+  if (typeof data === "string")
+    return hasNul(data) && !anyCharacter ? invalidValueError(path, nulProblem) : undefined;
+  return value.type.kind === "number" ? findNumberError(value, path) : undefined;
 }
 
 /**
  * Returns an error for a number that does not fit into a JavaScript `number`, which is the type that kinds calculate
  * with.
  */
-function unfitNumber(value: Value, path: Path): Diagnostic | undefined {
+function findNumberError(value: Value, path: Path): Diagnostic | undefined {
   if (isUnknown(value)) return undefined;
-  if (!isWhollyFinite(value)) return invalid(path, infinite);
+  if (!isWhollyFinite(value)) return invalidValueError(path, infinityProblem);
   const plain = toPlain(value);
   return typeof plain === "number" && Number.isFinite(plain)
     ? undefined
-    : invalid(path, "is too large to be represented as a number");
+    : invalidValueError(path, "is too large to be represented as a number");
 }
 
 /**
@@ -85,9 +90,12 @@ function unfitNumber(value: Value, path: Path): Diagnostic | undefined {
  * it.
  */
 const hasNul = (text: string): boolean => text.includes("\0");
-const nul = "must not contain a NUL character (\\u0000)";
+const nulProblem = "must not contain a NUL character (\\u0000)";
 
-function firstOf<T>(parts: Iterable<T>, find: (part: T) => Diagnostic | undefined): Diagnostic | undefined {
+function firstError<T>(
+  parts: Iterable<T>,
+  find: (part: T) => Diagnostic | undefined,
+): Diagnostic | undefined {
   for (const part of parts) {
     const found = find(part);
     if (found !== undefined) return found;
@@ -95,5 +103,5 @@ function firstOf<T>(parts: Iterable<T>, find: (part: T) => Diagnostic | undefine
   return undefined;
 }
 
-const invalid = (attribute: Path, what: string): Diagnostic =>
-  errorDiagnostic("invalid-value", "Invalid value", `${formatPath(attribute)} ${what}.`, { attribute });
+const invalidValueError = (attribute: Path, problem: string): Diagnostic =>
+  errorDiagnostic("invalid-value", "Invalid value", `${formatPath(attribute)} ${problem}.`, { attribute });

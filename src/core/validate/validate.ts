@@ -20,7 +20,7 @@ import {
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
 import { plainObject } from "../objects.ts";
-import { unfitPart } from "./validate-parts.ts";
+import { findValueError } from "./validate-parts.ts";
 
 const loginEntry = at("ssh", "login");
 
@@ -39,7 +39,7 @@ export function validateResource(kind: Pick<Kind, "schema" | "check">, config: V
 }
 
 /** The validation rules of a block schema, which are collected once and reused for thousands of objects. */
-interface Checks {
+interface BlockChecks {
   /** The nested blocks that have already passed validation. All instances on a host share one `ssh` block. */
   readonly valid: WeakSet<Value>;
   readonly checked: readonly (readonly [name: string, check: NonNullable<AttributeSchema["check"]>])[];
@@ -48,7 +48,7 @@ interface Checks {
   readonly blocks: readonly (readonly [name: string, schema: BlockSchema])[];
 }
 
-const checksOf = memoize((schema: BlockSchema): Checks => {
+const getBlockChecks = memoize((schema: BlockSchema): BlockChecks => {
   const settings = [...Object.entries(schema.attributes), ...Object.entries(schema.blocks)];
   const grouped = settings.filter(([, { oneOf }]) => oneOf !== undefined);
   return {
@@ -70,11 +70,11 @@ const checksOf = memoize((schema: BlockSchema): Checks => {
 export function validateBlock(schema: BlockSchema, block: Value, path: Path): readonly Diagnostic[] {
   if (!(block.data instanceof Map)) return [];
   const fields = fieldsOf(block)!;
-  const { checked, groups, blocks } = checksOf(schema);
-  const unfit = attributesOf(schema)
-    .map(([name, attribute]) => unfitPart(attribute, fields.get(name)!, [...path, { attribute: name }]))
+  const { checked, groups, blocks } = getBlockChecks(schema);
+  const valueErrors = attributesOf(schema)
+    .map(([name, attribute]) => findValueError(attribute, fields.get(name)!, [...path, { attribute: name }]))
     .filter((problem) => problem !== undefined);
-  if (unfit.length > 0) return unfit;
+  if (valueErrors.length > 0) return valueErrors;
   const settings = checked.flatMap(([name, check]) => {
     const value = fields.get(name)!;
     if (isNull(value) || !isWhollyKnown(value)) return [];
@@ -98,11 +98,11 @@ export function validateBlock(schema: BlockSchema, block: Value, path: Path): re
     const elements = isElements(value.data) ? value.data : [];
     return elements.flatMap((element, index) => validateBlock(inner, element, [...attribute, { index }]));
   });
-  return [...settings, ...groups.flatMap((names) => oneOfEach(names, fields, path)), ...inner];
+  return [...settings, ...groups.flatMap((names) => checkExclusiveGroup(names, fields, path)), ...inner];
 }
 
 function validateNested(schema: BlockSchema, block: Value, path: Path): readonly Diagnostic[] {
-  const { valid } = checksOf(schema);
+  const { valid } = getBlockChecks(schema);
   if (valid.has(block)) return [];
   const problems = validateBlock(schema, block, path);
   if (problems.length === 0) valid.add(block);
@@ -116,7 +116,7 @@ function validateNested(schema: BlockSchema, block: Value, path: Path): readonly
 const isAbsent = (value: Value): boolean =>
   isNull(value) || isUnknown(value) || (isElements(value.data) && value.data.length === 0);
 
-function oneOfEach(
+function checkExclusiveGroup(
   names: readonly string[],
   fields: ReadonlyMap<string, Value>,
   path: Path,

@@ -1,5 +1,5 @@
 /** @module The tasks of an apply, and the input from which they are ordered. */
-import type { SeriesCalls } from "../../core/index.ts";
+import type { StepBatchCalls } from "../../core/index.ts";
 import type { Fleet } from "../evaluate/hosts/fleet.ts";
 import type { Loaded } from "../evaluate/load.ts";
 import type { PlannedInstance, PlannedRead } from "../plan/planned-instance.ts";
@@ -34,7 +34,7 @@ export interface TaskGraphInput {
   /** The rollout settings, keyed by circuit name. */
   readonly fleets: ReadonlyMap<string, Fleet>;
   /** The provider's support for step batches. If it is absent, steps are not batched. */
-  readonly series?: Pick<SeriesCalls, "familyOf"> | undefined;
+  readonly series?: Pick<StepBatchCalls, "familyOf"> | undefined;
 }
 
 /**

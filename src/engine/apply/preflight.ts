@@ -3,7 +3,7 @@
  * since planning is not modified, because the plan no longer describes the effect of the apply.
  */
 
-import { hostChanged, type Provider, type ReadResponse } from "../../core/index.ts";
+import { hostChangedError, type Provider, type ReadResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { fieldsOf } from "../../revision/proposal.ts";
 import { changedSincePlan } from "../../revision/since-plan.ts";
@@ -76,7 +76,7 @@ async function checkStoredObject(
     planned: decision.action === "update" ? fieldsOf(planned) : undefined,
     now: fieldsOf(state),
   });
-  return differing && { instance, diagnostics: [hostChanged(subject.address, differing)] };
+  return differing && { instance, diagnostics: [hostChangedError(subject.address, differing)] };
 }
 
 /** Checks that a create will not overwrite an existing object that the plan did not show. */

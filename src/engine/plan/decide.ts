@@ -3,7 +3,7 @@
  * dependency order and assembles the result.
  */
 
-import { contradictions } from "../../core/index.ts";
+import { findConflicts } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
 import type { InstanceKey } from "../../values/address.ts";
@@ -65,7 +65,7 @@ export async function decide(options: DecideOptions, problems: Problems): Promis
   const ending = deletes.map(({ subject }) => subject);
   if (mode === "normal") problems.reportAll(lostHosts(loaded.configuration, ending));
   const staying = [...planning.planned.values()].flat();
-  problems.reportAll([...contradictions(staying), ...namesOfOneHost(staying)]);
+  problems.reportAll([...findConflicts(staying), ...namesOfOneHost(staying)]);
   const outputs = outputsOf(planning, problems);
   const fleets = fleetsOf(loaded, [...staying, ...deletes], planning.world, problems);
   if (problems.failed) return undefined;

@@ -1,5 +1,5 @@
 /** @module Adds an instance's address, host and source location to diagnostics. */
-import { isAboutWholeHost } from "../../core/index.ts";
+import { isHostLevelDiagnostic } from "../../core/index.ts";
 import { type Diagnostic, type DiagnosticLocation, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Body } from "../../lang/hcl/tree.ts";
@@ -56,7 +56,7 @@ export function located(
 ): Diagnostic {
   // A problem with the whole host is not caused by any particular step, so it has no source range.
   const range =
-    declared === undefined || isAboutWholeHost(diagnostic)
+    declared === undefined || isHostLevelDiagnostic(diagnostic)
       ? undefined
       : (settingRange(declared.body, diagnostic.attribute) ?? declared.range);
   return { ...concerned(subject), ...(range === undefined ? {} : { range }), ...diagnostic };

@@ -4,11 +4,11 @@
  */
 
 import {
+  enforcedSettings,
   hasIdentityError,
   type PlanRequest,
   type PlanResponse,
   type Provider,
-  wantedSettings,
 } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Decision, DependencyChange, Reason } from "../../revision/decision.ts";
@@ -159,7 +159,7 @@ function plannedFrom(
     marks: withMarksOfSchema(marks, type, planned),
     decision,
     accesses,
-    wanted: wantedSettings(type.schema, config),
+    wanted: enforcedSettings(type.schema, config),
     ...(realNames === undefined ? {} : { realNames }),
     ...(existing === undefined && final.unseen ? { unseen: true } : {}),
   };

@@ -1,7 +1,7 @@
 /**
  * @module The contract suite's stage on a real host, for kinds that must not be tried on the developer's machine.
  */
-import { configuredLogin } from "../../core/index.ts";
+import { resolveConfiguredLogin } from "../../core/index.ts";
 import { sshBlock } from "../../host/login/index.ts";
 import { quote } from "../../host/shell/script.ts";
 import { createSessionPool, type Session } from "../../host/ssh/index.ts";
@@ -24,7 +24,7 @@ export function hostStage(ssh: PlainObject): () => Stage {
   const shell = async (script: string) => (await session.run({ script })).status;
   beforeAll(async () => {
     const block = fromPlain(asConfigured(sshBlock, ssh), schemaType(sshBlock));
-    const login = configuredLogin({ sshDefaults: undefined, circuitLogins: undefined }, block);
+    const login = resolveConfiguredLogin({ sshDefaults: undefined, circuitLogins: undefined }, block);
     if ("problem" in login) throw new Error(login.problem);
     session = sessions.session(login);
     base = await makeDirectory("/tmp");

@@ -5,7 +5,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { createServer as createTcp } from "node:net";
 import { afterEach, expect, test } from "vitest";
-import { askUrl } from "../../../src/core/hosts/ask-url.ts";
+import { queryUrl } from "../../../src/core/hosts/ask-url.ts";
 
 let close: (() => void) | undefined;
 afterEach(() => close?.());
@@ -17,7 +17,7 @@ async function listening(server: Server | ReturnType<typeof createTcp>): Promise
 
 const asked = async (url: string): Promise<{ status: number; said: string; grew: number }> => {
   const before = process.memoryUsage.rss();
-  const answer = await askUrl({ type: "url", url, statuses: [200], wanted: true, timeout: 2 });
+  const answer = await queryUrl({ type: "url", url, statuses: [200], wanted: true, timeout: 2 });
   const grew = (process.memoryUsage.rss() - before) / 2 ** 20;
   return { status: answer.status, said: answer.stderr.toString(), grew };
 };

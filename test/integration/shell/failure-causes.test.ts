@@ -16,12 +16,12 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { perform } from "../../../src/core/apply/perform.ts";
-import { configuredWith, diagnosticOf } from "../../../src/core/context.ts";
+import { performOperations } from "../../../src/core/apply/perform.ts";
+import { createProviderSettings, toDiagnostic } from "../../../src/core/context.ts";
 import { withBecomeAdvice } from "../../../src/core/hosts/host-diagnostics.ts";
 import type { ApplyRequest, ApplyResponse } from "../../../src/core/provider.ts";
 import { createFactReader } from "../../../src/core/read/fact-reader.ts";
-import type { AnyStep } from "../../../src/core/read/ours.ts";
+import type { AnyStepKind } from "../../../src/core/read/ours.ts";
 import { scriptedSession } from "../../../src/core/testing/session.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { extractFailureCause } from "../../../src/diagnostics/failure-cause.ts";
@@ -117,7 +117,7 @@ function withAdvice(diagnostic: Diagnostic): Diagnostic {
   // Only these fields of the request and the response are read.
   const request = { planned: login, login } as ApplyRequest;
   const response = { diagnostics: [diagnostic] } as Partial<ApplyResponse> as ApplyResponse;
-  return withBecomeAdvice(configuredWith(undefined, undefined), request, response).diagnostics[0]!;
+  return withBecomeAdvice(createProviderSettings(undefined, undefined), request, response).diagnostics[0]!;
 }
 
 const advice = "set become = true";
@@ -129,7 +129,7 @@ describe.each([
   const session = localSession(edit);
 
   async function read(name: string, settings: PlainObject) {
-    const kind = kinds.get(`conn3x_${name}`) as AnyStep;
+    const kind = kinds.get(`conn3x_${name}`) as AnyStepKind;
     const object = testObject(kind, settings);
     return { kind, object, found: await createFactReader().read(session, kind, object, "plan_create") };
   }
@@ -144,9 +144,9 @@ describe.each([
   }
 
   async function detailOfFailure(operations: readonly Operation[], isQuiet = false): Promise<string> {
-    const failure = await perform(session, operations, { done: 0, isQuiet }).then(
+    const failure = await performOperations(session, operations, { done: 0, isQuiet }).then(
       () => expect.unreachable("The operations succeeded."),
-      diagnosticOf,
+      toDiagnostic,
     );
     expect(failure.code).not.toBe("internal-error");
     expect(failure.detail).not.toContain("cause=");
@@ -228,7 +228,7 @@ describe.each([
   );
 
   test("an apply does not advise removing a file after its query has failed", async () => {
-    const kind = kinds.get("conn3x_file") as AnyStep;
+    const kind = kinds.get("conn3x_file") as AnyStepKind;
     const object = testObject(kind, { path: `${root}/a`, content: "" });
     const found = await createFactReader().read(
       localSession(() => "echo broken >&2"),
@@ -240,7 +240,7 @@ describe.each([
   });
 
   test("a follow-up query passes on the cause of its script", async () => {
-    const kind = kinds.get("conn3x_git") as AnyStep;
+    const kind = kinds.get("conn3x_git") as AnyStepKind;
     const object = testObject(kind, { path: `${root}/real/a`, url: "https://example.com/a.git" });
     const closer = {
       ...kind.followUp!,

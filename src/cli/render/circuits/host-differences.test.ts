@@ -2,8 +2,8 @@
  * Plans, drift reports and errors describe drift in the host's terms, and never print an attribute that only stands for it.
  */
 import { describe, expect, test } from "vitest";
-import { verified } from "../../../core/apply/verified.ts";
-import type { AnyStep } from "../../../core/read/ours.ts";
+import { verifyObject } from "../../../core/apply/verified.ts";
+import type { AnyStepKind } from "../../../core/read/ours.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { describeDifferences, excerpt } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
@@ -122,12 +122,12 @@ describe.each(internalAttributes)("%s.%s", (kindName, name, attribute, kind) => 
       id: { from: [], of: () => "object" },
       observe: () => ({ [name]: found }),
       differences: hook && { [name]: (a, b) => hook(a, b) },
-    } satisfies Partial<Record<keyof AnyStep, unknown>> &
-      Pick<AnyStep, "id"> & { differences: AnyStep["differences"] };
+    } satisfies Partial<Record<keyof AnyStepKind, unknown>> &
+      Pick<AnyStepKind, "id"> & { differences: AnyStepKind["differences"] };
     let detail = "";
     try {
-      verified(
-        unchanged as unknown as AnyStep,
+      verifyObject(
+        unchanged as unknown as AnyStepKind,
         { [name]: expected },
         { state: "present", facts: null },
         hideValues,
@@ -140,7 +140,7 @@ describe.each(internalAttributes)("%s.%s", (kindName, name, attribute, kind) => 
   });
 });
 
-const writeOnlySettings = ({ schema }: AnyStep) =>
+const writeOnlySettings = ({ schema }: AnyStepKind) =>
   Object.fromEntries(
     Object.entries(schema.attributes).filter(([, { writeOnly }]) => writeOnly !== undefined),
   );

@@ -2,7 +2,7 @@
  * @module Applies a step batch on one host, sending as many instances together as the provider accepts. Each instance
  * is still journaled, saved and reported individually.
  */
-import type { SeriesListener } from "../../../core/index.ts";
+import type { StepBatchListener } from "../../../core/index.ts";
 import { internalErrorDiagnostic } from "../../../diagnostics/internal-error.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import {
@@ -83,7 +83,7 @@ async function sendBatch(context: ApplyContext, instances: readonly PlannedInsta
   let responseCount = 0;
   const start = (one: PlannedInstance) =>
     emitApplyStart(context, one, one.decision.action === "update" ? "update" : "create");
-  const ended: SeriesListener["ended"] = (i, response) => {
+  const ended: StepBatchListener["ended"] = (i, response) => {
     const instance = instances[i]!;
     if (response === undefined) {
       withdrawals[i]!();

@@ -2,7 +2,7 @@
  * @module Finds instances in an external engine's plan that would undo each other's changes. External engines cannot
  * detect that two instances manage the same object on a host.
  */
-import { contradictions, type Holder, providerSchema } from "../../../core/index.ts";
+import { findConflicts, type PlannedInstance, providerSchema } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
@@ -16,13 +16,13 @@ export const findPlanConflicts = (
   changes: readonly PlannedChange[],
   log: ProviderLog,
   loaded: Pick<Loaded, "resources">,
-): readonly Diagnostic[] => contradictions(changes.flatMap((change) => toHolders(change, log, loaded)));
+): readonly Diagnostic[] => findConflicts(changes.flatMap((change) => toHolders(change, log, loaded)));
 
 function toHolders(
   change: PlannedChange,
   log: ProviderLog,
   { resources }: Pick<Loaded, "resources">,
-): readonly Holder[] {
+): readonly PlannedInstance[] {
   const { type, decision, after, address, circuit, member, ownKey, host } = change;
   const schema = providerSchema.resources.get(type);
   const configured = resources.get(getResourceAddress(change));

@@ -1,6 +1,6 @@
 /** @module Converts an external engine's JSON diagnostics to Conn3x diagnostics. */
 import type { Configuration, Resource } from "../../../compiler/index.ts";
-import { isAboutWholeHost } from "../../../core/index.ts";
+import { isHostLevelDiagnostic } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
@@ -57,7 +57,7 @@ export function createDiagnosticReader(
     };
     if (host !== undefined && isOfHost?.(diagnostic)) return { ...diagnostic, host };
     // A problem with a host is not caused by any one step, so it has no source location.
-    const range = isAboutWholeHost(diagnostic)
+    const range = isHostLevelDiagnostic(diagnostic)
       ? undefined
       : (toSourceRange(objectAt(json, "range"), files) ?? findSnippetRange(json, files) ?? configured);
     return {

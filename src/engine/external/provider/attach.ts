@@ -7,7 +7,7 @@ import { reattachVariable } from "../../../../provider/handshake.ts";
 import { createLog } from "../../../../provider/log.ts";
 import { serve } from "../../../../provider/serve.ts";
 import {
-  createHeldObjects,
+  createConflictIndex,
   createPlannedChanges,
   createProvider,
   type Provider,
@@ -77,7 +77,7 @@ export async function attachProvider(
   // Each provider connection closes when its engine command exits, but the SSH sessions must stay open.
   const shared: SessionPool = { ...sessions, close: async () => undefined };
   const plannedChanges = createPlannedChanges();
-  const held = createHeldObjects();
+  const held = createConflictIndex();
   let checksConflicts = false;
   const open = (): Provider => {
     const created = createProvider({ sessions: shared, plannedChanges, lacksSensitivePaths: true });

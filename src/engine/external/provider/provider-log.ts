@@ -10,11 +10,11 @@
 import {
   adoptionKeys,
   type Differences,
-  type Holder,
+  enforcedSettings,
+  type PlannedInstance,
   type Provider,
   type ReadResponse,
   type RealNames,
-  wantedSettings,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Decision, KeptBecause } from "../../../revision/decision.ts";
@@ -86,7 +86,7 @@ export interface ProviderLog {
 }
 
 /** The desired settings and the host-reported names of a planned object, which are used to detect conflicts. */
-export type DesiredObject = Pick<Holder, "wanted" | "realNames">;
+export type DesiredObject = Pick<PlannedInstance, "wanted" | "realNames">;
 
 /** The part of a provider log that is stored in a saved plan. */
 export interface SerialisedLog {
@@ -168,7 +168,7 @@ export function createProviderLog(
           hasUnknown ||= !isWhollyKnown(request.config);
           const real = response.realNames ?? realNames.get(prior);
           wants.set(objectKey(request.type, response.planned), {
-            wanted: wantedSettings(schema, request.config),
+            wanted: enforcedSettings(schema, request.config),
             ...(real === undefined ? {} : { realNames: real }),
           });
         }

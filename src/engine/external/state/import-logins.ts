@@ -2,7 +2,7 @@
  * @module Supplies the logins for imports under an external engine. The engine passes only an ID to the provider, so
  * the host's configured login is added here, as in the embedded engine.
  */
-import { namedTarget, type Provider } from "../../../core/index.ts";
+import { type Provider, parseCircuitImportId } from "../../../core/index.ts";
 import { resourceNameOf } from "../../../values/address.ts";
 import type { Loaded } from "../../evaluate/load.ts";
 import { configuredLogins, type Logins } from "../../plan/logins.ts";
@@ -32,7 +32,7 @@ export function withImportLogins(provider: Provider, source: () => ImportSource)
       known ??= source();
       const { targets, logins } = known;
       const target = targets.find((one) => one.id === id && resourceNameOf(one.resource).type === type);
-      const named = namedTarget(id);
+      const named = parseCircuitImportId(id);
       const login =
         target !== undefined
           ? importLogin(target, logins)

@@ -2,7 +2,7 @@
  * @module Determines which changes on a host count as drift: those that a plan would revert, including those that
  * `drift { mode = "warn" }` only reports. It uses the planner's own logic, so drift reports and plans cannot disagree.
  */
-import { settingsPutBack } from "../../../core/index.ts";
+import { findRevertedSettings } from "../../../core/index.ts";
 import { topName } from "../../../revision/comparison.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import type { Loaded } from "../../evaluate/load.ts";
@@ -40,7 +40,7 @@ async function narrowed(
   const prior = unmarkDeep(change.after).value;
   const { ignoreChanges } = lifecycle;
   const config = withStored(type.schema, unmarkDeep(written).value, prior, ignoreChanges);
-  const names = await settingsPutBack(
+  const names = await findRevertedSettings(
     change.type,
     { config, prior, lastApplied: unmarkDeep(change.before).value },
     ignoreChanges === "all" ? Object.keys(type.schema.attributes) : ignoreChanges.map(topName),

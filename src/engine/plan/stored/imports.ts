@@ -4,7 +4,7 @@
  */
 
 import { type Address, type Import, parseAddress } from "../../../compiler/index.ts";
-import { type ImportedInstance, namedTarget, type Provider } from "../../../core/index.ts";
+import { type ImportedInstance, type Provider, parseCircuitImportId } from "../../../core/index.ts";
 import {
   type Diagnostic,
   errorDiagnostic,
@@ -201,7 +201,7 @@ export async function imported(
  */
 export function importLogin({ resource, key, id }: ImportTarget, logins: Logins): Value | undefined {
   const own = logins.of(resource, key);
-  const named = namedTarget(id);
+  const named = parseCircuitImportId(id);
   if (named === undefined) return own;
   const host = logins.ofHost(named.circuit, named.host);
   // The target's own login is preferred, because its step may log in as a different user than the circuit's first step.
