@@ -8,16 +8,16 @@ import { HostError, type Session, type SessionPool } from "../host/ssh/index.ts"
 import type { Kind } from "../resources/framework/kind.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
-import type { WriteGuard } from "./apply/first-writes.ts";
-import type { RestartTracker } from "./apply/renewals.ts";
-import type { WrittenObjects } from "./apply/run-objects.ts";
+import type { RestartTracker } from "./apply/restart-tracker.ts";
+import type { WriteGuard } from "./apply/write-guard.ts";
+import type { WrittenObjects } from "./apply/written-objects.ts";
 import type { KeyedMutex } from "./concurrency.ts";
 import { type ProviderLogins, resolveConfiguredLogin } from "./hosts/configured-login.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
+import type { CanonicalNames } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
-import type { CanonicalNames } from "./read/known-names.ts";
-import type { MachineRegistry } from "./read/machines.ts";
+import type { MachineRegistry } from "./read/machine-registry.ts";
 import type { SlowHasher } from "./stored/slow-hash.ts";
 
 /** The state that all calls to one provider share. */

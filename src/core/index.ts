@@ -30,22 +30,22 @@ export type { RealNames } from "../resources/framework/fact-query.ts";
 export { createPlannedChanges } from "./plan/planned-changes.ts";
 
 // Helpers that engines use to interpret provider responses and stored objects.
-export { hostChangedError } from "./apply/as-planned.ts";
+export { hostChangedError } from "./apply/preflight-check.ts";
 export { failureReason } from "./hosts/host-diagnostics.ts";
 export { hostError, isHostLevelDiagnostic } from "./hosts/host-diagnostics.ts";
 export type { LoginProblem } from "../host/login/index.ts";
 export { resolveConfiguredLogin, type ProviderLogins } from "./hosts/configured-login.ts";
-export { findRevertedSettings } from "./plan/put-back.ts";
-export { isUnreachable } from "./hosts/ask-host.ts";
+export { findRevertedSettings } from "./plan/reverted-settings.ts";
+export { isUnreachable } from "./hosts/query-host.ts";
 export { parseCircuitImportId } from "./import/import-id.ts";
 export { decodePrivate, lastApplied } from "./stored/private-data.ts";
 export { upgradeState } from "./stored/upgrade-state.ts";
 
 // Detection of conflicts between instances that manage the same object.
-export { findConflicts } from "./objects/held-objects.ts";
-export { createConflictIndex, type ConflictIndex } from "./objects/held-objects.ts";
-export { type PlannedInstance, enforcedSettings } from "./objects/holder.ts";
-export { withProvisionalId } from "./objects/same-object.ts";
+export { findConflicts } from "./objects/conflict-index.ts";
+export { createConflictIndex, type ConflictIndex } from "./objects/conflict-index.ts";
+export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";
+export { withProvisionalId } from "./objects/object-identity.ts";
 
 // Removals and adoptions that involve more than one instance, or that delete data.
 export { memberNames } from "./members/track-members.ts";

@@ -7,7 +7,7 @@ import type { Session } from "../../host/ssh/index.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Context } from "../context.ts";
-import type { AnyStepKind } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
 
 /** Runs `work` after all earlier work on the same host that has the same {@link AnyStepKind.exclusive} key has finished. */
 export function withApplyLock<T>(

@@ -17,12 +17,12 @@ import {
   getSshBlock,
   prependDiagnostics,
   resolveId,
-} from "./applied.ts";
+} from "./apply-response.ts";
 import { applySkipped } from "./apply-skipped.ts";
 import { applyStep } from "./apply-step.ts";
-import { assertWritesAllowed, beginWriting } from "./as-planned.ts";
-import { waitForEarlierCommands } from "./left-running.ts";
-import { performOperations } from "./perform.ts";
+import { waitForEarlierCommands } from "./earlier-commands.ts";
+import { performOperations } from "./perform-operations.ts";
+import { assertWritesAllowed, beginWriting } from "./preflight-check.ts";
 import { removeStep } from "./remove-step.ts";
 
 /** Applies the planned change of one instance. Failures are returned as diagnostics in the response. */

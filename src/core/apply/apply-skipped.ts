@@ -7,8 +7,8 @@ import { isNull } from "../../values/value.ts";
 import type { Context } from "../context.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import type { AnyStepKind } from "../read/ours.ts";
-import { assignRevision, resolveId } from "./applied.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
+import { assignRevision, resolveId } from "./apply-response.ts";
 import { removeStep } from "./remove-step.ts";
 
 /** Removes the object that a skipped instance managed previously, if any, and records the instance as skipped. */

@@ -13,7 +13,7 @@ import { type Context, getSession, toDiagnostic } from "../context.ts";
 import { recordAppliedMembers } from "../members/track-members.ts";
 import { plainField, plainObject, withPlain } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { type AnyStepKind, belongsToInstance } from "../read/ours.ts";
+import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
 import { decodePlanned, encodePlanned } from "../stored/planned-data.ts";
 import {
   decodePrivate,
@@ -23,10 +23,14 @@ import {
   type PrivateData,
 } from "../stored/private-data.ts";
 import { hashAppliedSecrets, setsWriteOnly, withWriteOnly } from "../stored/write-only.ts";
-import { assignRevision, failureResponse, getSshBlock, prependDiagnostics, resolveId } from "./applied.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
-import { assertUnchangedSincePlan } from "./as-planned.ts";
-import { listExplicitSettings, withAdvisorySettings } from "./claims.ts";
+import {
+  assignRevision,
+  failureResponse,
+  getSshBlock,
+  prependDiagnostics,
+  resolveId,
+} from "./apply-response.ts";
 import {
   type ConvergeResult,
   converge,
@@ -37,7 +41,9 @@ import {
   readBeforeApply,
   type StepApply,
 } from "./converge.ts";
-import { applyDiagnostic, hasTouchedHost, mayStillBeRunning } from "./host-safety.ts";
+import { listExplicitSettings, withAdvisorySettings } from "./kind-inputs.ts";
+import { applyDiagnostic, hasTouchedHost, mayStillBeRunning } from "./partial-failure.ts";
+import { assertUnchangedSincePlan } from "./preflight-check.ts";
 
 /** Creates or updates the object of a step while holding the lock that its kind requires. */
 export async function applyStep(

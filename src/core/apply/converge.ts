@@ -16,16 +16,16 @@ import { withDeclaredMembers, withoutSharedMembers } from "../members/track-memb
 import { assertAdoptable } from "../objects/adoption.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest } from "../provider.ts";
-import { type AnyStepKind, exactNames } from "../read/ours.ts";
+import { type AnyStepKind, exactNames } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { lockKey } from "./apply-lock.ts";
-import { beginWriting } from "./as-planned.ts";
-import { determineUpdateChanges } from "./changing.ts";
-import { getPlannedRemovals, withExplicitSettingsOnly } from "./claims.ts";
-import { type EarlierCommandOptions, waitForEarlierCommands } from "./left-running.ts";
-import { type Progress, performOperations } from "./perform.ts";
-import { verifyObject } from "./verified.ts";
+import { type EarlierCommandOptions, waitForEarlierCommands } from "./earlier-commands.ts";
+import { getPlannedRemovals, withExplicitSettingsOnly } from "./kind-inputs.ts";
+import { type Progress, performOperations } from "./perform-operations.ts";
+import { beginWriting } from "./preflight-check.ts";
+import { determineUpdateChanges } from "./update-changes.ts";
+import { verifyObject } from "./verify-object.ts";
 
 /** Checks whether a request creates its object, because the instance is new or was skipped until now. */
 export const isCreate = ({ prior }: ApplyRequest): boolean => isNull(prior) || wasSkipped(fieldsOf(prior));

@@ -13,18 +13,18 @@ import { recordRemovedMembers, withDeclaredMembers, withRemovableMembers } from 
 import { getKeepReason } from "../objects/removes-object.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import type { AnyStepKind } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate, isAnotherMachine, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withIntactFlags } from "../stored/write-only.ts";
-import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } from "./applied.ts";
 import { lockKey, withApplyLock } from "./apply-lock.ts";
-import { assertUnchangedSincePlan, beginWriting } from "./as-planned.ts";
-import { getPlannedRemovals, withExplicitSettingsOnly } from "./claims.ts";
-import { applyDiagnostic } from "./host-safety.ts";
-import { waitForEarlierCommands } from "./left-running.ts";
-import { type Progress, performOperations } from "./perform.ts";
-import { verifyRemoval } from "./verified.ts";
+import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } from "./apply-response.ts";
+import { waitForEarlierCommands } from "./earlier-commands.ts";
+import { getPlannedRemovals, withExplicitSettingsOnly } from "./kind-inputs.ts";
+import { applyDiagnostic } from "./partial-failure.ts";
+import { type Progress, performOperations } from "./perform-operations.ts";
+import { assertUnchangedSincePlan, beginWriting } from "./preflight-check.ts";
+import { verifyRemoval } from "./verify-object.ts";
 
 /**
  * Removes a step from a host. By default, an object that Conn3x created is deleted and an adopted object is kept. The

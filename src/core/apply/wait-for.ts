@@ -4,7 +4,7 @@ import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { CommandResponse, Probe, WaitOperation } from "../../resources/framework/operation.ts";
 import { pause as standardPause } from "../concurrency.ts";
 import { Failure } from "../context.ts";
-import { logOptions, queryHost } from "../hosts/ask-host.ts";
+import { logOptions, queryHost } from "../hosts/query-host.ts";
 
 /**
  * The timeout, in seconds, of one poll while a host may be rebooting. A connection to a host that has gone down hangs

@@ -11,7 +11,7 @@ import { objectValue, type Value } from "../../values/value.ts";
 import { getPath, isEntries } from "../../values/walk.ts";
 import { type Context, Failure, getSession, toDiagnostic } from "../context.ts";
 import type { ImportedInstance } from "../provider.ts";
-import { belongsToInstance } from "../read/ours.ts";
+import { belongsToInstance } from "../read/step-facts.ts";
 import { untrustedFailure } from "../read/untrusted-reads.ts";
 import { encodePrivate, noPrivateData } from "../stored/private-data.ts";
 import { hashImportedSecrets } from "../stored/write-only.ts";

@@ -15,11 +15,11 @@ import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import { getSshBlock } from "../apply/applied.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
 import { type Context, Failure, getSession } from "../context.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest, PlanRequest } from "../provider.ts";
-import type { AnyStepKind } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 

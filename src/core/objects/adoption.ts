@@ -12,8 +12,8 @@ import type { PlainObject } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 import { Failure } from "../context.ts";
-import { type AnyStepKind, belongsToInstance } from "../read/ours.ts";
-import { getIdentities } from "./same-object.ts";
+import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
+import { getIdentities } from "./object-identity.ts";
 
 /** Returns whether a decision adopts an existing object. A replacement does not: it may find the object that it deletes. */
 export const plansAdoption = ({ action, found }: Decision): boolean =>

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import { withHostIds } from "../read/known-names.ts";
+import { withHostIds } from "../read/canonical-names.ts";
 import { findRetentions, type ManagedObject } from "./object-claims.ts";
 
 /** Creates a managed object. `server` is the identity of the database server, if the host was read for this object. */

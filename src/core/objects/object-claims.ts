@@ -17,9 +17,9 @@ import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/walk.ts";
 import { plainObject } from "../objects.ts";
 import { removalDeletesData } from "./data-loss.ts";
-import { isSkipped } from "./holder.ts";
-import { type InstanceObject, possibleIdentities } from "./same-object.ts";
-import { getPathClaims, type PathClaim } from "./shared-paths.ts";
+import { type InstanceObject, possibleIdentities } from "./object-identity.ts";
+import { getPathClaims, type PathClaim } from "./path-conflicts.ts";
+import { isSkipped } from "./planned-instance.ts";
 
 /** The stored or planned object of an instance, without marks. */
 export interface ManagedObject extends InstanceObject {

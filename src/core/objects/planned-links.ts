@@ -3,8 +3,8 @@
  */
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
-import type { PlannedInstance } from "./holder.ts";
-import { getPathClaims, type PathClaim } from "./shared-paths.ts";
+import { getPathClaims, type PathClaim } from "./path-conflicts.ts";
+import type { PlannedInstance } from "./planned-instance.ts";
 
 /** A symbolic link that the run will create or change on a host. */
 interface PlannedLink {

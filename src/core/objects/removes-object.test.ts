@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
-import type { AnyStepKind } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
 import { noPrivateData } from "../stored/private-data.ts";
 import { getKeepReason } from "./removes-object.ts";
 

@@ -6,7 +6,7 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import { skips, wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import type { AnyStepKind } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
 /** The planned change of one instance, as all engines and the provider know it. */

@@ -26,12 +26,12 @@ import { containsHidden, withMark } from "../../values/marks.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { isNull, isUnknown, Unknown, type Value } from "../../values/value.ts";
 import { isWhollyKnown, rebuild } from "../../values/walk.ts";
-import { getPlannedRemovals, withAdvisorySettings, withExplicitSettingsOnly } from "../apply/claims.ts";
+import { getPlannedRemovals, withAdvisorySettings, withExplicitSettingsOnly } from "../apply/kind-inputs.ts";
 import { type Context, Failure, getSession, UnknownLoginFailure } from "../context.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
 import { plainObject, withPlain } from "../objects.ts";
 import type { ExistingObject, ExistingObjectRequest } from "../provider.ts";
-import { type AnyStepKind, belongsToInstance } from "../read/ours.ts";
+import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only.ts";
@@ -41,7 +41,7 @@ import {
   getRunContext,
   getSideEffects,
   type PlanCheckResult,
-} from "./plan-outlook.ts";
+} from "./plan-check-result.ts";
 
 /** The planned change of an instance, together with the inputs from which it was decided. */
 export interface CheckedPlan extends Outcome {

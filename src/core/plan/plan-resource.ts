@@ -13,8 +13,8 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { skips, wasSkipped } from "../../revision/skip.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/applied.ts";
-import { withAdvisorySettings } from "../apply/claims.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { withAdvisorySettings } from "../apply/kind-inputs.ts";
 import { type Context, toDiagnostic } from "../context.ts";
 import { recordPlannedMembers } from "../members/track-members.ts";
 import { getKeepReason } from "../objects/removes-object.ts";
@@ -32,7 +32,7 @@ import {
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import { findUnchangedSecrets, planIntactFlags, writeOnlyEdits } from "../stored/write-only.ts";
 import { checkPlan } from "./plan-check.ts";
-import { emptyCheckResult, type PlanCheckResult } from "./plan-outlook.ts";
+import { emptyCheckResult, type PlanCheckResult } from "./plan-check-result.ts";
 import { checkRemoval } from "./removal-check.ts";
 
 /** Plans the change of one instance. Failures are returned as diagnostics in the response. */

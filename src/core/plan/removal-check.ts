@@ -11,14 +11,14 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/applied.ts";
-import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/claims.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/kind-inputs.ts";
 import { type Context, Failure, getSession } from "../context.ts";
 import { withRemovableMembers } from "../members/track-members.ts";
 import { getKeepReason } from "../objects/removes-object.ts";
 import { plainObject } from "../objects.ts";
 import type { PlanRequest } from "../provider.ts";
-import type { AnyStepKind } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import {
   checkRelatedObject,
@@ -26,7 +26,7 @@ import {
   getRunContext,
   getSideEffects,
   type PlanCheckResult,
-} from "./plan-outlook.ts";
+} from "./plan-check-result.ts";
 
 type Removal = Pick<PlanRequest, "prior" | "priorPrivate" | "login" | "forgets" | "mayFollow">;
 

@@ -23,8 +23,8 @@ import {
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
-import { hiddenFileContents, logOptions, queryHost } from "../hosts/ask-host.ts";
-import { type CanonicalNames, createCanonicalNames, withHostIds } from "./known-names.ts";
+import { hiddenFileContents, logOptions, queryHost } from "../hosts/query-host.ts";
+import { type CanonicalNames, createCanonicalNames, withHostIds } from "./canonical-names.ts";
 
 /** A reader that combines concurrent reads into batched queries. */
 export interface FactReader {

@@ -14,7 +14,7 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { nullValue, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/applied.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
 import { type Context, getSession, toDiagnostic, UnknownLoginFailure } from "../context.ts";
 import { hostWarning } from "../hosts/host-diagnostics.ts";
 import { recordRefresh } from "../members/track-members.ts";
@@ -30,7 +30,7 @@ import {
   rememberApplied,
 } from "../stored/private-data.ts";
 import { withIntactFlags } from "../stored/write-only.ts";
-import { type AnyStepKind, belongsToInstance, exactNames } from "./ours.ts";
+import { type AnyStepKind, belongsToInstance, exactNames } from "./step-facts.ts";
 
 /**
  * Refreshes one instance from its host. An action has no object on the host, so a refresh never changes it (C10).

@@ -3,7 +3,7 @@
 import type { NewFilePut } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
-import { isInlinePut } from "./chain.ts";
+import { isInlinePut } from "./pipeline-operations.ts";
 
 /** The maximum number of operations that share a round trip. */
 const maxConcurrentOperations = 16;

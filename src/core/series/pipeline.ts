@@ -7,10 +7,10 @@ import { createRequestPipeline, HostError, PipelineAbortedError } from "../../ho
 import type { CommandResponse } from "../../resources/framework/operation.ts";
 import { resolveLockKey } from "../../resources/framework/step-batch.ts";
 import { type ConvergeResult, readAfterApply, unchangedResult, verifiedResult } from "../apply/converge.ts";
-import { queueOperations } from "../apply/perform.ts";
+import { queueOperations } from "../apply/perform-operations.ts";
 import { settle } from "../concurrency.ts";
-import type { BatchMember } from "./members.ts";
-import { type BatchWrite, planWrites } from "./writes.ts";
+import type { BatchMember } from "./batch-members.ts";
+import { type BatchWrite, planWrites } from "./merge-writes.ts";
 
 /** The result of applying one step of a batch, or undefined if the step was not started. */
 export type MemberOutcome = PromiseSettledResult<ConvergeResult> | undefined;

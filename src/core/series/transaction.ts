@@ -13,11 +13,11 @@ import {
   type StepApply,
   verifiedResult,
 } from "../apply/converge.ts";
-import { waitForEarlierCommands } from "../apply/left-running.ts";
-import { performOperations } from "../apply/perform.ts";
+import { waitForEarlierCommands } from "../apply/earlier-commands.ts";
+import { performOperations } from "../apply/perform-operations.ts";
 import { settle } from "../concurrency.ts";
 import { Failure } from "../context.ts";
-import type { BatchMember } from "./members.ts";
+import type { BatchMember } from "./batch-members.ts";
 import type { MemberOutcome } from "./pipeline.ts";
 
 /**

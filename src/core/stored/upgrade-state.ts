@@ -11,7 +11,7 @@ import {
   schemaType,
 } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
-import { findBlockError } from "../validate/validate-parts.ts";
+import { findBlockError } from "../validate/validate-values.ts";
 
 type UpgradeResult = { readonly value?: Value; readonly diagnostics: readonly Diagnostic[] };
 

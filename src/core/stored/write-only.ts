@@ -15,7 +15,7 @@ import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import type { AnyStepKind } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
 import type { PrivateData } from "./private-data.ts";
 import type { SlowHasher } from "./slow-hash.ts";
 

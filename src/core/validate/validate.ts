@@ -20,7 +20,7 @@ import {
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
 import { plainObject } from "../objects.ts";
-import { findValueError } from "./validate-parts.ts";
+import { findValueError } from "./validate-values.ts";
 
 const loginEntry = at("ssh", "login");
 

@@ -5,7 +5,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { createServer as createTcp } from "node:net";
 import { afterEach, expect, test } from "vitest";
-import { queryUrl } from "../../../src/core/hosts/ask-url.ts";
+import { queryUrl } from "../../../src/core/hosts/query-url.ts";
 
 let close: (() => void) | undefined;
 afterEach(() => close?.());

@@ -16,12 +16,12 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { performOperations } from "../../../src/core/apply/perform.ts";
+import { performOperations } from "../../../src/core/apply/perform-operations.ts";
 import { createProviderSettings, toDiagnostic } from "../../../src/core/context.ts";
 import { withBecomeAdvice } from "../../../src/core/hosts/host-diagnostics.ts";
 import type { ApplyRequest, ApplyResponse } from "../../../src/core/provider.ts";
 import { createFactReader } from "../../../src/core/read/fact-reader.ts";
-import type { AnyStepKind } from "../../../src/core/read/ours.ts";
+import type { AnyStepKind } from "../../../src/core/read/step-facts.ts";
 import { scriptedSession } from "../../../src/core/testing/session.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { extractFailureCause } from "../../../src/diagnostics/failure-cause.ts";

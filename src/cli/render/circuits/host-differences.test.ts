@@ -2,8 +2,8 @@
  * Plans, drift reports and errors describe drift in the host's terms, and never print an attribute that only stands for it.
  */
 import { describe, expect, test } from "vitest";
-import { verifyObject } from "../../../core/apply/verified.ts";
-import type { AnyStepKind } from "../../../core/read/ours.ts";
+import { verifyObject } from "../../../core/apply/verify-object.ts";
+import type { AnyStepKind } from "../../../core/read/step-facts.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { describeDifferences, excerpt } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";

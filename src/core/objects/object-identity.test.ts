@@ -3,8 +3,8 @@ import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import type { PlannedInstance } from "./holder.ts";
-import { findObjectConflicts } from "./same-object.ts";
+import { findObjectConflicts } from "./object-identity.ts";
+import type { PlannedInstance } from "./planned-instance.ts";
 
 function plannedInstance(kind: string, address: string, settings: PlainObject): PlannedInstance {
   const { schema } = kinds.get(`conn3x_${kind}`)!;

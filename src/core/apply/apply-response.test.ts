@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { mintRevision } from "../../revision/revision.ts";
 import { stringType } from "../../values/type.ts";
 import { objectValue, stringValue, unknownValue, type Value } from "../../values/value.ts";
-import { assignRevision } from "./applied.ts";
+import { assignRevision } from "./apply-response.ts";
 
 const knownStrings = fc.string().map(stringValue);
 const objects = fc.record({

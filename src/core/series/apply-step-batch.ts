@@ -6,12 +6,12 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import { lockKey } from "../apply/apply-lock.ts";
 import { buildStepFailure, buildStepResponse, reportBegin } from "../apply/apply-step.ts";
-import { beginWriting } from "../apply/as-planned.ts";
 import { readBeforeApply, type StepApply } from "../apply/converge.ts";
+import { beginWriting } from "../apply/preflight-check.ts";
 import { settle } from "../concurrency.ts";
 import type { Context } from "../context.ts";
 import type { ApplyRequest, StepBatchListener } from "../provider.ts";
-import { type BatchMember, decideMembers, selectCandidates } from "./members.ts";
+import { type BatchMember, decideMembers, selectCandidates } from "./batch-members.ts";
 import { applyAsPipeline, type MemberOutcome } from "./pipeline.ts";
 import { applyAsTransaction } from "./transaction.ts";
 

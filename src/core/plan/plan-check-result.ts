@@ -8,7 +8,7 @@ import type { Decision } from "../../revision/decision.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
 import type { Context } from "../context.ts";
-import type { AnyStepKind } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
 
 /** The information that a plan check has read from a host. */
 export interface PlanCheckResult {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { createRestartTracker, type RestartTracker } from "./renewals.ts";
+import { createRestartTracker, type RestartTracker } from "./restart-tracker.ts";
 
 const restart = { what: "service web", isRestart: true };
 const reload = { what: "service web", isRestart: false };

@@ -2,7 +2,7 @@
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 import { decideOperations } from "../apply/converge.ts";
-import type { BatchMember } from "./members.ts";
+import type { BatchMember } from "./batch-members.ts";
 
 export interface BatchWrite {
   /** The steps that share this write, in order. */

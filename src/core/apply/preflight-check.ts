@@ -16,9 +16,9 @@ import { isWhollyKnown } from "../../values/walk.ts";
 import { type Context, Failure } from "../context.ts";
 import { plainObject } from "../objects.ts";
 import type { ApplyRequest } from "../provider.ts";
-import type { AnyStepKind } from "../read/ours.ts";
 import { readResource } from "../read/read-resource.ts";
-import { getSshBlock } from "./applied.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
+import { getSshBlock } from "./apply-response.ts";
 
 /**
  * Verifies that the object of an update or delete has not changed since the plan was created.

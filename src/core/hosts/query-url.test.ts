@@ -1,7 +1,7 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { queryUrl } from "./ask-url.ts";
+import { queryUrl } from "./query-url.ts";
 
 let server: Server;
 let base: string;

@@ -15,14 +15,14 @@ import type { AttributeSchema, ResourceSchema } from "../../values/schema/schema
 import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
-import { aliasKey } from "../read/known-names.ts";
+import { aliasKey } from "../read/canonical-names.ts";
 import {
   describeInstance,
   diagnosticLocation,
   enforcedSettings,
   isSkipped,
   type PlannedInstance,
-} from "./holder.ts";
+} from "./planned-instance.ts";
 
 /** The type, planned value and canonical names that identify an instance's object. */
 export type InstanceObject = Pick<PlannedInstance, "type" | "planned" | "realNames">;

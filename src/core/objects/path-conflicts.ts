@@ -16,7 +16,7 @@ import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../valu
 import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
-import { describeInstance, diagnosticLocation, isSkipped, type PlannedInstance } from "./holder.ts";
+import { describeInstance, diagnosticLocation, isSkipped, type PlannedInstance } from "./planned-instance.ts";
 
 /** An instance's requirement for the type or content of one path on a host. */
 export interface PathClaim extends Occupant {

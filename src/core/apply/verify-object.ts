@@ -10,7 +10,7 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { attributesOf, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
 import { Failure } from "../context.ts";
-import { type AnyStepKind, belongsToInstance, exactNames } from "../read/ours.ts";
+import { type AnyStepKind, belongsToInstance, exactNames } from "../read/step-facts.ts";
 
 /**
  * Compares the facts that were read after an apply with the desired settings.

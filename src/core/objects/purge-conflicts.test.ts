@@ -3,9 +3,9 @@ import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import type { PlannedInstance } from "./holder.ts";
-import { findPurgeConflicts } from "./purged-paths.ts";
-import { getPathClaims } from "./shared-paths.ts";
+import { getPathClaims } from "./path-conflicts.ts";
+import type { PlannedInstance } from "./planned-instance.ts";
+import { findPurgeConflicts } from "./purge-conflicts.ts";
 
 function plannedInstance(
   kind: string,

@@ -8,12 +8,12 @@ import { at } from "../../values/path.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-key.ts";
 import { getPath } from "../../values/walk.ts";
-import { findAttributeConflicts } from "./adjusted-paths.ts";
-import type { PlannedInstance } from "./holder.ts";
+import { findAttributeConflicts } from "./attribute-conflicts.ts";
+import { findObjectConflicts, getIdentities } from "./object-identity.ts";
+import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./path-conflicts.ts";
+import type { PlannedInstance } from "./planned-instance.ts";
 import { resolvePlannedLinks } from "./planned-links.ts";
-import { findPurgeConflicts, traversesDirectory } from "./purged-paths.ts";
-import { findObjectConflicts, getIdentities } from "./same-object.ts";
-import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./shared-paths.ts";
+import { findPurgeConflicts, traversesDirectory } from "./purge-conflicts.ts";
 
 /** An index of planned instances that detects conflicts as the instances are added. */
 export interface ConflictIndex {

@@ -15,26 +15,26 @@ import type {
   Operation,
   ScriptOperation,
 } from "../../resources/framework/operation.ts";
+import { applyWithRollback } from "../access/apply-with-rollback.ts";
 import { renewLogins } from "../access/renew-logins.ts";
-import { applyWithRollback } from "../access/trial.ts";
 import { unwrapSettled } from "../concurrency.ts";
 import { Failure } from "../context.ts";
-import { logOptions } from "../hosts/ask-host.ts";
 import {
   immutableFileAdvice,
   isNotPermitted,
   type OperationFailure,
   operationError,
 } from "../hosts/host-diagnostics.ts";
-import { inlineSmallFiles } from "../series/chain.ts";
+import { logOptions } from "../hosts/query-host.ts";
 import {
   concurrentGroups,
   groupIntoRequests,
   isConcurrent,
   isPipelined,
 } from "../series/operation-groups.ts";
-import { mayStillBeRunning, type OperationProgress } from "./host-safety.ts";
-import { putFile, putNewFiles, type QueueOptions } from "./put.ts";
+import { inlineSmallFiles } from "../series/pipeline-operations.ts";
+import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
+import { putFile, putNewFiles, type QueueOptions } from "./put-file.ts";
 import { waitFor } from "./wait-for.ts";
 
 /** The options and progress counters for running the operations of one step. */

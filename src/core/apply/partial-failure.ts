@@ -7,7 +7,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { ExternalCodeError } from "../../diagnostics/internal-error.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { toDiagnostic } from "../context.ts";
-import type { AnyStepKind } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
 
 /** The progress of a step's operations. */
 export interface OperationProgress {

@@ -13,7 +13,7 @@ import {
 import { stringType } from "../../values/type.ts";
 import { unknownValue } from "../../values/value.ts";
 import { createProvider } from "../create-provider.ts";
-import { findValueError } from "./validate-parts.ts";
+import { findValueError } from "./validate-values.ts";
 
 const plain = { optional: true, description: "" } as const;
 const text = string(plain);

@@ -7,7 +7,7 @@ import { createStepApply, hasMoved } from "../apply/apply-step.ts";
 import { decideOperations, type StepApply } from "../apply/converge.ts";
 import { type Context, Failure } from "../context.ts";
 import type { ApplyRequest } from "../provider.ts";
-import { prepareForPipeline } from "./chain.ts";
+import { prepareForPipeline } from "./pipeline-operations.ts";
 
 /** A step in a step batch, together with its operations. */
 export interface BatchMember extends PreparedBatchStep {

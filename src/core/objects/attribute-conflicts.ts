@@ -3,9 +3,9 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { formatEndpoint } from "../../host/login/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
-import { describeInstance, diagnosticLocation } from "./holder.ts";
-import { hasConflictingValues } from "./same-object.ts";
-import { describePath, hasSensitivePath, type PathClaim } from "./shared-paths.ts";
+import { hasConflictingValues } from "./object-identity.ts";
+import { describePath, hasSensitivePath, type PathClaim } from "./path-conflicts.ts";
+import { describeInstance, diagnosticLocation } from "./planned-instance.ts";
 
 /**
  * Returns an error for each instance that adjusts a path's mode or ownership in conflict with the instance that creates

@@ -5,7 +5,7 @@ import type { CommandOwner, RunRequest, Session } from "../../host/ssh/session.t
 import type { Operation } from "../../resources/framework/operation.ts";
 import type { Failure } from "../context.ts";
 import { scriptedSession } from "../testing/session.ts";
-import { waitForEarlierCommands } from "./left-running.ts";
+import { waitForEarlierCommands } from "./earlier-commands.ts";
 
 /** Creates a session that reports an earlier command as running for the given number of polls. */
 function busySession(

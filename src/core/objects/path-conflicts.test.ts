@@ -3,9 +3,9 @@ import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import { findConflicts } from "./held-objects.ts";
-import type { PlannedInstance } from "./holder.ts";
-import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./shared-paths.ts";
+import { findConflicts } from "./conflict-index.ts";
+import { findContentConflicts, findPathTypeConflicts, getPathClaims } from "./path-conflicts.ts";
+import type { PlannedInstance } from "./planned-instance.ts";
 
 /** Creates an instance of the resource `conn3x_KIND.NAME` that is applied after the resources in `after`. */
 function plannedInstance(

@@ -3,8 +3,8 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
 import { hideValues, showValues } from "../../values/schema/schema.ts";
 import { toDiagnostic } from "../context.ts";
-import type { AnyStepKind } from "../read/ours.ts";
-import { verifyObject } from "./verified.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
+import { verifyObject } from "./verify-object.ts";
 
 const service = kinds.get("conn3x_service") as AnyStepKind;
 const unset = Object.fromEntries(Object.keys(service.schema.attributes).map((name) => [name, null]));

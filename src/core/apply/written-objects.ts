@@ -5,9 +5,9 @@
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
-import { canonicalId } from "../objects/same-object.ts";
-import { type CanonicalNames, createCanonicalNames } from "../read/known-names.ts";
-import type { AnyStepKind } from "../read/ours.ts";
+import { canonicalId } from "../objects/object-identity.ts";
+import { type CanonicalNames, createCanonicalNames } from "../read/canonical-names.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
 
 /** The record of the objects that this process has written on each host. */
 export interface WrittenObjects {

@@ -9,7 +9,7 @@ import type { CommandOwner, RunRequest, Session } from "../../host/ssh/index.ts"
 import type { Operation } from "../../resources/framework/operation.ts";
 import { pause as standardPause } from "../concurrency.ts";
 import { Failure } from "../context.ts";
-import { toRunRequest } from "./perform.ts";
+import { toRunRequest } from "./perform-operations.ts";
 
 export interface EarlierCommandOptions {
   /** The name that identifies the instance across runs, if it is known. */

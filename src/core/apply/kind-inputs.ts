@@ -7,7 +7,7 @@ import { fieldsOf } from "../../revision/proposal.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { Context } from "../context.ts";
-import type { AnyStepKind } from "../read/ours.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
 import type { PlannedData } from "../stored/planned-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 

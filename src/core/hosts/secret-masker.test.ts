@@ -13,8 +13,8 @@ import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
 import { createProvider } from "../create-provider.ts";
 import { scriptedSession } from "../testing/session.ts";
-import { createSecretMasker } from "./conceal.ts";
 import { operationError } from "./host-diagnostics.ts";
+import { createSecretMasker } from "./secret-masker.ts";
 
 /** One secret for each type of setting that the provider treats as sensitive. */
 const secrets = {

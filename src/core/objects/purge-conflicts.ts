@@ -13,8 +13,8 @@ import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { at } from "../../values/path.ts";
 import { hideValues } from "../../values/schema/schema.ts";
-import { describeInstance, diagnosticLocation, type PlannedInstance } from "./holder.ts";
-import { hasSensitivePath, knownSetting, type PathClaim } from "./shared-paths.ts";
+import { hasSensitivePath, knownSetting, type PathClaim } from "./path-conflicts.ts";
+import { describeInstance, diagnosticLocation, type PlannedInstance } from "./planned-instance.ts";
 
 /** A directory on one host whose contents are purged or changed recursively. */
 interface TraversedDirectory {

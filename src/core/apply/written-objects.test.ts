@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { kinds } from "../../resources/index.ts";
-import { createCanonicalNames } from "../read/known-names.ts";
-import type { AnyStepKind } from "../read/ours.ts";
-import { createWrittenObjects } from "./run-objects.ts";
+import { createCanonicalNames } from "../read/canonical-names.ts";
+import type { AnyStepKind } from "../read/step-facts.ts";
+import { createWrittenObjects } from "./written-objects.ts";
 
 const file = kinds.get("conn3x_file") as AnyStepKind;
 const command = kinds.get("conn3x_command") as AnyStepKind;

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
 import type { Session } from "../../host/ssh/session.ts";
 import { scriptedSession } from "../testing/session.ts";
-import { createMachineRegistry } from "./machines.ts";
+import { createMachineRegistry } from "./machine-registry.ts";
 
 const session = (address: string, stdout: string | Error, port = 22): Session => ({
   ...scriptedSession([stdout instanceof Error ? stdout : { stdout }]),

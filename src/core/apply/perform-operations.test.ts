@@ -9,7 +9,7 @@ import type { CommandOperation, Operation, ScriptOperation } from "../../resourc
 import { Failure } from "../context.ts";
 import { hostError } from "../hosts/host-diagnostics.ts";
 import { scriptedSession } from "../testing/session.ts";
-import { performOperations } from "./perform.ts";
+import { performOperations } from "./perform-operations.ts";
 
 const operation = (more: Partial<ScriptOperation> = {}): ScriptOperation => ({
   do: "script",

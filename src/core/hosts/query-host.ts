@@ -13,7 +13,7 @@ import {
   type SessionPool,
 } from "../../host/ssh/index.ts";
 import type { CommandResponse, Probe } from "../../resources/framework/operation.ts";
-import { queryUrl } from "./ask-url.ts";
+import { queryUrl } from "./query-url.ts";
 
 export interface HostQueryOptions {
   /** The options that restrict how the query is logged. By default, it is logged in full. */
