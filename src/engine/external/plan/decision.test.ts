@@ -35,15 +35,15 @@ const listReasonKinds = ({ reasons }: Decision) => reasons.map(({ kind }) => kin
 
 /** Creates a provider log that always returns the given decision and records each lookup. */
 function createFakeLog(decision: Decision) {
-  const asked: (readonly [Value, Value])[] = [];
+  const lookups: (readonly [Value, Value])[] = [];
   const log = {
     ...createProviderLog(),
     decision: (_: string, prior: Value, planned: Value) => {
-      asked.push([prior, planned]);
+      lookups.push([prior, planned]);
       return decision;
     },
   };
-  return { log, asked };
+  return { log, lookups };
 }
 
 describe("with a decision from the attached provider", () => {
@@ -55,7 +55,7 @@ describe("with a decision from the attached provider", () => {
     const creationLog = createFakeLog({ ...providerDecision, reasons: [{ kind: "create" }] });
     const decision = explain({ action: "replace", reason: "replace_because_tainted" }, creationLog);
     expect(listReasonKinds(decision)).toEqual(["last_apply_failed"]);
-    expect(creationLog.asked.map(([prior, planned]) => [isNull(prior), planned])).toEqual([[true, after]]);
+    expect(creationLog.lookups.map(([prior, planned]) => [isNull(prior), planned])).toEqual([[true, after]]);
   });
 
   test("ignores the decision if the engine plans no change", () => {

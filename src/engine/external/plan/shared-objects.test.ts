@@ -24,7 +24,7 @@ function planRetention(...changes: readonly PlannedChange[]) {
   const plan = keepSharedObjects(fakePlan(changes), log);
   return {
     keeps: plan.changes.map(({ decision }) => decision.keeps),
-    said: plan.diagnostics.map(({ summary, address }) => [summary, address]),
+    reported: plan.diagnostics.map(({ summary, address }) => [summary, address]),
     toKeep,
   };
 }
@@ -35,7 +35,7 @@ test("keeps a deleted object and reports it if another address creates or still 
       planRetention(change("old", "delete", file("/a"), none), change("young", action, none, file("/a"))),
     ).toEqual({
       keeps: ["shared", undefined],
-      said: [["Object will not be deleted from the host", 'conn3x_file.web__old["web1"]']],
+      reported: [["Object will not be deleted from the host", 'conn3x_file.web__old["web1"]']],
       toKeep: ["conn3x_file"],
     });
 });

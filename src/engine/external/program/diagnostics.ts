@@ -31,7 +31,7 @@ export interface ProviderDiagnostics {
 export function createDiagnosticReader(
   configuration: Configuration,
   subjects: SubjectResolver,
-  { isHostDiagnostic: isOfHost, findUnsentFields }: ProviderDiagnostics = {},
+  { isHostDiagnostic, findUnsentFields }: ProviderDiagnostics = {},
 ): ReadDiagnostic {
   const all = [...configurationsOf(configuration)];
   const declared = new Map(
@@ -55,7 +55,7 @@ export function createDiagnosticReader(
       ...(findUnsentFields?.(summary, detail) ?? { code: "engine-diagnostic" }),
       ...normaliseEngineMessage(summary, detail),
     };
-    if (host !== undefined && isOfHost?.(diagnostic)) return { ...diagnostic, host };
+    if (host !== undefined && isHostDiagnostic?.(diagnostic)) return { ...diagnostic, host };
     // A problem with a host is not caused by any one step, so it has no source location.
     const range = isHostLevelDiagnostic(diagnostic)
       ? undefined

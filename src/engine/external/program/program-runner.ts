@@ -51,14 +51,14 @@ export function createProgramRunner({
   program,
   configuration,
   environment,
-  isHostDiagnostic: isOfHost,
+  isHostDiagnostic,
   findUnsentFields,
   signal,
   hurry,
 }: ProgramRunnerOptions): ProgramRunner {
   const subjects = createSubjectResolver(configuration);
   const read = createDiagnosticReader(configuration, subjects, {
-    isHostDiagnostic: isOfHost,
+    isHostDiagnostic,
     findUnsentFields,
   });
   const env = engineEnvironment(environment);

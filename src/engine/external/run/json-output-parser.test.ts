@@ -22,11 +22,11 @@ const sentCodes = new Map([
 function read(...lines: readonly unknown[]) {
   const events: Event[] = [];
   const subjects = createSubjectResolver(configuration);
-  const isOfHost = ({ summary }: { readonly summary: string }) => summary === "Host is unreachable";
+  const isHostDiagnostic = ({ summary }: { readonly summary: string }) => summary === "Host is unreachable";
   const findUnsentFields = (summary: string) => sentCodes.get(summary);
   const ui = createJsonOutputParser({
     subjects,
-    read: createDiagnosticReader(configuration, subjects, { isHostDiagnostic: isOfHost, findUnsentFields }),
+    read: createDiagnosticReader(configuration, subjects, { isHostDiagnostic, findUnsentFields }),
     events: (event) => events.push(event),
   });
   for (const line of lines) ui.add(typeof line === "string" ? line : JSON.stringify(line));

@@ -37,10 +37,10 @@ type ModifyingAction = "create" | "update" | "delete";
 
 export function createJsonOutputParser({ subjects, read, events }: JsonOutputOptions): JsonOutputParser {
   const diagnostics: Diagnostic[] = [];
-  const other: string[] = [];
+  const unparsedLines: string[] = [];
   const startTimes = new Map<string, number>();
   let outputs: JsonObject = {};
-  let dumped: Json | undefined;
+  let dumpedState: Json | undefined;
 
   const hook = (type: string, json: Json): Event | undefined => {
     const at = now();
@@ -78,22 +78,22 @@ export function createJsonOutputParser({ subjects, read, events }: JsonOutputOpt
 
   return {
     diagnostics,
-    unparsedLines: other,
+    unparsedLines,
     get outputs() {
       return outputs;
     },
     get dumpedState() {
-      return dumped;
+      return dumpedState;
     },
     add(line) {
       const json = tryParse(line);
       const type = textAt(json, "type");
       if (textAt(json, "@message") === stateDumpMessage) {
-        dumped = objectAt(json, "state");
+        dumpedState = objectAt(json, "state");
         return;
       }
       if (json === undefined || type === undefined) {
-        other.push(line);
+        unparsedLines.push(line);
         return;
       }
       if (type === "diagnostic") {

@@ -30,7 +30,7 @@ function planGoneHosts(onHostGone: Circuit["onHostGone"], ...changes: readonly P
   const kept = changes.map(({ type, before }) => log.keepReason(type, before));
   return {
     keeps: plan.changes.map(({ decision }) => decision.keeps),
-    said: plan.diagnostics.map(({ severity, summary, host }) => [severity, summary, host]),
+    reported: plan.diagnostics.map(({ severity, summary, host }) => [severity, summary, host]),
     kept,
   };
 }
@@ -39,7 +39,7 @@ test("forgets the objects on an unreachable removed host if on_host_gone is forg
   expect(planGoneHosts("forget", removedHostDeletion("a", "web2"), removedHostDeletion("b", "web2"))).toEqual(
     {
       keeps: ["host_gone", "host_gone"],
-      said: [["warning", "Unreachable host will be removed from the state", "web2"]],
+      reported: [["warning", "Unreachable host will be removed from the state", "web2"]],
       kept: ["host_gone", "host_gone"],
     },
   );
@@ -48,7 +48,7 @@ test("forgets the objects on an unreachable removed host if on_host_gone is forg
 test("warns about each unreachable removed host if on_host_gone is fail", () => {
   expect(planGoneHosts("fail", removedHostDeletion("a", "web2"), removedHostDeletion("a", "web3"))).toEqual({
     keeps: [undefined, undefined],
-    said: [
+    reported: [
       ["warning", "Removed host is unreachable", "web2"],
       ["warning", "Removed host is unreachable", "web3"],
     ],
@@ -69,6 +69,6 @@ test.each([
     planGoneHosts("forget", removedHostDeletion("a", "web2", more as Partial<PlannedChange>)),
   ).toMatchObject({
     keeps: [undefined],
-    said: [],
+    reported: [],
   });
 });

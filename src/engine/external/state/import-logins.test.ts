@@ -67,18 +67,20 @@ async function importIds(...ids: readonly string[]) {
   for (const id of ids) responses.push(await provider.importResource("conn3x_file", id));
   const users = logins.map((login) => login && getPath(login, at("user"))?.data);
   const addresses = logins.map((login) => login && getPath(login, at("address"))?.data);
-  return { users, addresses, said: responses.map(({ diagnostics }) => diagnostics) };
+  return { users, addresses, reported: responses.map(({ diagnostics }) => diagnostics) };
 }
 
 test("imports the ID of an import block with the login of its step", async () => {
-  const { users, addresses, said } = await importIds("ssh://10.0.1.5/srv/other");
-  expect([users, addresses, said]).toEqual([["other"], ["10.0.1.5"], [[]]]);
+  const { users, addresses, reported } = await importIds("ssh://10.0.1.5/srv/other");
+  expect([users, addresses, reported]).toEqual([["other"], ["10.0.1.5"], [[]]]);
 });
 
 test("uses the login of the host that the ID names, and warns if it differs from the target's host", async () => {
-  const { users, addresses, said } = await importIds("web/web2:/srv/note");
+  const { users, addresses, reported } = await importIds("web/web2:/srv/note");
   expect([users, addresses]).toEqual([["deploy"], ["10.0.1.6"]]);
-  expect(said[0]).toMatchObject([{ severity: "warning", summary: "Object imported from a different host" }]);
+  expect(reported[0]).toMatchObject([
+    { severity: "warning", summary: "Object imported from a different host" },
+  ]);
 });
 
 test("derives the login from the ID alone if no import block matches", async () => {
@@ -87,6 +89,6 @@ test("derives the login from the ID alone if no import block matches", async () 
   ).toEqual({
     users: [undefined, "deploy", undefined, undefined],
     addresses: [undefined, "10.0.1.5", undefined, undefined],
-    said: [[], [], [], []],
+    reported: [[], [], [], []],
   });
 });
