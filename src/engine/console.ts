@@ -14,10 +14,10 @@ import { sensitiveIn, withFollowing } from "../values/schema/sensitive-parts.ts"
 import { showType } from "../values/show.ts";
 import { nullValue, type Value } from "../values/value.ts";
 import { unwrapTypeCalls } from "./console-type.ts";
-import { type LoadedType, load } from "./evaluate/load.ts";
-import { functionsFor } from "./evaluate/names/functions.ts";
+import { type LoadedType, loadForEvaluation } from "./evaluate/load.ts";
+import { createFunctions } from "./evaluate/names/functions.ts";
 import { PhaseValues } from "./evaluate/names/phase-values.ts";
-import { createWorld } from "./evaluate/names/world.ts";
+import { createScopeFactory } from "./evaluate/names/world.ts";
 import { Problems } from "./evaluate/problems.ts";
 import type { Expansion } from "./evaluate/resources/expansion.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
@@ -50,15 +50,15 @@ export function openConsole(options: ConsoleOptions): {
   const { configuration, schema, variables, state } = options;
   const problems = new Problems();
   const now = new Date();
-  const functions = functionsFor(configuration.directory, { planTime: now, now });
-  const loaded = load(
+  const functions = createFunctions(configuration.directory, { planTime: now, now });
+  const loaded = loadForEvaluation(
     { configuration, schema, variables, functions, planTime: now, unset: "unknown" },
     problems,
   );
   if (problems.failed) return { console: undefined, diagnostics: problems.all };
   const values = loadStateValues(state, loaded.types);
   let reported: Diagnostic[] = [];
-  const world = createWorld({ ...loaded.surroundings, fixed: new Map() }, values, (one) =>
+  const world = createScopeFactory({ ...loaded.surroundings, fixed: new Map() }, values, (one) =>
     reported.push(one),
   );
   const evaluateText: Console["evaluate"] = (text) => {

@@ -8,18 +8,18 @@ import { decodePrivate, lastApplied, type Provider } from "../core/index.ts";
 import { ownershipOf } from "../revision/ownership.ts";
 import { type InstanceKey, instanceAddress } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
-import { type Loaded, load } from "./evaluate/load.ts";
-import { functionsFor } from "./evaluate/names/functions.ts";
+import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";
+import { createFunctions } from "./evaluate/names/functions.ts";
 import { Problems } from "./evaluate/problems.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
-import { subjectOf } from "./evaluate/resources/subject.ts";
+import { getInstanceSubject } from "./evaluate/resources/subject.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
-import { configuredLogins } from "./plan/logins.ts";
+import { createLoginLookup } from "./plan/logins.ts";
 import { withConfiguredDrift } from "./plan/stored/configured-drift.ts";
-import { type IsMissing, withMissing } from "./plan/stored/missing.ts";
-import { followCounts, followMoves, movesOf } from "./plan/stored/moves.ts";
-import { type Refreshed, type RefreshedInstances, refresh } from "./plan/stored/refresh.ts";
+import { addMissingInstances, type IsMissing } from "./plan/stored/missing.ts";
+import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "./plan/stored/moves.ts";
+import { type RefreshedInstance, type RefreshedInstances, refresh } from "./plan/stored/refresh.ts";
 import { refreshOnlyPlan } from "./plan/stored/refresh-only.ts";
 import type { Plan } from "./plan.ts";
 import type { SelectionNames } from "./select/names.ts";
@@ -49,8 +49,11 @@ export async function detectDrift(
   const problems = new Problems();
   const failure = () => ({ plan: undefined, diagnostics: problems.all });
   const planTime = new Date();
-  const functions = functionsFor(configuration.directory, { planTime });
-  const loaded = load({ configuration, schema: provider.schema, variables, functions, planTime }, problems);
+  const functions = createFunctions(configuration.directory, { planTime });
+  const loaded = loadForEvaluation(
+    { configuration, schema: provider.schema, variables, functions, planTime },
+    problems,
+  );
   if (!problems.failed) configureProvider(configuration, loaded.surroundings, provider, problems);
   const { file, problem } = await peekState(options.statePath);
   if (problem !== undefined) problems.report(problem);
@@ -60,7 +63,7 @@ export async function detectDrift(
   const chosen = selectStoredResources(state.resources, loaded, selection);
   problems.reportAll(selection.unknownNames());
   if (problems.failed) return failure();
-  const logins = configuredLogins(loaded);
+  const logins = createLoginLookup(loaded);
   const refreshed = await refresh(
     { loaded, provider, resources: chosen, reads: () => true, logins, events },
     problems,
@@ -79,8 +82,11 @@ export async function detectDrift(
  * Returns the addresses of all instances in the state after applying `moved` blocks. Errors in those blocks are
  * ignored, because a plan reports them.
  */
-function listStoredAddresses(stored: State, loaded: Loaded): ReadonlySet<string> {
-  const { state } = followCounts(followMoves(stored, movesOf(loaded.configuration), new Problems()), loaded);
+function listStoredAddresses(stored: State, loaded: LoadedConfiguration): ReadonlySet<string> {
+  const { state } = applyCountMoves(
+    applyMovedBlocks(stored, collectMovedBlocks(loaded.configuration), new Problems()),
+    loaded,
+  );
   return new Set(
     [...state.resources].flatMap(([resource, { instances }]) =>
       [...instances.keys()].map((key) => instanceAddress(resource, key)),
@@ -94,12 +100,12 @@ function listStoredAddresses(stored: State, loaded: Loaded): ReadonlySet<string>
  */
 function selectStoredResources(
   stored: State["resources"],
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   selection: Selection,
 ): ReadonlyMap<string, StateResource> {
   if (!selection.isPartial) return stored;
   const includes = (address: string, key: InstanceKey): boolean =>
-    selection.includes(address, subjectOf(loaded.resources.get(address)?.resource, address, key));
+    selection.includes(address, getInstanceSubject(loaded.resources.get(address)?.resource, address, key));
   registerConfiguredInstances(selection, loaded);
   return new Map(
     [...stored].map(([address, resource]) => [
@@ -112,7 +118,7 @@ function selectStoredResources(
 /** Converts refresh results into a `refresh-only` plan whose changes contain the differences from the last apply. */
 export async function buildDriftPlan(
   refreshed: RefreshedInstances,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   isMissing: IsMissing,
   diagnostics: Plan["diagnostics"],
 ): Promise<Plan> {
@@ -121,7 +127,7 @@ export async function buildDriftPlan(
     { ...plan, changes: plan.changes.map(withoutIgnoredDrift) },
     loaded,
   );
-  return withMissing(drift, loaded, isMissing);
+  return addMissingInstances(drift, loaded, isMissing);
 }
 
 /**
@@ -141,7 +147,7 @@ const withLastAppliedBaseline = (refreshed: RefreshedInstances): RefreshedInstan
     ]),
   );
 
-function getLastAppliedObject({ before, stored, type }: Refreshed): Value {
+function getLastAppliedObject({ before, stored, type }: RefreshedInstance): Value {
   return lastApplied(before, decodePrivate(type.schema, stored.private));
 }
 

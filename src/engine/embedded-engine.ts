@@ -24,8 +24,12 @@ import type {
   UnlockResult,
   ValidateRequest,
 } from "./engine.ts";
-import { type ForeignBlock, foreignBlocks, foreignProblems } from "./evaluate/foreign-blocks.ts";
-import { configurationsOf } from "./evaluate/modules/module-tree.ts";
+import {
+  checkUnsupportedBlocks,
+  findUnsupportedBlocks,
+  type UnsupportedBlock,
+} from "./evaluate/foreign-blocks.ts";
+import { walkConfigurations } from "./evaluate/modules/module-tree.ts";
 import { withoutReads } from "./event.ts";
 import { skipUnreachableHosts } from "./hosts.ts";
 import { importInstance } from "./import-instance.ts";
@@ -144,8 +148,8 @@ async function init(request: InitRequest): Promise<InitResult> {
  * called twice.
  */
 function unsupportedBlockErrors(configuration: Configuration): readonly Diagnostic[] {
-  const found = [...configurationsOf(configuration)].flatMap((one) =>
-    foreignProblems(one.configuration, one.path.length > 0),
+  const found = [...walkConfigurations(configuration)].flatMap((one) =>
+    checkUnsupportedBlocks(one.configuration, one.path.length > 0),
   );
   return [...new Map(found.map((one) => [one.range, one])).values()];
 }
@@ -159,15 +163,15 @@ function validate({ configuration, variables: supplied }: ValidateRequest): read
   // Validation sends no requests, so this pool never opens a connection.
   const provider = createProvider({ sessions: createSessionPool() });
   const found = validateConfiguration({ configuration, provider, variables });
-  const foreign = [...configurationsOf(configuration)].flatMap((one) =>
-    foreignBlocks(one.configuration, one.path.length > 0),
+  const foreign = [...walkConfigurations(configuration)].flatMap((one) =>
+    findUnsupportedBlocks(one.configuration, one.path.length > 0),
   );
   // The blocks of a module that is called twice are reported once.
   const blocks = new Map(foreign.map((one) => [one.range, one]));
   return [...found, ...[...blocks.values()].map(unsupportedBlockWarning)];
 }
 
-const unsupportedBlockWarning = ({ range, why }: ForeignBlock): Diagnostic =>
+const unsupportedBlockWarning = ({ range, why }: UnsupportedBlock): Diagnostic =>
   warningDiagnostic(
     "external-engine-required",
     "External engine required",

@@ -18,20 +18,20 @@ import { inModule } from "../values/address.ts";
 import { groupBy } from "../values/group-by.ts";
 import { isNull } from "../values/value.ts";
 import { isEntries } from "../values/walk.ts";
-import { isLeft } from "./evaluate/hosts/host-pattern.ts";
-import { Inventory, inventoryOf } from "./evaluate/hosts/inventory.ts";
-import { type Loaded, type LoadedResource, load } from "./evaluate/load.ts";
-import { configurationsOf } from "./evaluate/modules/module-tree.ts";
-import { functionsFor } from "./evaluate/names/functions.ts";
-import { createWorld } from "./evaluate/names/world.ts";
+import { isHostSelected } from "./evaluate/hosts/host-pattern.ts";
+import { getInventory, Inventory } from "./evaluate/hosts/inventory.ts";
+import { type LoadedConfiguration, type LoadedResource, loadForEvaluation } from "./evaluate/load.ts";
+import { walkConfigurations } from "./evaluate/modules/module-tree.ts";
+import { createFunctions } from "./evaluate/names/functions.ts";
+import { createScopeFactory } from "./evaluate/names/world.ts";
 import { Problems } from "./evaluate/problems.ts";
-import { expandResource, keysOf } from "./evaluate/resources/expansion.ts";
+import { expandResource, listInstanceKeys } from "./evaluate/resources/expansion.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
-import { nothingKnown } from "./evaluate/resources/resource-values.ts";
-import { circuitNames, subjectOf } from "./evaluate/resources/subject.ts";
+import { unknownResources } from "./evaluate/resources/resource-values.ts";
+import { circuitNames, getInstanceSubject } from "./evaluate/resources/subject.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
-import { hostWindow } from "./plan/host-window.ts";
-import { configuredLogins } from "./plan/logins.ts";
+import { createHostLimiter } from "./plan/host-window.ts";
+import { createLoginLookup } from "./plan/logins.ts";
 import { normalizeSelection, type SelectionNames, splitPatterns } from "./select/names.ts";
 import { createSelection } from "./select/selection.ts";
 import { checkLimitPatterns } from "./select/unknown-names.ts";
@@ -80,8 +80,8 @@ function listCircuitHosts(
   const { configuration, provider, variables } = options;
   const problems = new Problems();
   const planTime = new Date();
-  const functions = functionsFor(configuration.directory, { planTime });
-  const loaded = load(
+  const functions = createFunctions(configuration.directory, { planTime });
+  const loaded = loadForEvaluation(
     {
       configuration,
       schema: provider.schema,
@@ -104,8 +104,10 @@ function listCircuitHosts(
   if (!problems.failed) configureProvider(configuration, loaded.surroundings, capturingProvider, problems);
   if (problems.failed)
     return { hosts: [], withoutLogin: [], inventory: new Inventory(new Map()), diagnostics: problems.all };
-  const world = createWorld(loaded.surroundings, nothingKnown, (problem) => problems.report(problem));
-  const logins = configuredLogins(loaded);
+  const world = createScopeFactory(loaded.surroundings, unknownResources, (problem) =>
+    problems.report(problem),
+  );
+  const logins = createLoginLookup(loaded);
   const selection = createSelection(names ?? {}, loaded, { resources: new Map() }, "normal");
   const found = new Map<string, CircuitHost>();
   const unknown = new Map<string, HostName>();
@@ -113,12 +115,12 @@ function listCircuitHosts(
     const scope = world.scope({}, undefined, module);
     const { expansion, diagnostics } = expandResource(resource, scope);
     problems.reportAll(diagnostics);
-    for (const key of expansion === undefined ? [] : keysOf(expansion)) {
-      const subject = subjectOf(resource, resource.address, key, expansion);
+    for (const key of expansion === undefined ? [] : listInstanceKeys(expansion)) {
+      const subject = getInstanceSubject(resource, resource.address, key, expansion);
       const { circuit, host } = subject;
       if (!selection.includes(resource.address, subject)) continue;
       if (circuit === undefined || host === undefined || found.has(`${circuit}/${host}`)) continue;
-      const ssh = logins.of(resource.address, key);
+      const ssh = logins.forInstance(resource.address, key);
       const login = ssh === undefined || isNull(ssh) ? undefined : resolveConfiguredLogin(configured, ssh);
       if (login !== undefined && !("problem" in login)) {
         const isOptional = loaded.circuits.get(circuit)?.circuit.skipsUnreachable === true;
@@ -129,7 +131,7 @@ function listCircuitHosts(
   return {
     hosts: [...found.values()],
     withoutLogin: [...unknown].flatMap(([endpoint, one]) => (found.has(endpoint) ? [] : [one])),
-    inventory: inventoryOf(loaded),
+    inventory: getInventory(loaded),
     diagnostics: problems.all,
   };
 }
@@ -169,7 +171,7 @@ function filterHosts(
   const chosen = hosts.filter(
     ({ circuit, host }) =>
       (circuits.length === 0 || circuitNames(circuit).some((name) => circuits.includes(name))) &&
-      isLeft(patterns, host, inventory.groupsOf(host)),
+      isHostSelected(patterns, host, inventory.groupsOf(host)),
   );
   const unique = new Map(chosen.map((one) => [targetKey(one), one]));
   // A host may only be skipped if all its circuits allow that.
@@ -225,11 +227,11 @@ async function findSkippedHosts(
   names: SelectionNames,
   sessions: SessionPool,
 ): Promise<readonly string[]> {
-  const circuits = [...configurationsOf(options.configuration)].flatMap(
+  const circuits = [...walkConfigurations(options.configuration)].flatMap(
     ({ configuration }) => configuration.circuits,
   );
   if (!circuits.some(({ skipsUnreachable }) => skipsUnreachable)) return [];
-  const window = hostWindow();
+  const window = createHostLimiter();
   const byName = groupBy(listCircuitHosts(options, names).hosts, ({ host }) => host);
   const skipped = [...byName].map(async ([host, entries]) => {
     if (!entries.every(({ isOptional }) => isOptional)) return [];
@@ -248,7 +250,7 @@ const sortDelegatedLast = (all: readonly LoadedResource[]): readonly LoadedResou
 const isDelegated = ({ resource }: LoadedResource): boolean => resource.origin?.runOn !== undefined;
 
 /** Returns the resources in configuration order, grouped by module. */
-const listResourcesInSourceOrder = ({ modules, resources }: Loaded): readonly LoadedResource[] =>
+const listResourcesInSourceOrder = ({ modules, resources }: LoadedConfiguration): readonly LoadedResource[] =>
   modules.flatMap(({ address, configuration }) =>
     configuration.resources.flatMap((resource) => resources.get(inModule(address, resource.address)) ?? []),
   );

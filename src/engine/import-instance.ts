@@ -6,18 +6,18 @@ import type { Configuration } from "../compiler/index.ts";
 import type { Provider } from "../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { formatAddress, instanceAddress, parseAddress, resourceNameOf } from "../values/address.ts";
-import { type Loaded, load } from "./evaluate/load.ts";
-import { functionsFor } from "./evaluate/names/functions.ts";
-import { createWorld } from "./evaluate/names/world.ts";
+import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";
+import { createFunctions } from "./evaluate/names/functions.ts";
+import { createScopeFactory } from "./evaluate/names/world.ts";
 import { Problems } from "./evaluate/problems.ts";
 import { expandResource, hasKey } from "./evaluate/resources/expansion.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
-import { nothingKnown } from "./evaluate/resources/resource-values.ts";
+import { unknownResources } from "./evaluate/resources/resource-values.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
-import { configuredLogins } from "./plan/logins.ts";
-import { type ImportTarget, imported, notConfigured } from "./plan/stored/imports.ts";
-import { refresh, storedRefreshed } from "./plan/stored/refresh.ts";
+import { createLoginLookup } from "./plan/logins.ts";
+import { type ImportTarget, importNotConfiguredError, importObject } from "./plan/stored/imports.ts";
+import { refresh, refreshedToStateInstance } from "./plan/stored/refresh.ts";
 import { editState } from "./state/edit.ts";
 import type { StateInstance } from "./state/state.ts";
 import type { StateLocation } from "./state/state-backend.ts";
@@ -47,8 +47,11 @@ export async function importInstance(options: ImportOptions): Promise<readonly D
   const problems = new Problems();
   const target = parseImportTarget(options, problems);
   const planTime = new Date();
-  const functions = functionsFor(configuration.directory, { planTime });
-  const loaded = load({ configuration, schema: provider.schema, variables, functions, planTime }, problems);
+  const functions = createFunctions(configuration.directory, { planTime });
+  const loaded = loadForEvaluation(
+    { configuration, schema: provider.schema, variables, functions, planTime },
+    problems,
+  );
   if (!problems.failed) configureProvider(configuration, loaded.surroundings, provider, problems);
   if (!problems.failed && target !== undefined) checkConfigured(target, loaded, problems);
   if (problems.failed || target === undefined) return problems.all;
@@ -84,28 +87,33 @@ export function parseImportTarget(
  * Reports an error if the import target is not in the configuration. If the resource's keys are not known yet, checking
  * the key is left to the next plan.
  */
-export function checkConfigured(target: ImportTarget, loaded: Loaded, problems: Problems): void {
+export function checkConfigured(target: ImportTarget, loaded: LoadedConfiguration, problems: Problems): void {
   const configured = loaded.resources.get(target.resource);
   if (configured === undefined) {
-    problems.report(notConfigured(target));
+    problems.report(importNotConfiguredError(target));
     return;
   }
   const { resource, module } = configured;
-  const world = createWorld({ ...loaded.surroundings, fixed: new Map() }, nothingKnown, () => undefined);
+  const world = createScopeFactory(
+    { ...loaded.surroundings, fixed: new Map() },
+    unknownResources,
+    () => undefined,
+  );
   const { expansion } = expandResource(resource, world.scope({}, undefined, module));
-  if (expansion !== undefined && !hasKey(expansion, target.key)) problems.report(notConfigured(target));
+  if (expansion !== undefined && !hasKey(expansion, target.key))
+    problems.report(importNotConfiguredError(target));
 }
 
 /** Imports an object and refreshes it in the same way as a plan does. */
 async function readImported(
   target: ImportTarget,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   { provider, events }: ImportOptions,
   problems: Problems,
 ): Promise<StateInstance | undefined> {
   const { resource, key } = target;
-  const logins = configuredLogins(loaded);
-  const instance = await imported(target, loaded, logins, provider, problems);
+  const logins = createLoginLookup(loaded);
+  const instance = await importObject(target, loaded, logins, provider, problems);
   if (instance === undefined) return undefined;
   const stored = { ...resourceNameOf(resource), instances: new Map([[key, instance]]) };
   const found = await refresh(
@@ -121,7 +129,7 @@ async function readImported(
     problems,
   );
   const read = found.get(resource)?.get(key);
-  return read === undefined ? undefined : storedRefreshed(read, loaded);
+  return read === undefined ? undefined : refreshedToStateInstance(read, loaded);
 }
 
 const addressInUseError = (address: string): Diagnostic =>

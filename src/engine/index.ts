@@ -15,7 +15,11 @@ export { selectEngine } from "./select-engine.ts";
 
 // Plans, events and the results of an apply.
 export { type ApplyOutcome, type FailedInstance, isComplete } from "./apply-outcome.ts";
-export { type Subject, subjectFromAddress, subjectOf } from "./evaluate/resources/subject.ts";
+export {
+  type InstanceSubject,
+  subjectFromAddress,
+  getInstanceSubject,
+} from "./evaluate/resources/subject.ts";
 export type { Event, EventSink, EventSubject } from "./event.ts";
 export {
   type Coverage,

@@ -4,14 +4,14 @@
 import type { Configuration } from "../compiler/index.ts";
 import type { ProviderSchema } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { load } from "./evaluate/load.ts";
-import { functionsFor } from "./evaluate/names/functions.ts";
+import { loadForEvaluation } from "./evaluate/load.ts";
+import { createFunctions } from "./evaluate/names/functions.ts";
 import { Problems } from "./evaluate/problems.ts";
-import { type Subject, subjectOf } from "./evaluate/resources/subject.ts";
+import { getInstanceSubject, type InstanceSubject } from "./evaluate/resources/subject.ts";
 import { computeTransitiveClosure } from "./graph/order.ts";
 
 export interface GraphNode {
-  readonly subject: Subject;
+  readonly subject: InstanceSubject;
   /** The addresses of the resource's direct dependencies, omitting any that another dependency already implies. */
   readonly after: readonly string[];
 }
@@ -26,8 +26,8 @@ export function buildResourceGraph(
 } {
   const problems = new Problems();
   const planTime = new Date();
-  const functions = functionsFor(configuration.directory, { planTime });
-  const { resources } = load(
+  const functions = createFunctions(configuration.directory, { planTime });
+  const { resources } = loadForEvaluation(
     { configuration, schema, variables: [], functions, planTime, unset: "unknown" },
     problems,
   );
@@ -37,7 +37,7 @@ export function buildResourceGraph(
   const graph = new Map(
     [...resources].map(([address, { resource, after }]) => {
       const isImplied = (one: string) => after.some((other) => other !== one && all.get(other)?.has(one));
-      const subject = subjectOf(resource, address, undefined);
+      const subject = getInstanceSubject(resource, address, undefined);
       return [address, { subject, after: after.filter((one) => !isImplied(one)) }] as const;
     }),
   );

@@ -1,17 +1,21 @@
 /** @module Checks that can reject a run even though its configuration is valid. */
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { buildTaskGroups } from "./apply/task-groups.ts";
-import type { Loaded } from "./evaluate/load.ts";
+import type { LoadedConfiguration } from "./evaluate/load.ts";
 import type { Problems } from "./evaluate/problems.ts";
 import { sortTopologically } from "./graph/order.ts";
-import type { Decided } from "./plan/decided.ts";
+import type { PlanningResult } from "./plan/decided.ts";
 import type { StateFile } from "./state/state.ts";
 
 /**
  * Reports an error if a rollout or `order = "host"` would deadlock. This happens when a step depends on a resource that
  * waits for an earlier step on all hosts.
  */
-export function checkForDeadlock(loaded: Loaded, decided: Decided, problems: Problems): void {
+export function checkForDeadlock(
+  loaded: LoadedConfiguration,
+  decided: PlanningResult,
+  problems: Problems,
+): void {
   if (decided.fleets.size === 0) return;
   const groups = buildTaskGroups({ ...decided, loaded });
   const { cycle } = sortTopologically(new Map(groups.map(({ name, after }) => [name, after])));

@@ -3,22 +3,22 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { resourceAddress } from "../values/address.ts";
 import { applyPlan } from "./apply/apply-plan.ts";
 import type { ApplyOutcome } from "./apply-outcome.ts";
-import { type Loaded, load } from "./evaluate/load.ts";
-import { functionsFor } from "./evaluate/names/functions.ts";
+import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";
+import { createFunctions } from "./evaluate/names/functions.ts";
 import { Problems } from "./evaluate/problems.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
-import { subjectOf } from "./evaluate/resources/subject.ts";
-import { decide } from "./plan/decide.ts";
-import type { Decided } from "./plan/decided.ts";
-import type { DecideOptions } from "./plan/planning.ts";
-import { importTargets, type StateWithImports, takeInImports } from "./plan/stored/imports.ts";
+import { getInstanceSubject } from "./evaluate/resources/subject.ts";
+import { buildPlan } from "./plan/decide.ts";
+import type { PlanningResult } from "./plan/decided.ts";
+import type { PlanningOptions } from "./plan/planning.ts";
+import { evaluateImportTargets, importIntoState, type StateWithImports } from "./plan/stored/imports.ts";
 import {
-  followCounts,
-  followMoves,
+  applyCountMoves,
+  applyMovedBlocks,
+  applySelectedMoves,
+  collectMovedBlocks,
   type MovedInstance,
   type MovedState,
-  movesOf,
-  onlyMoves,
 } from "./plan/stored/moves.ts";
 import type { Plan } from "./plan.ts";
 import { checkForDeadlock, checkForForeignResources } from "./run-checks.ts";
@@ -72,8 +72,11 @@ export async function startRun(requested: RunOptions): Promise<Run> {
   const options = saved === undefined ? requested : withSavedOptions(requested, saved, problems);
   const { configuration, provider, variables } = options;
   const planTime = saved?.planTime ?? new Date();
-  const functions = functionsFor(configuration.directory, { planTime });
-  const loaded = load({ configuration, schema: provider.schema, variables, functions, planTime }, problems);
+  const functions = createFunctions(configuration.directory, { planTime });
+  const loaded = loadForEvaluation(
+    { configuration, schema: provider.schema, variables, functions, planTime },
+    problems,
+  );
   if (!problems.failed) configureProvider(configuration, loaded.surroundings, provider, problems);
   if (problems.failed) return createFailedRun(problems.all);
   const backend = backendAt(options.statePath);
@@ -104,7 +107,7 @@ async function lockState(
 
 async function planUnderLock(
   options: RunOptions,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   { lock, backend }: { readonly lock: Lock; readonly backend: StateBackend },
   problems: Problems,
 ): Promise<Run> {
@@ -121,7 +124,7 @@ async function planUnderLock(
     (saved === undefined ? options.provider : createReplayingProvider(options.provider, saved.answers));
   const start = await prepareState({ ...options, provider }, loaded, store, problems);
   if (problems.failed) return createFailedRun(problems.all, lock);
-  const decided = await decide(
+  const decided = await buildPlan(
     {
       loaded,
       provider,
@@ -150,18 +153,18 @@ async function planUnderLock(
 /** Returns the state to plan from, after moves and imports have been applied. */
 async function prepareState(
   options: RunOptions,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   store: StateStore,
   problems: Problems,
-): Promise<MovedState & StateWithImports & Pick<DecideOptions, "validated">> {
+): Promise<MovedState & StateWithImports & Pick<PlanningOptions, "validated">> {
   const { mode, provider } = options;
   const moved = applyMoves(options, loaded, store, problems);
   const isSelected = createInstanceFilter(options, loaded, moved.state);
-  const targets = mode === "normal" ? importTargets(loaded, problems) : [];
+  const targets = mode === "normal" ? evaluateImportTargets(loaded, problems) : [];
   const validated = mode === "normal" ? validateSample(loaded, provider, isSelected, problems) : new Map();
   if (problems.failed) return { ...moved, validated, imports: new Map() };
   const chosen = targets.filter(({ resource, key }) => isSelected(resource, key));
-  const imported = await takeInImports(moved.state, chosen, loaded, provider, problems);
+  const imported = await importIntoState(moved.state, chosen, loaded, provider, problems);
   return { ...moved, ...imported, validated };
 }
 
@@ -170,21 +173,24 @@ async function prepareState(
  */
 function applyMoves(
   options: RunOptions,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   { state }: StateStore,
   problems: Problems,
 ): MovedState {
-  const everywhere = followCounts(followMoves(state, movesOf(options.configuration), problems), loaded);
+  const everywhere = applyCountMoves(
+    applyMovedBlocks(state, collectMovedBlocks(options.configuration), problems),
+    loaded,
+  );
   const selection = createSelection(options, loaded, everywhere.state, options.mode);
   return selection.isPartial
-    ? onlyMoves(state, everywhere.moves, createMoveFilter(selection, loaded))
+    ? applySelectedMoves(state, everywhere.moves, createMoveFilter(selection, loaded))
     : everywhere;
 }
 
 const createPlanSaver =
   (
     options: RunOptions,
-    { planTime }: Loaded,
+    { planTime }: LoadedConfiguration,
     { identity }: StateStore,
     { responses }: RecordingProvider,
   ): NonNullable<Run["save"]> =>
@@ -199,28 +205,32 @@ const createPlanSaver =
 
 /** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */
 const createMoveFilter =
-  (selection: Selection, { resources }: Loaded) =>
+  (selection: Selection, { resources }: LoadedConfiguration) =>
   ({ from, to }: MovedInstance): boolean =>
     [from, { resource: resourceAddress(to), key: to.key }].some(({ resource, key }) =>
-      selection.includes(resource, subjectOf(resources.get(resource)?.resource, resource, key)),
+      selection.includes(resource, getInstanceSubject(resources.get(resource)?.resource, resource, key)),
     );
 
 /** Returns a predicate that checks whether the run's selection includes a configured or imported instance. */
-function createInstanceFilter(options: RunOptions, loaded: Loaded, state: State): InstanceFilter {
+function createInstanceFilter(
+  options: RunOptions,
+  loaded: LoadedConfiguration,
+  state: State,
+): InstanceFilter {
   const selection = createSelection(options, loaded, state, options.mode);
   return (resource, key, expansion) =>
     selection.includes(
       resource,
-      subjectOf(loaded.resources.get(resource)?.resource, resource, key, expansion),
+      getInstanceSubject(loaded.resources.get(resource)?.resource, resource, key, expansion),
     );
 }
 
 function createPlannedRun(
   options: RunOptions,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   lock: Lock,
   store: StateStore,
-  decided: Decided,
+  decided: PlanningResult,
 ): Run {
   const { provider, events, parallelism, signal } = options;
   let applied = false;

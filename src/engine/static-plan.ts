@@ -12,12 +12,12 @@ import { sensitiveIn } from "../values/schema/sensitive-parts.ts";
 import { textsOf } from "../values/secrets/secret-registry.ts";
 import { nullValue, type Value } from "../values/value.ts";
 import { getPath } from "../values/walk.ts";
-import { functionsFor } from "./evaluate/names/functions.ts";
-import { createWorld } from "./evaluate/names/world.ts";
+import { createFunctions } from "./evaluate/names/functions.ts";
+import { createScopeFactory } from "./evaluate/names/world.ts";
 import { Problems } from "./evaluate/problems.ts";
-import { nothingKnown } from "./evaluate/resources/resource-values.ts";
+import { unknownResources } from "./evaluate/resources/resource-values.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
-import { constraintOf, loadVariables } from "./evaluate/variables/variables.ts";
+import { loadVariables, readVariableConstraint } from "./evaluate/variables/variables.ts";
 import type { Plan, PlannedChange } from "./plan.ts";
 import {
   type HostsOptions,
@@ -89,8 +89,10 @@ export function createRootEvaluator(options: HostsOptions, plan: Pick<Plan, "var
     if (!isConversionError(converted)) variables.set(name, converted.value);
   }
   const problems: Diagnostic[] = [];
-  const world = createWorld({ ...surroundings, variables, fixed: new Map() }, nothingKnown, (problem) =>
-    problems.push(problem),
+  const world = createScopeFactory(
+    { ...surroundings, variables, fixed: new Map() },
+    unknownResources,
+    (problem) => problems.push(problem),
   );
   return (expression) => {
     const { value, diagnostics } = evaluate(expression, world.scope({}));
@@ -106,8 +108,10 @@ export function listSecretVariableStrings(
   // The operation that uses the variables reports invalid values.
   const problems = new Problems();
   const declared = configuration.variables;
-  const functions = functionsFor(configuration.directory, { planTime: new Date() });
-  const constraints = new Map([...declared.values()].map((one) => [one, constraintOf(one, problems)]));
+  const functions = createFunctions(configuration.directory, { planTime: new Date() });
+  const constraints = new Map(
+    [...declared.values()].map((one) => [one, readVariableConstraint(one, problems)]),
+  );
   const values = loadVariables(declared, inputs, { functions, constraints, unset: "unknown" }, problems);
   return [...declared.values()]
     .filter(({ sensitive, ephemeral }) => sensitive || ephemeral)

@@ -11,30 +11,35 @@ import { isUnknown } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import { evaluateRetryPolicy } from "./apply/retry-policy.ts";
 import { namingHosts } from "./evaluate/failing-hosts.ts";
-import { checkCircuitHosts, type UsableHosts, usableHosts } from "./evaluate/hosts/circuit-hosts.ts";
+import { checkCircuitHosts, findUsableHosts, type UsableHosts } from "./evaluate/hosts/circuit-hosts.ts";
 import { checkRollout } from "./evaluate/hosts/fleet.ts";
-import { inventoryOf } from "./evaluate/hosts/inventory.ts";
-import { unknownRunOn } from "./evaluate/hosts/run-on.ts";
-import { type Loaded, type LoadedResource, load } from "./evaluate/load.ts";
+import { getInventory } from "./evaluate/hosts/inventory.ts";
+import { checkRunOnHost } from "./evaluate/hosts/run-on.ts";
+import { type LoadedConfiguration, type LoadedResource, loadForEvaluation } from "./evaluate/load.ts";
 import type { ModuleInstance } from "./evaluate/modules/module-instance.ts";
-import { functionsFor } from "./evaluate/names/functions.ts";
+import { createFunctions } from "./evaluate/names/functions.ts";
 import { PhaseValues } from "./evaluate/names/phase-values.ts";
-import { anySelf, type Self } from "./evaluate/names/self.ts";
-import type { Surroundings } from "./evaluate/names/surroundings.ts";
-import { unknownNames } from "./evaluate/names/unknown-names.ts";
-import { createWorld, type World } from "./evaluate/names/world.ts";
+import { type InstanceBindings, unknownBindings } from "./evaluate/names/self.ts";
+import type { EvaluationContext } from "./evaluate/names/surroundings.ts";
+import { createUnknownNameResolver } from "./evaluate/names/unknown-names.ts";
+import { createScopeFactory, type ScopeFactory } from "./evaluate/names/world.ts";
 import { Problems } from "./evaluate/problems.ts";
-import { type Expansion, expandResource, keysOf, selfOf } from "./evaluate/resources/expansion.ts";
+import {
+  type Expansion,
+  expandResource,
+  getInstanceBindings,
+  listInstanceKeys,
+} from "./evaluate/resources/expansion.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
-import type { Access } from "./evaluate/resources/resource-values.ts";
-import { type Subject, subjectOf } from "./evaluate/resources/subject.ts";
+import type { ResourceAccess } from "./evaluate/resources/resource-values.ts";
+import { getInstanceSubject, type InstanceSubject } from "./evaluate/resources/subject.ts";
 import { checkRootVariables } from "./evaluate/variables/given-values.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { withoutSecrets } from "./evaluate/without-secrets.ts";
-import { reporter } from "./plan/instance-reporter.ts";
-import { type Share, sharedValues, withSharedLogin } from "./plan/objects/shared-values.ts";
+import { createInstanceReporter } from "./plan/instance-reporter.ts";
+import { createValueInterner, internLogin, type ValueInterner } from "./plan/objects/shared-values.ts";
 import { evaluateNamedValues, evaluateOutputs } from "./plan/outputs.ts";
-import { type ConfiguredObject, configuredObject } from "./plan/plan-instance.ts";
+import { type ConfiguredObject, evaluateInstanceConfig } from "./plan/plan-instance.ts";
 import { checkImports } from "./plan/stored/imports.ts";
 
 export interface ValidateOptions {
@@ -66,7 +71,7 @@ export function validateConfiguration(
   problems.reportAll(providerProblems.all);
   checkRootVariables(loaded.surroundings, options.variables, problems);
   const values = new PhaseValues();
-  const world = createWorld(loaded.surroundings, values, (problem) => problems.report(problem));
+  const world = createScopeFactory(loaded.surroundings, values, (problem) => problems.report(problem));
   checkRollouts(loaded, world, problems);
   checkImports(loaded, problems);
   const holders = validateResources(loaded, values, { world, provider, problems, visit });
@@ -99,7 +104,7 @@ export function withUnreadVariables(
 /** A callback that receives each instance that could be evaluated. */
 type InstanceVisitor = (
   loaded: LoadedResource,
-  subject: Subject,
+  subject: InstanceSubject,
   key: InstanceKey,
   object: ConfiguredObject,
 ) => void;
@@ -121,7 +126,7 @@ const sampleSize = { inAll: 100, ofEach: 2 };
  * @returns the objects that planning does not need to evaluate and validate again, keyed by instance address
  */
 export function validateSample(
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   provider: Provider,
   isSelected: InstanceFilter,
   found: Problems,
@@ -144,24 +149,24 @@ export function validateSample(
   return validated;
 }
 
-function validateSelected(loaded: Loaded, provider: Provider, isSelected: InstanceFilter) {
+function validateSelected(loaded: LoadedConfiguration, provider: Provider, isSelected: InstanceFilter) {
   const problems = new Problems();
   const validated = new Map<string, ConfiguredObject>();
   const values = new PhaseValues();
-  const world = createWorld(loaded.surroundings, values, (problem) => problems.report(problem));
+  const world = createScopeFactory(loaded.surroundings, values, (problem) => problems.report(problem));
   checkRollouts(loaded, world, problems);
   validateResources(loaded, values, { world, provider, problems, validated }, isSelected);
   return { problems, validated };
 }
 
-function checkRollouts(loaded: Loaded, world: World, problems: Problems): void {
+function checkRollouts(loaded: LoadedConfiguration, world: ScopeFactory, problems: Problems): void {
   for (const { circuit, module } of loaded.circuits.values())
     if (circuit.rollout !== undefined)
-      checkRollout(circuit, inventoryOf(loaded), world.scope({}, undefined, module), problems);
+      checkRollout(circuit, getInventory(loaded), world.scope({}, undefined, module), problems);
 }
 
 interface ValidationContext {
-  readonly world: World;
+  readonly world: ScopeFactory;
   readonly provider: Provider;
   readonly problems: Problems;
   /** Collects the valid objects that depend on neither another resource nor the state, keyed by instance address. */
@@ -170,17 +175,17 @@ interface ValidationContext {
 }
 
 function validateResources(
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   values: PhaseValues,
   context: ValidationContext,
   isSelected: InstanceFilter = () => true,
 ): readonly PlannedInstance[] {
   const holders: PlannedInstance[] = [];
-  const share = sharedValues();
+  const share = createValueInterner();
   for (const resource of loaded.resources.values()) {
     const expansion = tryExpandResource(resource, context.world, context.problems);
     // A resource without instances is validated through one stand-in, and references to it stay unknown.
-    if (expansion !== "unknown" && keysOf(expansion).length > 0)
+    if (expansion !== "unknown" && listInstanceKeys(expansion).length > 0)
       values.declare(resource.resource.address, expansion, resource.type.objectType);
     for (const instance of listInstancesToValidate(expansion))
       if (isSelected(resource.resource.address, instance.key, instance.expansion))
@@ -212,24 +217,26 @@ export function validateHosts(options: HostsOptions): readonly Diagnostic[] {
 export function loadTolerantly(
   { configuration, provider: { schema }, variables }: HostsOptions,
   problems: Problems,
-): Loaded {
+): LoadedConfiguration {
   const planTime = new Date();
-  const functions = functionsFor(configuration.directory, { planTime });
-  const loaded = load(
+  const functions = createFunctions(configuration.directory, { planTime });
+  const loaded = loadForEvaluation(
     { configuration, schema, variables, functions, planTime, unset: "unknown", passesForeign: true },
     problems,
   );
   const { modules } = loaded;
   const elsewhere = createUnknownResolver(modules);
-  const surroundings: Surroundings = { ...loaded.surroundings, elsewhere };
-  const hosts = usableHosts(modules, surroundings, schema, problems);
+  const surroundings: EvaluationContext = { ...loaded.surroundings, elsewhere };
+  const hosts = findUsableHosts(modules, surroundings, schema, problems);
   return { ...loaded, surroundings: { ...surroundings, elsewhere: withHosts(hosts, elsewhere) } };
 }
 
-type FallbackResolver = NonNullable<Surroundings["elsewhere"]>;
+type FallbackResolver = NonNullable<EvaluationContext["elsewhere"]>;
 
 function createUnknownResolver(modules: readonly ModuleInstance[]): FallbackResolver {
-  const unknown = new Map(modules.map(({ configuration }) => [configuration, unknownNames(configuration)]));
+  const unknown = new Map(
+    modules.map(({ configuration }) => [configuration, createUnknownNameResolver(configuration)]),
+  );
   return (root, steps, { configuration }) => unknown.get(configuration)?.(root, steps);
 }
 
@@ -246,7 +253,7 @@ const withHosts =
 /** Expands a resource's `count` or `for_each`. Returns `unknown` if the expression is invalid or not known yet. */
 function tryExpandResource(
   { resource, module }: LoadedResource,
-  world: World,
+  world: ScopeFactory,
   problems: Problems,
 ): Expansion | "unknown" {
   const { forEach, count } = resource;
@@ -264,7 +271,7 @@ function tryExpandResource(
 
 interface Instance {
   readonly key: InstanceKey;
-  readonly self: Self;
+  readonly self: InstanceBindings;
   /** The resource's expansion, or undefined for a placeholder instance. */
   readonly expansion?: Expansion;
 }
@@ -273,10 +280,10 @@ interface Instance {
  * Returns the instances to validate. If none are known, returns one placeholder whose `each` and `count` are unknown.
  */
 function listInstancesToValidate(expansion: Expansion | "unknown"): readonly Instance[] {
-  const known = expansion === "unknown" ? [] : keysOf(expansion);
+  const known = expansion === "unknown" ? [] : listInstanceKeys(expansion);
   if (expansion !== "unknown" && known.length > 0)
-    return known.map((key) => ({ key, self: selfOf(expansion, key), expansion }));
-  return [{ key: undefined, self: anySelf }];
+    return known.map((key) => ({ key, self: getInstanceBindings(expansion, key), expansion }));
+  return [{ key: undefined, self: unknownBindings }];
 }
 
 /** Validates one instance, and returns the object that it manages if the object's identity is known. */
@@ -284,18 +291,18 @@ function validateInstance(
   loaded: LoadedResource,
   { key, self, expansion }: Instance,
   { world, provider, problems, validated, visit }: ValidationContext,
-  share: Share,
+  share: ValueInterner,
 ): readonly PlannedInstance[] {
   const { resource, type } = loaded;
-  const subject = subjectOf(resource, resource.address, key, expansion);
-  const report = reporter(problems, subject, resource.body, resource.range);
+  const subject = getInstanceSubject(resource, resource.address, key, expansion);
+  const report = createInstanceReporter(problems, subject, resource.body, resource.range);
   // A setting that fails to evaluate becomes unknown, so validation continues and reports errors in the other settings.
   const reportAndContinue = (found: readonly Diagnostic[]): boolean => report(found) || true;
   // An unknown `run_on` host would cause misleading follow-up errors about the login.
-  if (!report(unknownRunOn(loaded, world.scope(self, undefined, loaded.module)))) return [];
+  if (!report(checkRunOnHost(loaded, world.scope(self, undefined, loaded.module)))) return [];
   report(evaluateRetryPolicy({ loaded }, self, world, "passed").problems ?? []);
-  const accesses: Access[] = [];
-  const configured = configuredObject(
+  const accesses: ResourceAccess[] = [];
+  const configured = evaluateInstanceConfig(
     { loaded, self, refreshed: undefined },
     world,
     accesses,
@@ -305,14 +312,14 @@ function validateInstance(
   visit?.(loaded, subject, key, configured);
   const { marks } = configured;
   // A login that instances share is checked once.
-  const config = withSharedLogin(configured.config, subject.host, share);
+  const config = internLogin(configured.config, subject.host, share);
   const isData = resource.mode === "data";
   const invalid = isData
     ? provider.validateDataConfig(type.name, config)
     : provider.validateResourceConfig(type.name, config);
   report(withoutSecrets(invalid, config, marks));
   // A placeholder may correspond to no real instance, and a data source manages no object.
-  if (self === anySelf || isData) return [];
+  if (self === unknownBindings || isData) return [];
   const isFinal =
     accesses.length === 0 && loaded.lifecycle.ignoreChanges.length === 0 && isWhollyKnown(config);
   if (isFinal && invalid.length === 0) validated?.set(subject.address, { config, marks });

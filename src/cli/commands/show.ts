@@ -4,12 +4,12 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
+  getInstanceSubject,
   outputValues,
   type StateFile,
   type StoredInstance,
   storedInstances,
   storedValue,
-  subjectOf,
 } from "../../engine/index.ts";
 import { planJson, stateJson } from "../../engine/json/index.ts";
 import { stepName } from "../../values/step-name.ts";
@@ -104,7 +104,7 @@ export function showInstances(
   const problems: Diagnostic[] = [];
   for (const instance of instances) {
     const object = storedValue(instance);
-    const title = stepName(subjectOf(undefined, instance.resource, instance.stored.key));
+    const title = stepName(getInstanceSubject(undefined, instance.resource, instance.stored.key));
     if ("severity" in object) problems.push(object);
     else shown.push({ ...instance, ...instance.stored, title, object });
   }

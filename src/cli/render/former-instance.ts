@@ -1,15 +1,15 @@
 /**
  * @module Derives the circuit, step and host of an instance from its address.
  */
-import { type Subject, subjectOf } from "../../engine/index.ts";
+import { getInstanceSubject, type InstanceSubject } from "../../engine/index.ts";
 import { formatAddress, type InstanceAddress, parseAddress } from "../../values/address.ts";
 
 /** What can be read from an address that only a state has, such as the one that an instance is moved from. */
 export function formerInstance(
   address: string,
-): (Subject & Pick<InstanceAddress, "name" | "key">) | undefined {
+): (InstanceSubject & Pick<InstanceAddress, "name" | "key">) | undefined {
   const parsed = parseAddress(address);
   if (parsed === undefined) return undefined;
   const { name, key } = parsed;
-  return { ...subjectOf(undefined, formatAddress({ ...parsed, key: undefined }), key), name, key };
+  return { ...getInstanceSubject(undefined, formatAddress({ ...parsed, key: undefined }), key), name, key };
 }

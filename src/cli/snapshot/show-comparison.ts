@@ -2,7 +2,7 @@
  * @module A comparison with a snapshot, for people and as a line of JSON. Nothing sensitive is in either.
  */
 import type { Colors } from "picocolors/types";
-import { subjectOf } from "../../engine/index.ts";
+import { getInstanceSubject } from "../../engine/index.ts";
 import { plainJson } from "../../engine/json/index.ts";
 import { formatAddress, parseAddress, withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -64,7 +64,7 @@ function summary({ file, differences, unchanged, isPartial }: Comparison): strin
 function nameOf(address: string): { readonly name: string; readonly host?: string | undefined } {
   const parsed = parseAddress(address);
   if (parsed === undefined) return { name: address };
-  const { circuit, member, host, ownKey } = subjectOf(
+  const { circuit, member, host, ownKey } = getInstanceSubject(
     undefined,
     formatAddress({ ...parsed, key: undefined }),
     parsed.key,

@@ -9,14 +9,14 @@ import type { MarkedPath } from "../../values/marks.ts";
 import { at, within } from "../../values/path.ts";
 import { isUnknown, nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
-import type { Loaded, LoadedType } from "../evaluate/load.ts";
+import type { LoadedConfiguration, LoadedType } from "../evaluate/load.ts";
 import type { PhaseValues } from "../evaluate/names/phase-values.ts";
-import type { World } from "../evaluate/names/world.ts";
+import type { ScopeFactory } from "../evaluate/names/world.ts";
 import type { Expansion } from "../evaluate/resources/expansion.ts";
 import { type Event, type EventSink, now } from "../event.ts";
 import { getEventId } from "../event-id.ts";
-import type { Decided } from "../plan/decided.ts";
-import { located } from "../plan/instance-reporter.ts";
+import type { PlanningResult } from "../plan/decided.ts";
+import { withInstanceLocation } from "../plan/instance-reporter.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { StateStore } from "../state/store.ts";
 import { storedInstance } from "../state/stored-object.ts";
@@ -25,8 +25,8 @@ import type { FinalPlan } from "./final-plan.ts";
 import type { OutcomeCounter } from "./outcome-counter.ts";
 
 export interface ApplyOptions {
-  readonly loaded: Loaded;
-  readonly decided: Decided;
+  readonly loaded: LoadedConfiguration;
+  readonly decided: PlanningResult;
   readonly provider: Provider;
   readonly store: StateStore;
   readonly events: EventSink;
@@ -37,7 +37,7 @@ export interface ApplyOptions {
 /** The options and mutable state that all tasks of one apply share. */
 export interface ApplyContext extends ApplyOptions {
   readonly values: PhaseValues;
-  readonly world: World;
+  readonly world: ScopeFactory;
   readonly isolation: FailureTracker;
   readonly counter: OutcomeCounter;
   /** The re-evaluated expansions of resources whose `for_each` contained unknown values during planning. */
@@ -264,7 +264,8 @@ export function reportAll(
 export const locateDiagnostics = (
   { subject, loaded }: PlannedInstance,
   diagnostics: readonly Diagnostic[],
-): readonly Diagnostic[] => diagnostics.map((diagnostic) => located(subject, loaded?.resource, diagnostic));
+): readonly Diagnostic[] =>
+  diagnostics.map((diagnostic) => withInstanceLocation(subject, loaded?.resource, diagnostic));
 
 const loginPath = at("ssh");
 

@@ -12,8 +12,8 @@ import { at } from "../../values/path.ts";
 import { displayName } from "../../values/step-name.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/walk.ts";
-import type { Self } from "../evaluate/names/self.ts";
-import { expandResource, selfOf } from "../evaluate/resources/expansion.ts";
+import type { InstanceBindings } from "../evaluate/names/self.ts";
+import { expandResource, getInstanceBindings } from "../evaluate/resources/expansion.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
 import { failedPostconditions, failedPreconditions } from "../plan/checks/instance-conditions.ts";
 import { markedObject, objectName, type PlannedInstance } from "../plan/planned-instance.ts";
@@ -103,7 +103,7 @@ export async function applyInstance(
 /** A create or update that has been sent to the provider. */
 interface InstanceApply {
   readonly instance: PlannedInstance;
-  readonly self: Self;
+  readonly self: InstanceBindings;
   readonly plan: FinalPlan;
   readonly emitEnd: ReturnType<typeof emitApplyStart>;
   /** The warnings from computing the final plan. */
@@ -183,7 +183,7 @@ function withPriorRevision({ existing, decision }: PlannedInstance, { planned }:
 function checkPostconditions(
   context: ApplyContext,
   instance: PlannedInstance,
-  self: Self,
+  self: InstanceBindings,
   object: Value,
   emitEnd: ReturnType<typeof emitApplyStart>,
 ): boolean {
@@ -277,7 +277,7 @@ function checkProviderResult(
 export function resolveCurrentSelf(
   context: ApplyContext,
   { self, loaded, resource, key }: PlannedInstance,
-): Self {
+): InstanceBindings {
   if (self.each === undefined || isWhollyKnown(self.each.value)) return self;
   let expansion = context.expansions.get(resource);
   const known = expansion?.kind === "each" ? expansion.entries.get(key as string) : undefined;
@@ -287,7 +287,9 @@ export function resolveCurrentSelf(
     expansion = expanded.expansion ?? context.decided.expansions.get(resource)!;
     context.expansions.set(resource, expansion);
   }
-  return expansion.kind === "each" && expansion.entries.has(key as string) ? selfOf(expansion, key) : self;
+  return expansion.kind === "each" && expansion.entries.has(key as string)
+    ? getInstanceBindings(expansion, key)
+    : self;
 }
 
 /**

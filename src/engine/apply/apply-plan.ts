@@ -11,22 +11,22 @@ import { valuesEqual } from "../../values/equal.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
-import type { Fleet } from "../evaluate/hosts/fleet.ts";
-import { functionsFor } from "../evaluate/names/functions.ts";
+import type { HostSchedule } from "../evaluate/hosts/fleet.ts";
+import { createFunctions } from "../evaluate/names/functions.ts";
 import { PhaseValues } from "../evaluate/names/phase-values.ts";
-import { createWorld } from "../evaluate/names/world.ts";
+import { createScopeFactory } from "../evaluate/names/world.ts";
 import { Problems } from "../evaluate/problems.ts";
-import { makeChecks, metConditions } from "../plan/checks/checks.ts";
-import { configuredConditions } from "../plan/checks/configured-checks.ts";
+import { evaluateCheckBlocks, variableCheckResults } from "../plan/checks/checks.ts";
+import { listCheckables } from "../plan/checks/configured-checks.ts";
 import { conditionResult } from "../plan/checks/instance-conditions.ts";
-import { outputConditions } from "../plan/checks/output-conditions.ts";
-import type { Decided } from "../plan/decided.ts";
-import { setNotInEffect } from "../plan/left-out.ts";
+import { evaluateOutputConditions } from "../plan/checks/output-conditions.ts";
+import type { PlanningResult } from "../plan/decided.ts";
+import { setUnappliedValue } from "../plan/left-out.ts";
 import { evaluateOutputs } from "../plan/outputs.ts";
 import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
 import { readData } from "../plan/read-data.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
-import { storedRefreshed } from "../plan/stored/refresh.ts";
+import { refreshedToStateInstance } from "../plan/stored/refresh.ts";
 import {
   type CheckResult,
   type ConfiguredCheck,
@@ -101,16 +101,20 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
   }
   for (const { instance, object } of decided.reads)
     if (object !== undefined) values.set(instance.resource, instance.key, object);
-  for (const instance of decided.unappliedNotifiers) setNotInEffect(values, instance);
+  for (const instance of decided.unappliedNotifiers) setUnappliedValue(values, instance);
   const counter = new OutcomeCounter();
   const problems = new Problems();
-  const functions = functionsFor(loaded.configuration.directory, {
+  const functions = createFunctions(loaded.configuration.directory, {
     planTime: loaded.planTime,
     now: new Date(),
   });
-  const world = createWorld({ ...loaded.surroundings, functions, fixed: new Map() }, values, (problem) => {
-    if (problems.report(problem)) reportAll(context, [problem]);
-  });
+  const world = createScopeFactory(
+    { ...loaded.surroundings, functions, fixed: new Map() },
+    values,
+    (problem) => {
+      if (problems.report(problem)) reportAll(context, [problem]);
+    },
+  );
   const context: ApplyContext = {
     ...options,
     values,
@@ -132,7 +136,7 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
 }
 
 /** Returns the circuits in which a failure on one host stops all hosts. */
-const listStopOnFailureCircuits = ({ fleets }: Decided): ReadonlySet<string> =>
+const listStopOnFailureCircuits = ({ fleets }: PlanningResult): ReadonlySet<string> =>
   new Set([...fleets.values()].filter(({ onFailure }) => onFailure === "stop").map(({ circuit }) => circuit));
 
 const instanceTaskRunners = {
@@ -208,7 +212,7 @@ function storeRefreshed({ decided, loaded, store, counter }: ApplyContext): void
         continue;
       }
       const unsettled = store.begun.isUpdating(address, key);
-      store.put(type.name, name, storedRefreshed(refreshed, loaded), module);
+      store.put(type.name, name, refreshedToStateInstance(refreshed, loaded), module);
       // A refresh does not resolve an interrupted update. Only applying the instance does.
       if (unsettled) store.beginUpdate(address, key);
     }
@@ -239,7 +243,7 @@ function storeOutputs(context: ApplyContext): void {
 
 /** Returns the names of outputs whose preconditions fail. These outputs keep their previous values. */
 function findFailedOutputs({ world, loaded }: ApplyContext, problems: Problems): readonly string[] {
-  return outputConditions(world, loaded).flatMap(({ output, diagnostics }) => {
+  return evaluateOutputConditions(world, loaded).flatMap(({ output, diagnostics }) => {
     problems.reportAll(diagnostics);
     return diagnostics.length > 0 && output !== undefined ? [output] : [];
   });
@@ -259,18 +263,18 @@ function storeChecks(context: ApplyContext): void {
 function evaluateChecks(context: ApplyContext): readonly ConfiguredCheck[] {
   const { world, loaded, decided } = context;
   const isWhole = decided.plan.isPartial !== true;
-  const checkResults = isWhole ? makeChecks(world, loaded) : [];
+  const checkResults = isWhole ? evaluateCheckBlocks(world, loaded) : [];
   reportAll(
     context,
     checkResults.flatMap(({ diagnostics }) => diagnostics),
   );
   const results = [
     ...checkResults,
-    ...metConditions(world, loaded),
-    ...(isWhole ? outputConditions(world, loaded) : []),
+    ...variableCheckResults(world, loaded),
+    ...(isWhole ? evaluateOutputConditions(world, loaded) : []),
     ...evaluateInstanceConditions(context),
   ];
-  return configuredChecks(results, configuredConditions(loaded), isWhole ? "pass" : "unknown");
+  return configuredChecks(results, listCheckables(loaded), isWhole ? "pass" : "unknown");
 }
 
 /**
@@ -312,7 +316,7 @@ function isSameOutput(a: StateOutput, b: StateOutput): boolean {
  */
 const groupByHostBatch = (
   instances: readonly PlannedInstance[],
-  fleets: ReadonlyMap<string, Fleet>,
+  fleets: ReadonlyMap<string, HostSchedule>,
 ): ReadonlyMap<string, readonly PlannedInstance[]> =>
   groupBy(instances, ({ subject: { circuit, host = "" } }) =>
     hostBatchKey(circuit, getCircuitFleet({ fleets }, circuit)?.batchOf.get(host) ?? 0),
@@ -342,7 +346,7 @@ async function readInstance(context: ApplyContext, instance: PlannedInstance): P
  */
 async function startHostBatch(
   { isolation, signal }: ApplyContext,
-  { circuit, maxFailures, pause }: Fleet,
+  { circuit, maxFailures, pause }: HostSchedule,
   batch: number,
 ): Promise<boolean> {
   const failed = isolation.countFailedHosts(circuit);

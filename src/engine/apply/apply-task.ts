@@ -1,7 +1,7 @@
 /** @module The tasks of an apply, and the input from which they are ordered. */
 import type { StepBatchCalls } from "../../core/index.ts";
-import type { Fleet } from "../evaluate/hosts/fleet.ts";
-import type { Loaded } from "../evaluate/load.ts";
+import type { HostSchedule } from "../evaluate/hosts/fleet.ts";
+import type { LoadedConfiguration } from "../evaluate/load.ts";
 import type { PlannedInstance, PlannedRead } from "../plan/planned-instance.ts";
 import type { TaskGroup } from "./schedule.ts";
 
@@ -12,7 +12,7 @@ import type { TaskGroup } from "./schedule.ts";
 export type ApplyTask =
   | { readonly does: "end" | "make" | "read" | "retire"; readonly instance: PlannedInstance }
   | StepBatchTask
-  | { readonly does: "open"; readonly fleet: Fleet; readonly batch: number };
+  | { readonly does: "open"; readonly fleet: HostSchedule; readonly batch: number };
 
 /** A task that applies one host's instances of a step batch. */
 export interface StepBatchTask {
@@ -27,12 +27,12 @@ export interface StepBatchTask {
 export type ApplyTaskGroup = TaskGroup<ApplyTask>;
 
 export interface TaskGraphInput {
-  readonly loaded: Loaded;
+  readonly loaded: LoadedConfiguration;
   readonly deletes: readonly PlannedInstance[];
   readonly others: readonly PlannedInstance[];
   readonly reads?: readonly PlannedRead[];
   /** The rollout settings, keyed by circuit name. */
-  readonly fleets: ReadonlyMap<string, Fleet>;
+  readonly fleets: ReadonlyMap<string, HostSchedule>;
   /** The provider's support for step batches. If it is absent, steps are not batched. */
   readonly series?: Pick<StepBatchCalls, "familyOf"> | undefined;
 }
@@ -64,9 +64,11 @@ export const listDeposedDeletions = ({
  * Checks whether an instance is a deposed object that an earlier run left behind for a resource that is still
  * configured.
  */
-const isLeftoverDeposed = ({ deposed, resource }: PlannedInstance, { resources }: Loaded): boolean =>
-  deposed !== undefined && resources.has(resource);
+const isLeftoverDeposed = (
+  { deposed, resource }: PlannedInstance,
+  { resources }: LoadedConfiguration,
+): boolean => deposed !== undefined && resources.has(resource);
 
 /** Returns the addresses of all resources that depend on a resource, directly or indirectly. */
-export const listDependents = (address: string, { resources }: Loaded): readonly string[] =>
+export const listDependents = (address: string, { resources }: LoadedConfiguration): readonly string[] =>
   [...resources].filter(([, { allAfter }]) => allAfter.includes(address)).map(([name]) => name);

@@ -12,10 +12,10 @@ import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
 import { displayName } from "../../values/step-name.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
-import type { Self } from "../evaluate/names/self.ts";
-import type { World } from "../evaluate/names/world.ts";
+import type { InstanceBindings } from "../evaluate/names/self.ts";
+import type { ScopeFactory } from "../evaluate/names/world.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
-import { configuredObject } from "../plan/plan-instance.ts";
+import { evaluateInstanceConfig } from "../plan/plan-instance.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 export interface FinalPlan extends Pick<PlannedInstance, "marks" | "planned" | "plannedPrivate"> {
@@ -38,8 +38,8 @@ export type FinalPlanResult =
  */
 export async function computeFinalPlan(
   instance: PlannedInstance,
-  self: Self,
-  world: World,
+  self: InstanceBindings,
+  world: ScopeFactory,
   provider: Provider,
 ): Promise<FinalPlanResult> {
   const { decision } = instance;
@@ -99,15 +99,20 @@ type FinalPlanFailure = Extract<FinalPlanResult, { readonly kind: "failed" }>;
 /** Evaluates an instance's configuration again. Fails unless the result is fully known and valid. */
 function evaluateFinalConfig(
   { loaded, existing, subject, type }: PlannedInstance,
-  self: Self,
-  world: World,
+  self: InstanceBindings,
+  world: ScopeFactory,
   provider: Provider,
 ): KnownConfig | FinalPlanFailure {
   const reported: Diagnostic[] = [];
-  const configured = configuredObject({ loaded: loaded!, self, refreshed: existing }, world, [], (found) => {
-    reported.push(...found);
-    return !hasErrors(found);
-  });
+  const configured = evaluateInstanceConfig(
+    { loaded: loaded!, self, refreshed: existing },
+    world,
+    [],
+    (found) => {
+      reported.push(...found);
+      return !hasErrors(found);
+    },
+  );
   if (configured === undefined) return { kind: "failed", diagnostics: reported };
   const { config, marks } = configured;
   if (!isWhollyKnown(config))

@@ -3,7 +3,7 @@
  * partition holds one host batch, one host, or all instances.
  */
 
-import type { Fleet } from "../evaluate/hosts/fleet.ts";
+import type { HostSchedule } from "../evaluate/hosts/fleet.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 /** A subset of a resource's instances that start together. */
@@ -17,7 +17,7 @@ export interface Partition {
 
 const wholeResource: readonly Partition[] = [{ batch: 0, host: undefined }];
 
-export function listPartitions(fleet: Fleet | undefined): readonly Partition[] {
+export function listPartitions(fleet: HostSchedule | undefined): readonly Partition[] {
   if (fleet === undefined) return wholeResource;
   if (fleet.order === "step")
     return Array.from({ length: fleet.batches }, (_, batch) => ({ batch, host: undefined }));
@@ -26,7 +26,7 @@ export function listPartitions(fleet: Fleet | undefined): readonly Partition[] {
 
 export function getPartition(
   { subject: { host = "" } }: PlannedInstance,
-  fleet: Fleet | undefined,
+  fleet: HostSchedule | undefined,
 ): Partition {
   const batch = fleet?.batchOf.get(host);
   if (fleet === undefined || fleet.order === "step") return { batch: batch ?? 0, host: undefined };
@@ -44,7 +44,7 @@ export const applyGroupName = (resource: string, partition: Partition): string =
 export const appliedBarrierName = (resource: string, batch: number): string => `made ${resource} ${batch}`;
 
 /** Returns the name of the barrier group that completes when a resource has been applied in every host batch. */
-export const allAppliedBarrierName = (resource: string, fleet: Fleet | undefined): string =>
+export const allAppliedBarrierName = (resource: string, fleet: HostSchedule | undefined): string =>
   appliedBarrierName(resource, (fleet?.batches ?? 1) - 1);
 
 /** Returns the name of the barrier group that completes when all deposed objects of a resource have been deleted. */
@@ -58,6 +58,6 @@ const formatPartition = ({ batch, host }: Partition): string =>
   `${batch}${host === undefined ? "" : ` ${host}`}`;
 
 export const getCircuitFleet = (
-  { fleets }: { readonly fleets: ReadonlyMap<string, Fleet> },
+  { fleets }: { readonly fleets: ReadonlyMap<string, HostSchedule> },
   circuit: string | undefined,
-): Fleet | undefined => (circuit === undefined ? undefined : fleets.get(circuit));
+): HostSchedule | undefined => (circuit === undefined ? undefined : fleets.get(circuit));

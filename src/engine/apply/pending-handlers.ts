@@ -7,12 +7,16 @@ import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { getPath } from "../../values/walk.ts";
 import type { ApplyOutcome, PendingHandler } from "../apply-outcome.ts";
-import type { Loaded } from "../evaluate/load.ts";
-import { callersOf } from "../evaluate/modules/module-instance.ts";
+import type { LoadedConfiguration } from "../evaluate/load.ts";
+import { listCallers } from "../evaluate/modules/module-instance.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 
 /** Adds the pending handlers to the outcome of an apply. This works for any engine. */
-export function withPendingHandlers(outcome: ApplyOutcome, { changes }: Plan, loaded: Loaded): ApplyOutcome {
+export function withPendingHandlers(
+  outcome: ApplyOutcome,
+  { changes }: Plan,
+  loaded: LoadedConfiguration,
+): ApplyOutcome {
   if (outcome.failed.length === 0) return outcome;
   const failed = new Set(outcome.failed.map(({ address }) => address));
   const notDone = new Set(outcome.notDone);
@@ -39,7 +43,7 @@ function wasPending(
   handler: PlannedChange,
   step: PlannedChange,
   done: readonly PlannedChange[],
-  { resources }: Loaded,
+  { resources }: LoadedConfiguration,
 ): boolean {
   const { action } = handler.decision;
   if (handler.role !== "handler" || handler.circuit !== step.circuit) return false;
@@ -52,7 +56,7 @@ function wasPending(
   if (handlerResource === undefined || stepResource === undefined) return false;
   const enclosingModules = [
     stepResource.module,
-    ...callersOf(stepResource.module).map(({ module }) => module),
+    ...listCallers(stepResource.module).map(({ module }) => module),
   ];
   if (!enclosingModules.includes(handlerResource.module)) return false;
   const { notifiers, allAfter } = handlerResource;

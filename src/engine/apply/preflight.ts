@@ -13,7 +13,7 @@ import { displayName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
-import { hostWindow } from "../plan/host-window.ts";
+import { createHostLimiter } from "../plan/host-window.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 /** An instance that failed the preflight check, with the errors to report. */
@@ -34,7 +34,7 @@ export async function runPreflightCheck(
   provider: Provider,
 ): Promise<readonly PreflightFailure[]> {
   const changing = instances.filter(({ decision }) => decision.action !== "none");
-  const window = hostWindow();
+  const window = createHostLimiter();
   const failures = await Promise.all(
     changing.map((instance) =>
       window.run(instance.subject.host, async () =>

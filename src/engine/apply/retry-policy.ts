@@ -5,9 +5,9 @@ import type { Expression } from "../../lang/hcl/tree.ts";
 import type { BigFloat } from "../../values/big-float.ts";
 import type { Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import { durationOf, notADuration } from "../evaluate/hosts/fleet.ts";
-import type { Self } from "../evaluate/names/self.ts";
-import type { World } from "../evaluate/names/world.ts";
+import { invalidDurationError, parseDurationValue } from "../evaluate/hosts/fleet.ts";
+import type { InstanceBindings } from "../evaluate/names/self.ts";
+import type { ScopeFactory } from "../evaluate/names/world.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 export interface RetryPolicy {
@@ -34,8 +34,8 @@ const retryDefaults = { count: 3, interval: 5000 };
  */
 export function evaluateRetryPolicy(
   { loaded }: Pick<PlannedInstance, "loaded">,
-  self: Self,
-  world: World,
+  self: InstanceBindings,
+  world: ScopeFactory,
   unknown: "error" | "passed" = "error",
 ): RetryPolicyResult {
   const { retries, ignoreErrors } = loaded?.resource.origin ?? {};
@@ -58,7 +58,7 @@ export function evaluateRetryPolicy(
   const { count, interval } = retries === undefined ? singleAttempt : retryDefaults;
   const attempts: RetryPolicy = {
     count: read(retries?.attempts, count, parseAttemptCount, invalidAttemptsError),
-    interval: read(retries?.interval, interval, durationOf, notADuration),
+    interval: read(retries?.interval, interval, parseDurationValue, invalidDurationError),
     ignoreErrors: read(
       ignoreErrors,
       false,

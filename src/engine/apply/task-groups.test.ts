@@ -1,13 +1,18 @@
 import { expect, test } from "vitest";
-import type { Fleet } from "../evaluate/hosts/fleet.ts";
-import type { Loaded, LoadedResource } from "../evaluate/load.ts";
+import type { HostSchedule } from "../evaluate/hosts/fleet.ts";
+import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { TaskGraphInput } from "./apply-task.ts";
 import { runGroups } from "./schedule.ts";
 import { buildTaskGroups } from "./task-groups.ts";
 
 /** Creates rollout settings with the given order and `size` hosts per batch. */
-const fleet = (circuit: string, hosts: readonly string[], order: Fleet["order"], size: number): Fleet => ({
+const fleet = (
+  circuit: string,
+  hosts: readonly string[],
+  order: HostSchedule["order"],
+  size: number,
+): HostSchedule => ({
   circuit,
   order,
   onFailure: "host",
@@ -34,14 +39,18 @@ const create = (circuit: string, member: string, host: string): PlannedInstance 
     decision: { action: "create" },
   }) as unknown as PlannedInstance;
 
-function createGraphInput(hosts: readonly string[], order: Fleet["order"], size: number): TaskGraphInput {
+function createGraphInput(
+  hosts: readonly string[],
+  order: HostSchedule["order"],
+  size: number,
+): TaskGraphInput {
   const resources = new Map([
     step("a", "once", [], true),
     step("a", "each", ["t.a__once"]),
     step("b", "each", ["t.a__each"]),
   ]);
   return {
-    loaded: { resources } as unknown as Loaded,
+    loaded: { resources } as unknown as LoadedConfiguration,
     deletes: [],
     others: [
       create("a", "once", hosts[0]!),

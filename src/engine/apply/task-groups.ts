@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from "../../values/group-by.ts";
-import type { Fleet } from "../evaluate/hosts/fleet.ts";
+import type { HostSchedule } from "../evaluate/hosts/fleet.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
@@ -180,7 +180,7 @@ function buildGateGroups(groups: readonly Group[], { fleets }: TaskGraphInput): 
 /** Returns the name of the gate for the host batch that follows an instance's batch. */
 function nextGateName(
   { subject: { circuit, host = "" } }: PlannedInstance,
-  fleets: ReadonlyMap<string, Fleet>,
+  fleets: ReadonlyMap<string, HostSchedule>,
 ): string | undefined {
   const fleet = circuit === undefined ? undefined : fleets.get(circuit);
   return fleet && gateName(fleet.circuit, (fleet.batchOf.get(host) ?? 0) + 1);

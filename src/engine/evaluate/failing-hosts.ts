@@ -14,18 +14,21 @@ import { objectValue, type Value } from "../../values/value.ts";
 import { isEntries } from "../../values/walk.ts";
 
 /** The maximum number of host names in a message. Additional hosts appear only as a count. */
-const mostHosts = 20;
+const maxListedHosts = 20;
 
 /** Appends a sentence such as `This error occurs on h2 and h3.` to the diagnostic. `hosts` must not be empty. */
-export function failingOn(diagnostic: Diagnostic, hosts: Iterable<string>): Diagnostic {
+export function appendFailingHosts(diagnostic: Diagnostic, hosts: Iterable<string>): Diagnostic {
   const all = [...hosts].sort(compareText);
-  const names = all.length > mostHosts ? [...all.slice(0, mostHosts), `${all.length - mostHosts} more`] : all;
+  const names =
+    all.length > maxListedHosts
+      ? [...all.slice(0, maxListedHosts), `${all.length - maxListedHosts} more`]
+      : all;
   const list = names.length === 1 ? names[0] : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
   return { ...diagnostic, detail: `${diagnostic.detail}\n\nThis error occurs on ${list}.`.trimStart() };
 }
 
 /** Returns a key that identifies an error by its summary and source range, regardless of the values in its detail. */
-export const mistakeKey = ({ summary, range }: Diagnostic): string =>
+export const expressionErrorKey = ({ summary, range }: Diagnostic): string =>
   JSON.stringify([summary, range?.file.name, range?.start, range?.end]);
 
 /**
@@ -39,7 +42,7 @@ export function namingHosts(
 ): readonly Diagnostic[] {
   if (diagnostics.length === 0) return diagnostics;
   let hosts: ReadonlyMap<string, Value> = new Map();
-  const mistakesWith = (only: Value): readonly string[] => {
+  const errorKeysForHosts = (hostMap: Value): readonly string[] => {
     const resolve: Scope["resolve"] = (root, steps) => {
       const found = scope.resolve?.(root, steps);
       const [name, inside] = steps;
@@ -47,20 +50,23 @@ export function namingHosts(
       if (!isHosts || inside !== undefined || !(found && "value" in found) || !isEntries(found.value.data))
         return found;
       hosts = found.value.data;
-      return { ...found, value: only };
+      return { ...found, value: hostMap };
     };
-    return evaluate(forEach, { ...scope, resolve }).diagnostics.map(mistakeKey);
+    return evaluate(forEach, { ...scope, resolve }).diagnostics.map(expressionErrorKey);
   };
   // This first evaluation uses an empty host map. Its only purpose is to capture the real hosts in `hosts`.
-  mistakesWith(objectValue({}));
-  const tried = [...hosts].map((host) => ({
+  errorKeysForHosts(objectValue({}));
+  const hostResults = [...hosts].map((host) => ({
     name: host[0],
-    mistakes: mistakesWith(objectValue(new Map([host]))),
+    mistakes: errorKeysForHosts(objectValue(new Map([host]))),
   }));
   const named = new Map<string, Diagnostic>();
-  for (const [key, [first]] of groupBy(diagnostics, mistakeKey)) {
-    const failing = tried.filter(({ mistakes }) => mistakes.includes(key)).map(({ name }) => name);
-    if (failing.length > 0 && failing.length < tried.length) named.set(key, failingOn(first!, failing));
+  for (const [key, [first]] of groupBy(diagnostics, expressionErrorKey)) {
+    const failing = hostResults.filter(({ mistakes }) => mistakes.includes(key)).map(({ name }) => name);
+    if (failing.length > 0 && failing.length < hostResults.length)
+      named.set(key, appendFailingHosts(first!, failing));
   }
-  return [...new Set(diagnostics.map((diagnostic) => named.get(mistakeKey(diagnostic)) ?? diagnostic))];
+  return [
+    ...new Set(diagnostics.map((diagnostic) => named.get(expressionErrorKey(diagnostic)) ?? diagnostic)),
+  ];
 }

@@ -1,40 +1,40 @@
 import { describe, expect, test } from "vitest";
 import { compileFiles } from "../../compiler/testing/compile-files.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { foreignBlocks } from "./foreign-blocks.ts";
+import { findUnsupportedBlocks } from "./foreign-blocks.ts";
 
-const compiled = (text: string) =>
+const compileText = (text: string) =>
   compileFiles([new SourceFile("main.tf", text)], { directory: ".", kinds: new Map() });
 
 /** Returns one line per unsupported block, with the source text of its header and the reason. */
-function said(text: string, isCalled = false): readonly string[] {
-  return foreignBlocks(compiled(text), isCalled).map(
+function listUnsupported(text: string, isCalled = false): readonly string[] {
+  return findUnsupportedBlocks(compileText(text), isCalled).map(
     ({ range, why }) => `${range.file.text.slice(range.start, range.end)}: ${why}`,
   );
 }
 
 describe("backends", () => {
   test.each(["local", "http", "pg"])("accepts the %s backend", (type) => {
-    expect(said(`terraform {\n  backend "${type}" {}\n}`)).toEqual([]);
+    expect(listUnsupported(`terraform {\n  backend "${type}" {}\n}`)).toEqual([]);
   });
 
   test("reports an unsupported backend with its name and location", () => {
-    expect(said('terraform {\n  backend "s3" {\n    bucket = "b"\n  }\n}')).toEqual([
+    expect(listUnsupported('terraform {\n  backend "s3" {\n    bucket = "b"\n  }\n}')).toEqual([
       'backend "s3": The embedded engine does not support the "s3" backend.',
     ]);
   });
 
   test("recognises the backend next to an unsupported block", () => {
     const text = 'terraform {\n  backend "http" {}\n  encryption {}\n}';
-    expect(said(text)).toEqual([expect.stringContaining('"encryption"')]);
-    expect(compiled(text).backend?.type).toBe("http");
+    expect(listUnsupported(text)).toEqual([expect.stringContaining('"encryption"')]);
+    expect(compileText(text).backend?.type).toBe("http");
   });
 });
 
 test("allows a provider block only in the root module", () => {
   const text = 'provider "conn3x" {}';
-  expect(said(text)).toEqual([]);
-  expect(said(text, true)).toEqual([
+  expect(listUnsupported(text)).toEqual([]);
+  expect(listUnsupported(text, true)).toEqual([
     'provider "conn3x": The embedded engine allows provider blocks only in the root module.',
   ]);
 });

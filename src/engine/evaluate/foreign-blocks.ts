@@ -6,7 +6,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import { isOwnBackend } from "../state/backend/backends.ts";
 
 /** A block that the embedded engine does not support. */
-export interface ForeignBlock {
+export interface UnsupportedBlock {
   /** The source range of the block's header. The object is shared between all calls of the same module. */
   readonly range: SourceRange;
   /** A sentence that explains which feature the embedded engine lacks. */
@@ -18,11 +18,11 @@ export interface ForeignBlock {
  *
  * @param isCalled whether the configuration is a child module, which must not configure the provider
  */
-export function foreignBlocks(
+export function findUnsupportedBlocks(
   { foreign, backend, providers }: Configuration,
   isCalled: boolean,
-): readonly ForeignBlock[] {
-  const found: ForeignBlock[] = foreign.map(({ block, why }) => ({ range: block.header, why }));
+): readonly UnsupportedBlock[] {
+  const found: UnsupportedBlock[] = foreign.map(({ block, why }) => ({ range: block.header, why }));
   if (backend !== undefined && !isOwnBackend(backend.type)) {
     const why = `The embedded engine does not support the ${quoted(backend.type)} backend.`;
     found.push({ range: backend.range, why });
@@ -37,8 +37,11 @@ export function foreignBlocks(
 }
 
 /** Returns an error for each block that the embedded engine does not support. These errors prevent planning. */
-export const foreignProblems = (configuration: Configuration, isCalled: boolean): readonly Diagnostic[] =>
-  foreignBlocks(configuration, isCalled).map(({ range, why }) =>
+export const checkUnsupportedBlocks = (
+  configuration: Configuration,
+  isCalled: boolean,
+): readonly Diagnostic[] =>
+  findUnsupportedBlocks(configuration, isCalled).map(({ range, why }) =>
     errorDiagnostic("external-engine-required", "External engine required", `${why} Use -engine=tofu.`, {
       range,
     }),

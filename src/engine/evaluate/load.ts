@@ -16,23 +16,28 @@ import { compareText } from "../../values/set-order.ts";
 import type { Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 import { computeTransitiveClosure, sortTopologically } from "../graph/order.ts";
-import { foreignProblems } from "./foreign-blocks.ts";
+import { checkUnsupportedBlocks } from "./foreign-blocks.ts";
 import { checkCircuitHosts } from "./hosts/circuit-hosts.ts";
-import { withMeanings } from "./hosts/host-instances.ts";
+import { withDirectLookups } from "./hosts/host-instances.ts";
 import { withCallSettings } from "./modules/call-settings.ts";
 import { expandCall } from "./modules/expand-call.ts";
-import { callersOf, type ModuleInstance, moduleInstances, rootModule } from "./modules/module-instance.ts";
-import { configurationsOf } from "./modules/module-tree.ts";
-import { type ReferenceIndex, referenceIndex } from "./names/reference-index.ts";
-import type { Surroundings } from "./names/surroundings.ts";
+import {
+  createRootModule,
+  listCallers,
+  type ModuleInstance,
+  moduleInstances,
+} from "./modules/module-instance.ts";
+import { walkConfigurations } from "./modules/module-tree.ts";
+import { buildReferenceIndex, type ReferenceIndex } from "./names/reference-index.ts";
+import type { EvaluationContext } from "./names/surroundings.ts";
 import { Problems } from "./problems.ts";
-import { type BodyDecoder, bodyDecoder } from "./resources/body-decoder.ts";
+import { type BodyDecoder, createBodyDecoder } from "./resources/body-decoder.ts";
 import { type Lifecycle, readLifecycle } from "./resources/lifecycle.ts";
-import { type ResourceReferences, resourceReferences } from "./resources/resource-references.ts";
-import { inAllModules } from "./resources/subject.ts";
+import { findResourceReferences, type ResourceReferences } from "./resources/resource-references.ts";
+import { qualifyResource } from "./resources/subject.ts";
 import { checkFixedInputs, checkRootVariables } from "./variables/given-values.ts";
 import type { VariableInput } from "./variables/input-value.ts";
-import { constraintOf, loadVariables } from "./variables/variables.ts";
+import { loadVariables, readVariableConstraint } from "./variables/variables.ts";
 
 /** A resource in one module instance, ready to be evaluated. */
 export interface LoadedResource extends ResourceReferences {
@@ -70,10 +75,10 @@ export interface LoadedType {
 }
 
 /** A configuration that is ready to be planned or applied. */
-export interface Loaded {
+export interface LoadedConfiguration {
   readonly configuration: Configuration;
   readonly planTime: Date;
-  readonly surroundings: Surroundings;
+  readonly surroundings: EvaluationContext;
   readonly types: ReadonlyMap<string, LoadedType>;
   /** The resources by address, in dependency order. */
   readonly resources: ReadonlyMap<string, LoadedResource>;
@@ -106,7 +111,7 @@ export interface LoadOptions {
  * Loads a configuration for evaluation. If any error is reported to `problems`, the result is incomplete and must not
  * be used.
  */
-export function load(options: LoadOptions, problems: Problems): Loaded {
+export function loadForEvaluation(options: LoadOptions, problems: Problems): LoadedConfiguration {
   const { configuration, schema, functions } = options;
   // Only the compiler's errors are repeated here, because they prevent evaluation. The compiler reports its own
   // warnings.
@@ -114,20 +119,24 @@ export function load(options: LoadOptions, problems: Problems): Loaded {
   problems.reportAll(errors);
   // If compilation failed, further static errors are discarded because the compiler has reported them more precisely.
   const ofText = errors.length > 0 ? new Problems() : problems;
-  const configurations = new Set([...configurationsOf(configuration)].map((called) => called.configuration));
+  const configurations = new Set(
+    [...walkConfigurations(configuration)].map((called) => called.configuration),
+  );
   if (!options.passesForeign)
-    for (const one of configurations) problems.reportAll(foreignProblems(one, one !== configuration));
+    for (const one of configurations) problems.reportAll(checkUnsupportedBlocks(one, one !== configuration));
   const types = loadTypes(schema.resources);
   const constraints = new Map(
     [...configurations].flatMap(({ variables }) =>
-      [...variables.values()].map((variable) => [variable, constraintOf(variable, problems)] as const),
+      [...variables.values()].map(
+        (variable) => [variable, readVariableConstraint(variable, problems)] as const,
+      ),
     ),
   );
   const unset = options.unset ?? "error";
   const given = new Map<string, Value>();
   const settings = { functions, constraints, unset, given };
   const variables = loadVariables(configuration.variables, options.variables, settings, problems);
-  const root: ModuleInstance = rootModule(
+  const root: ModuleInstance = createRootModule(
     configuration,
     (module, call) => expandCall(module, call, surroundings, unset, problems),
     problems,
@@ -145,8 +154,8 @@ export function load(options: LoadOptions, problems: Problems): Loaded {
     workspace: "default",
   };
   const modules = [...moduleInstances(root)];
-  const index = referenceIndex(root, ofText);
-  const complete: Surroundings = { ...surroundings, isFixed: index.isFixed, fixed: new Map() };
+  const index = buildReferenceIndex(root, ofText);
+  const complete: EvaluationContext = { ...surroundings, isFixed: index.isFixed, fixed: new Map() };
   if (!problems.failed) checkFixedInputs(modules, complete, problems);
   if (!options.passesForeign) checkRootVariables(complete, options.variables, problems);
   if (unset === "error" && errors.length === 0) checkCircuitHosts(modules, complete, schema, problems);
@@ -155,10 +164,14 @@ export function load(options: LoadOptions, problems: Problems): Loaded {
     planTime: options.planTime,
     types,
     modules,
-    circuits: new Map(modules.flatMap(circuitsOf)),
+    circuits: new Map(modules.flatMap(listCircuits)),
     resources: loadResources(
       modules,
-      prepared(configurations, { managed: types, data: loadTypes(schema.dataSources) }, { ofText, problems }),
+      prepareResources(
+        configurations,
+        { managed: types, data: loadTypes(schema.dataSources) },
+        { ofText, problems },
+      ),
       index,
       ofText,
     ),
@@ -166,7 +179,7 @@ export function load(options: LoadOptions, problems: Problems): Loaded {
   };
 }
 
-const circuitsOf = (module: ModuleInstance): readonly (readonly [string, LoadedCircuit])[] =>
+const listCircuits = (module: ModuleInstance): readonly (readonly [string, LoadedCircuit])[] =>
   module.configuration.circuits
     .filter(({ isCalled }) => !isCalled)
     .map((circuit) => {
@@ -197,7 +210,7 @@ const loadType = (name: string, schema: ResourceSchema): LoadedType => ({
 /** The parts of a loaded resource that all instances of its module share. */
 type PreparedResource = Pick<LoadedResource, "type" | "decoder" | "lifecycle">;
 
-function prepared(
+function prepareResources(
   configurations: Iterable<Configuration>,
   typesByMode: Readonly<Record<"managed" | "data", ReadonlyMap<string, LoadedType>>>,
   { ofText, problems }: { readonly ofText: Problems; readonly problems: Problems },
@@ -209,13 +222,13 @@ function prepared(
       const types = typesByMode[resource.mode ?? "managed"];
       const type = types.get(resource.type);
       if (type === undefined) {
-        ofText.report(unknownType(resource, types.keys()));
+        ofText.report(unknownTypeError(resource, types.keys()));
         continue;
       }
-      const decoder = bodyDecoder(withMeanings(resource.body), type.schema, resource.range);
+      const decoder = createBodyDecoder(withDirectLookups(resource.body), type.schema, resource.range);
       ofText.reportAll(decoder.problems);
       const lifecycle = readLifecycle(
-        resource.lifecycle && withMeanings(resource.lifecycle),
+        resource.lifecycle && withDirectLookups(resource.lifecycle),
         type.schema,
         addresses,
         (problem) => problems.report(problem),
@@ -232,30 +245,37 @@ function loadResources(
   index: ReferenceIndex,
   problems: Problems,
 ): ReadonlyMap<string, LoadedResource> {
-  const begun = new Map<string, Omit<LoadedResource, "allAfter" | "dependencies" | "createBeforeDestroy">>();
+  const partial = new Map<
+    string,
+    Omit<LoadedResource, "allAfter" | "dependencies" | "createBeforeDestroy">
+  >();
   for (const module of modules) {
-    const callers = callersOf(module);
+    const callers = listCallers(module);
     const callWaits = callers.flatMap(({ module: from, call }) => index.waitedFor(from, call.dependsOn));
     for (const resource of module.configuration.resources) {
       const shared = known.get(resource);
       if (shared === undefined) continue;
-      const referred = resourceReferences(resource, shared, module, index);
+      const referred = findResourceReferences(resource, shared, module, index);
       const waits = [...index.waitedFor(module, resource.dependsOn), ...callWaits];
       const after = [...new Set([...waits, ...referred.references])];
-      const named = inAllModules(withCallSettings(resource, callers), module);
-      begun.set(named.address, { ...shared, ...referred, resource: named, module, after });
+      const named = qualifyResource(withCallSettings(resource, callers), module);
+      partial.set(named.address, { ...shared, ...referred, resource: named, module, after });
     }
   }
-  const dependencies = new Map([...begun].map(([address, { after }]) => [address, after]));
+  const dependencies = new Map([...partial].map(([address, { after }]) => [address, after]));
   const { names, cycle } = sortTopologically(dependencies);
-  if (cycle !== undefined) problems.report(inCycle(cycle, begun));
+  if (cycle !== undefined) problems.report(dependencyCycleError(cycle, partial));
   const all = computeTransitiveClosure(dependencies);
-  const created = createdFirst(begun, all);
+  const created = findCreateBeforeDestroy(partial, all);
   return new Map(
     names.map((address) => {
       const allAfter = [...all.get(address)!].sort(compareText);
-      const order = { allAfter, dependencies: asStored(allAfter), createBeforeDestroy: created.has(address) };
-      return [address, { ...begun.get(address)!, ...order }];
+      const order = {
+        allAfter,
+        dependencies: toStoredDependencies(allAfter),
+        createBeforeDestroy: created.has(address),
+      };
+      return [address, { ...partial.get(address)!, ...order }];
     }),
   );
 }
@@ -263,7 +283,7 @@ function loadResources(
 /**
  * Returns the addresses of the resources that use `create_before_destroy`, either directly or because a dependent does.
  */
-function createdFirst(
+function findCreateBeforeDestroy(
   resources: ReadonlyMap<string, Pick<LoadedResource, "lifecycle">>,
   allAfter: ReadonlyMap<string, ReadonlySet<string>>,
 ): ReadonlySet<string> {
@@ -280,12 +300,12 @@ function createdFirst(
  * Removes module instance keys from dependency addresses. If no address is in a module, the original array is returned
  * so that thousands of instances can share it.
  */
-const asStored = (addresses: readonly string[]): readonly string[] =>
+const toStoredDependencies = (addresses: readonly string[]): readonly string[] =>
   addresses.some((address) => address.startsWith("module."))
     ? [...new Set(addresses.map(withoutModuleKeys))].sort(compareText)
     : addresses;
 
-function unknownType({ type, range }: Resource, types: Iterable<string>) {
+function unknownTypeError({ type, range }: Resource, types: Iterable<string>) {
   const near = findClosestName(type, types);
   const hint =
     near === undefined
@@ -294,7 +314,10 @@ function unknownType({ type, range }: Resource, types: Iterable<string>) {
   return errorDiagnostic("unknown-resource-type", `Unknown resource type "${type}"`, hint, { range });
 }
 
-function inCycle(cycle: readonly string[], resources: ReadonlyMap<string, { readonly resource: Resource }>) {
+function dependencyCycleError(
+  cycle: readonly string[],
+  resources: ReadonlyMap<string, { readonly resource: Resource }>,
+) {
   const { range } = resources.get(cycle[0]!)!.resource;
   if (cycle.length === 1) {
     return errorDiagnostic(

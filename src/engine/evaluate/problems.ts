@@ -7,9 +7,9 @@ import type { Diagnostic, Report } from "../../diagnostics/diagnostic.ts";
 import { appendAffectedHosts } from "../../diagnostics/diagnostic.ts";
 import { formatPath } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
-import { failingOn, mistakeKey } from "./failing-hosts.ts";
+import { appendFailingHosts, expressionErrorKey } from "./failing-hosts.ts";
 
-interface Found {
+interface ProblemEntry {
   /**
    * The diagnostic of the alphabetically first host. This keeps the output stable, since hosts respond in any order.
    */
@@ -18,7 +18,7 @@ interface Found {
 }
 
 /** An error in an expression that is evaluated once per host. */
-interface Mistake {
+interface ExpressionError {
   readonly first: Diagnostic;
   readonly failing: Set<string>;
   readonly evaluated: ReadonlySet<string>;
@@ -31,10 +31,10 @@ interface Mistake {
  * source location (even on different hosts), or the same message and host (even for different instances).
  */
 export class Problems {
-  readonly #found: Found[] = [];
-  readonly #byLocation = new Map<string, Found>();
-  readonly #byHost = new Map<string, Found>();
-  readonly #mistakes = new Map<string, Mistake>();
+  readonly #found: ProblemEntry[] = [];
+  readonly #byLocation = new Map<string, ProblemEntry>();
+  readonly #byHost = new Map<string, ProblemEntry>();
+  readonly #mistakes = new Map<string, ExpressionError>();
   /** The hosts for which each block has been evaluated. */
   readonly #evaluated = new Map<object, Set<string>>();
   #failed = false;
@@ -55,10 +55,10 @@ export class Problems {
   }
 
   #namingHosts(diagnostic: Diagnostic): Diagnostic {
-    const mistake = this.#mistakes.get(mistakeKey(diagnostic));
+    const mistake = this.#mistakes.get(expressionErrorKey(diagnostic));
     if (mistake?.first !== diagnostic) return diagnostic;
     const { failing, evaluated, varies } = mistake;
-    return varies || failing.size < evaluated.size ? failingOn(diagnostic, failing) : diagnostic;
+    return varies || failing.size < evaluated.size ? appendFailingHosts(diagnostic, failing) : diagnostic;
   }
 
   /**
@@ -71,7 +71,7 @@ export class Problems {
     const evaluated = this.#evaluated.get(block) ?? new Set<string>();
     this.#evaluated.set(block, evaluated.add(host));
     return (error) => {
-      const key = mistakeKey(error);
+      const key = expressionErrorKey(error);
       const mistake = this.#mistakes.get(key) ?? {
         first: error,
         failing: new Set(),
@@ -97,7 +97,7 @@ export class Problems {
     const location = locationKey(diagnostic);
     const atLocation = this.#byLocation.get(location);
     if (atLocation !== undefined) {
-      noteHost(atLocation, diagnostic);
+      addAffectedHost(atLocation, diagnostic);
       return false;
     }
     const aboutHost = hostKey(diagnostic);
@@ -117,7 +117,7 @@ export class Problems {
 }
 
 /** Records that an existing diagnostic also occurred on another host. */
-function noteHost(found: Found, diagnostic: Diagnostic): void {
+function addAffectedHost(found: ProblemEntry, diagnostic: Diagnostic): void {
   const { host } = found.diagnostic;
   if (diagnostic.host === undefined || diagnostic.host === host) return;
   if (host === undefined || compareText(host, diagnostic.host) < 0) {

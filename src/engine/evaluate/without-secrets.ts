@@ -27,7 +27,7 @@ export function withoutSecrets(
 ): readonly Diagnostic[] {
   if (marks.length === 0 || diagnostics.length === 0) return diagnostics;
   const hidden = createStringMasker("(sensitive value)");
-  const secrets = marks.flatMap(({ path }) => textsAt(object, path));
+  const secrets = marks.flatMap(({ path }) => stringsAtPath(object, path));
   for (const text of [...secrets, ...secretParts(secrets)].flatMap(secretVariants))
     listSecretEncodings(text).forEach(hidden.add);
   const { hide } = hidden;
@@ -37,7 +37,7 @@ export function withoutSecrets(
       ({ path }) =>
         attribute.length > 0 &&
         (within(attribute, path) || within(path, attribute)) &&
-        textsAt(object, path).some(({ length }) => length < defaultMinMaskLength),
+        stringsAtPath(object, path).some(({ length }) => length < defaultMinMaskLength),
     );
   return diagnostics.map((diagnostic) => {
     const { summary, detail, withoutValues, attribute = [] } = diagnostic;
@@ -58,7 +58,7 @@ export function withoutSecrets(
 }
 
 /** Returns the non-empty strings in the value at a path. */
-function textsAt(object: Value, path: Path): readonly string[] {
+function stringsAtPath(object: Value, path: Path): readonly string[] {
   const value = getPath(object, path);
   return value === undefined ? [] : textsOf(value).filter((text) => text !== "");
 }

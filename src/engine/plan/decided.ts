@@ -3,30 +3,30 @@
 import { keepObject, type ObjectChange, type Retention, removesObject } from "../../core/index.ts";
 import { compareText } from "../../values/set-order.ts";
 import { nullValue } from "../../values/value.ts";
-import { type Fleet, rolloutsOf } from "../evaluate/hosts/fleet.ts";
+import { type HostSchedule, toPlanRollouts } from "../evaluate/hosts/fleet.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import type { Expansion } from "../evaluate/resources/expansion.ts";
-import { storedVariables } from "../evaluate/variables/ephemeral.ts";
+import { storableVariables } from "../evaluate/variables/ephemeral.ts";
 import type { Plan, PlannedChange, PlanPart } from "../plan.ts";
-import { sharedObjects } from "./objects/shared-objects.ts";
-import { staysOnHost } from "./objects/stays-on-host.ts";
-import { unselectedObjects } from "./objects/unselected-objects.ts";
+import { findSharedObjects } from "./objects/shared-objects.ts";
+import { retainedObjectWarnings } from "./objects/stays-on-host.ts";
+import { findUnselectedObjects } from "./objects/unselected-objects.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
-import { objectName, type PlannedInstance, type PlannedRead, plannedChange } from "./planned-instance.ts";
-import type { Planning } from "./planning.ts";
-import { byResource, referredTo, withReasons } from "./reasons.ts";
+import { objectName, type PlannedInstance, type PlannedRead, toPlannedChange } from "./planned-instance.ts";
+import type { PlanningState } from "./planning.ts";
+import { indexByResource, referredTo, withReasons } from "./reasons.ts";
 import type { Moves } from "./stored/moves.ts";
-import { type Refreshed, type RefreshedInstances, stateChanged } from "./stored/refresh.ts";
+import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./stored/refresh.ts";
 
 /** The result of planning: the plan that is shown to the user, and the internal data needed to apply it. */
-export interface Decided {
+export interface PlanningResult {
   readonly plan: Plan;
   readonly refreshed: RefreshedInstances;
   readonly moves: Moves;
   /** The refreshed objects whose creation an earlier run started but did not finish. */
   readonly begun: RefreshedInstances;
   /** The refreshed deposed objects that earlier runs left behind. */
-  readonly deposed: readonly Refreshed[];
+  readonly deposed: readonly RefreshedInstance[];
   /** The planned deletions, including deposed objects, ordered with dependents first. */
   readonly deletes: readonly PlannedInstance[];
   /** All instances that are not deleted, including unchanged ones, in dependency order. */
@@ -39,7 +39,7 @@ export interface Decided {
    * The host schedules by circuit name. Circuits that use the default order and failure policy without a rollout have
    * no entry.
    */
-  readonly fleets: ReadonlyMap<string, Fleet>;
+  readonly fleets: ReadonlyMap<string, HostSchedule>;
   /**
    * The names (see {@link objectName}) of the objects that are removed from the state but stay on the host, for example
    * because another instance also manages them.
@@ -48,18 +48,20 @@ export interface Decided {
 }
 
 /** Assembles the planning result from the decisions for the individual instances. */
-export function decided(
-  planning: Planning,
+export function assemblePlan(
+  planning: PlanningState,
   deletes: readonly PlannedInstance[],
   outputs: Plan["outputs"],
-  fleets: Decided["fleets"],
+  fleets: PlanningResult["fleets"],
   problems: Problems,
-): Decided {
+): PlanningResult {
   const { loaded, mode, selection, moves, refreshed, begun, deposed, expansions, planned, reads, unapplied } =
     planning;
   const others = withReasons([...loaded.resources.keys()].flatMap((address) => planned.get(address) ?? []));
-  const ending = [...deletes, ...others].filter((instance) => removesObject(objectChange(instance)) !== "no");
-  const shared = sharedObjects(ending, others, unselectedObjects(planning, ending));
+  const ending = [...deletes, ...others].filter(
+    (instance) => removesObject(toObjectChange(instance)) !== "no",
+  );
+  const shared = findSharedObjects(ending, others, findUnselectedObjects(planning, ending));
   const staying = ending.flatMap((instance) => {
     const retention = shared.get(objectName(instance));
     const { subject, decision } = instance;
@@ -67,9 +69,9 @@ export function decided(
       ? []
       : [{ ...retention, address: subject.address, action: decision.action }];
   });
-  for (const warning of staysOnHost(staying)) problems.report(warning);
+  for (const warning of retainedObjectWarnings(staying)) problems.report(warning);
   const left = deletes.filter(({ decision: { keeps } }) => keeps === "host_gone" || keeps === "forgotten");
-  const dependants = dependantsOfReplaced(others);
+  const dependants = findDependantsOfReplaced(others);
   const deferredReads = reads.flatMap(({ instance, object }) =>
     object === undefined ? [instance.subject.address] : [],
   );
@@ -77,15 +79,15 @@ export function decided(
     mode,
     isPartial: selection.isPartial,
     changes: [...deletes, ...others]
-      .map((instance) => keptWhereShared(instance, shared))
-      .map((instance) => changeOf(instance, { moves, refreshed }))
+      .map((instance) => keepIfShared(instance, shared))
+      .map((instance) => toChange(instance, { moves, refreshed }))
       .map((change) => withDependants(change, dependants)),
-    ...rolloutsOf(fleets.values()),
+    ...toPlanRollouts(fleets.values()),
     ...(deferredReads.length > 0 && { deferredReads }),
     outputs,
     diagnostics: problems.all,
-    stateChanged: stateChanged(refreshed),
-    variables: storedVariables(loaded),
+    stateChanged: hasStateChanged(refreshed),
+    variables: storableVariables(loaded),
     planTime: loaded.planTime,
   };
   const forgotten = new Set([...shared.keys(), ...left.map(objectName)]);
@@ -107,22 +109,22 @@ export function decided(
 }
 
 /** Converts newly planned instances to a plan fragment, before the whole plan is complete. Replacements are omitted. */
-export function planPart(planning: Planning, instances: readonly PlannedInstance[]): PlanPart {
+export function toPlanPart(planning: PlanningState, instances: readonly PlannedInstance[]): PlanPart {
   const settled = instances.filter(({ decision }) => decision.action !== "replace");
   const referred = new Set(settled.flatMap(({ accesses }) => accesses.map(({ resource }) => resource)));
   const others = [...referred].flatMap((address) => planning.planned.get(address) ?? []);
   return {
     mode: planning.mode,
-    variables: storedVariables(planning.loaded),
-    changes: withReasons(settled, others).map((instance) => changeOf(instance, planning)),
+    variables: storableVariables(planning.loaded),
+    changes: withReasons(settled, others).map((instance) => toChange(instance, planning)),
   };
 }
 
-const changeOf = (
+const toChange = (
   instance: PlannedInstance,
-  { moves, refreshed }: Pick<Planning, "moves" | "refreshed">,
+  { moves, refreshed }: Pick<PlanningState, "moves" | "refreshed">,
 ): PlannedChange =>
-  plannedChange(
+  toPlannedChange(
     instance,
     moves.get(instance.subject.address),
     refreshed.get(instance.resource)?.get(instance.key),
@@ -137,14 +139,14 @@ function withDependants(
 }
 
 /** Changes the decision so that the object stays on the host if another instance also manages it. */
-function keptWhereShared(instance: PlannedInstance, shared: ReadonlyMap<string, Retention>): PlannedInstance {
+function keepIfShared(instance: PlannedInstance, shared: ReadonlyMap<string, Retention>): PlannedInstance {
   const retention = shared.get(objectName(instance));
   return retention === undefined
     ? instance
-    : { ...instance, decision: keepObject(objectChange(instance), retention.keeps) };
+    : { ...instance, decision: keepObject(toObjectChange(instance), retention.keeps) };
 }
 
-const objectChange = ({ type, decision, existing, planned }: PlannedInstance): ObjectChange => ({
+const toObjectChange = ({ type, decision, existing, planned }: PlannedInstance): ObjectChange => ({
   type: type.name,
   decision,
   before: existing?.object ?? nullValue(planned.type),
@@ -156,11 +158,13 @@ const objectChange = ({ type, decision, existing, planned }: PlannedInstance): O
  *
  * @returns their sorted addresses, by the address of the replaced instance
  */
-function dependantsOfReplaced(instances: readonly PlannedInstance[]): ReadonlyMap<string, readonly string[]> {
+function findDependantsOfReplaced(
+  instances: readonly PlannedInstance[],
+): ReadonlyMap<string, readonly string[]> {
   const replaced = instances.filter(({ decision }) => decision.action === "replace");
   const found = new Map<string, string[]>();
   if (replaced.length === 0) return found;
-  const among = byResource(replaced);
+  const among = indexByResource(replaced);
   for (const instance of instances) {
     const { action } = instance.decision;
     if (action !== "update" && action !== "replace") continue;

@@ -3,26 +3,26 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { instanceAddress } from "../../values/address.ts";
 import { displayName } from "../../values/step-name.ts";
-import { type Fleet, readFleet } from "../evaluate/hosts/fleet.ts";
-import { inventoryOf } from "../evaluate/hosts/inventory.ts";
-import type { Loaded } from "../evaluate/load.ts";
-import type { World } from "../evaluate/names/world.ts";
+import { evaluateHostSchedule, type HostSchedule } from "../evaluate/hosts/fleet.ts";
+import { getInventory } from "../evaluate/hosts/inventory.ts";
+import type { LoadedConfiguration } from "../evaluate/load.ts";
+import type { ScopeFactory } from "../evaluate/names/world.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import { subjectFromAddress } from "../evaluate/resources/subject.ts";
-import { concerned } from "./instance-reporter.ts";
+import { instanceLocation } from "./instance-reporter.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
 /**
  * Returns the host schedule of each circuit that sets a rollout or a non-default `order` or `on_failure`, indexed by
  * circuit name.
  */
-export function fleetsOf(
-  loaded: Loaded,
+export function buildHostSchedules(
+  loaded: LoadedConfiguration,
   instances: readonly PlannedInstance[],
-  world: World,
+  world: ScopeFactory,
   problems: Problems,
-): ReadonlyMap<string, Fleet> {
-  const fleets = new Map<string, Fleet>();
+): ReadonlyMap<string, HostSchedule> {
+  const fleets = new Map<string, HostSchedule>();
   for (const { circuit, module } of loaded.circuits.values()) {
     const { name, rollout, order, onFailure } = circuit;
     if (rollout === undefined && order === "step" && onFailure === "host") continue;
@@ -35,9 +35,9 @@ export function fleetsOf(
       if (decision.action !== "none") changing.add(subject.host);
     }
     const scope = world.scope({}, undefined, module);
-    const found = { planned: [...hosts], changing: [...changing], inventory: inventoryOf(loaded) };
-    fleets.set(name, readFleet(circuit, found, scope, problems));
-    if (order === "host") problems.reportAll(referencesAcross(own));
+    const found = { planned: [...hosts], changing: [...changing], inventory: getInventory(loaded) };
+    fleets.set(name, evaluateHostSchedule(circuit, found, scope, problems));
+    if (order === "host") problems.reportAll(checkCrossHostReferences(own));
   }
   return fleets;
 }
@@ -46,27 +46,27 @@ export function fleetsOf(
  * Returns errors for references to instances on other hosts. With `order = "host"`, hosts proceed independently, so
  * those instances may not exist yet.
  */
-function referencesAcross(own: readonly PlannedInstance[]): readonly Diagnostic[] {
+function checkCrossHostReferences(own: readonly PlannedInstance[]): readonly Diagnostic[] {
   const resources = new Set(own.map(({ resource }) => resource));
   const hostOf = new Map(
     own.map(({ resource, key, subject }) => [instanceAddress(resource, key), subject.host]),
   );
   const reported = new Set<string>();
   return own.flatMap(({ subject, resource, accesses, loaded }) => {
-    const across = accesses.find(
+    const crossHostAccess = accesses.find(
       (access) =>
         resources.has(access.resource) &&
         (access.of === "all" ? access.host : hostOf.get(instanceAddress(access.resource, access.key))) !==
           subject.host,
     );
-    if (across === undefined || reported.has(resource)) return [];
+    if (crossHostAccess === undefined || reported.has(resource)) return [];
     reported.add(resource);
     const range = loaded?.resource.range;
     return errorDiagnostic(
       "cross-host-reference",
       "Invalid reference to another host",
-      `${displayName(subject)} refers to instances of ${displayName(subjectFromAddress(across.resource))} on other hosts. With order = "host", hosts do not wait for each other, so those instances may not have been applied yet. Remove the order setting, or refer only to the instance on the same host.`,
-      range === undefined ? concerned(subject) : { range },
+      `${displayName(subject)} refers to instances of ${displayName(subjectFromAddress(crossHostAccess.resource))} on other hosts. With order = "host", hosts do not wait for each other, so those instances may not have been applied yet. Remove the order setting, or refer only to the instance on the same host.`,
+      range === undefined ? instanceLocation(subject) : { range },
     );
   });
 }

@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { hostWindow } from "./host-window.ts";
+import { createHostLimiter } from "./host-window.ts";
 
 test("respects the host limit, runs every task once, and starts a host's tasks together", async () => {
   const works = fc.array(fc.record({ host: fc.nat(6), turns: fc.nat(3) }), { maxLength: 40 });
   await fc.assert(
     fc.asyncProperty(works, fc.integer({ min: 1, max: 4 }), async (list, size) => {
-      const window = hostWindow(size);
+      const window = createHostLimiter(size);
       const open = new Map<number, number>();
       const begun = new Map<number, number>();
       let turn = 0;
@@ -35,7 +35,7 @@ test("respects the host limit, runs every task once, and starts a host's tasks t
 });
 
 test("frees the host's slot when a task fails", async () => {
-  const window = hostWindow(1);
+  const window = createHostLimiter(1);
   const failing = window.run("a", () => Promise.reject(new Error("no")));
   const next = window.run("b", async () => "b");
   await expect(failing).rejects.toThrow("no");

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { at, type Path } from "../../values/path.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
 import { type BlockSchema, schemaType, string, stringList, stringMap } from "../../values/schema/schema.ts";
-import { withStored } from "./ignored-changes.ts";
+import { applyIgnoreChanges } from "./ignored-changes.ts";
 
 const schema: BlockSchema = {
   description: "",
@@ -20,8 +20,8 @@ const type = schemaType(schema);
 const empty: PlainObject = { content: null, list: null, map: null, id: null, ssh: null };
 const object = (plain: PlainObject) => fromPlain({ ...empty, ...plain }, type);
 
-const taken = (config: PlainObject, stored: PlainObject, ignored: readonly Path[] | "all") =>
-  toPlain(withStored(schema, object(config), object(stored), ignored));
+const applyIgnored = (config: PlainObject, stored: PlainObject, ignored: readonly Path[] | "all") =>
+  toPlain(applyIgnoreChanges(schema, object(config), object(stored), ignored));
 
 const key = (name: string) => ({ key: name });
 
@@ -29,7 +29,7 @@ const key = (name: string) => ({ key: name });
  * Map elements follow OpenTofu's rule: only the ignored key is copied from the stored map, or removed if it is not
  * stored.
  */
-for (const [what, path, config, stored, expected] of [
+for (const [label, path, config, stored, expected] of [
   ["an attribute", at("content"), { content: "a" }, { content: "b" }, { content: "b" }],
   ["an attribute that is not configured", at("content"), {}, { content: "b" }, { content: "b" }],
   ["an attribute that is not stored", at("content"), { content: "a" }, {}, {}],
@@ -93,19 +93,26 @@ for (const [what, path, config, stored, expected] of [
   ],
   ["a whole block", at("ssh"), { ssh: { user: "a" } }, {}, {}],
 ] as const) {
-  test(`applies ignore_changes to ${what}`, () => {
-    expect(taken(config as PlainObject, stored as PlainObject, [path])).toEqual({ ...empty, ...expected });
+  test(`applies ignore_changes to ${label}`, () => {
+    expect(applyIgnored(config as PlainObject, stored as PlainObject, [path])).toEqual({
+      ...empty,
+      ...expected,
+    });
   });
 }
 
 test("uses all stored values except computed attributes when ignore_changes is all", () => {
   const stored = { content: "b", map: { x: "2" }, id: "i", ssh: { user: "b" } };
-  expect(taken({ content: "a", list: ["1"] }, stored, "all")).toEqual({ ...empty, ...stored, id: null });
+  expect(applyIgnored({ content: "a", list: ["1"] }, stored, "all")).toEqual({
+    ...empty,
+    ...stored,
+    id: null,
+  });
 });
 
 test("applies several ignored paths in sequence", () => {
   const paths = [at("content"), at("map", key("x")), at("map", key("y"))];
-  expect(taken({ content: "a", map: {} }, { content: "b", map: { x: "2", y: "3" } }, paths)).toEqual({
+  expect(applyIgnored({ content: "a", map: {} }, { content: "b", map: { x: "2", y: "3" } }, paths)).toEqual({
     ...empty,
     content: "b",
     map: { x: "2", y: "3" },

@@ -14,22 +14,22 @@ import { getStep, isEntries, rebuild } from "../../values/walk.ts";
  *
  * @param stored the stored object, which must conform to the schema
  */
-export function withStored(
+export function applyIgnoreChanges(
   schema: BlockSchema,
   config: Value,
   stored: Value,
   ignored: readonly Path[] | "all",
 ): Value {
-  if (ignored === "all") return asStored(schema, stored);
-  return ignored.reduce((object, path) => take(object, stored, path), config);
+  if (ignored === "all") return storedAsConfig(schema, stored);
+  return ignored.reduce((object, path) => copyStoredValue(object, stored, path), config);
 }
 
 /** Returns the stored object with its read-only attributes set to null, so that it can serve as a configuration. */
-function asStored(schema: BlockSchema, stored: Value): Value {
+function storedAsConfig(schema: BlockSchema, stored: Value): Value {
   const entries = [...(stored.data as ReadonlyMap<string, Value>)].map(([name, value]) => {
     const attribute = Object.hasOwn(schema.attributes, name) ? schema.attributes[name] : undefined;
-    const isTheirs = attribute !== undefined && !isConfigurable(attribute);
-    return [name, isTheirs ? nullValue(attribute.type) : value] as const;
+    const isReadOnly = attribute !== undefined && !isConfigurable(attribute);
+    return [name, isReadOnly ? nullValue(attribute.type) : value] as const;
   });
   return objectValue(new Map(entries));
 }
@@ -37,21 +37,21 @@ function asStored(schema: BlockSchema, stored: Value): Value {
 /**
  * Copies the value at `path` from `stored` into `value`. Returns `value` unchanged if either of them lacks the path.
  */
-function take(value: Value, stored: Value, path: Path): Value {
+function copyStoredValue(value: Value, stored: Value, path: Path): Value {
   const [step, ...rest] = path;
   if (step === undefined) return stored;
-  if (value.type.kind === "map" && rest.length === 0) return takeElement(value, stored, step);
+  if (value.type.kind === "map" && rest.length === 0) return copyStoredElement(value, stored, step);
   const inner = getStep(stored, step);
   if (inner === undefined) return value;
-  return rebuild(value, (child, at) => (sameStep(at, step) ? take(child, inner, rest) : child));
+  return rebuild(value, (child, at) => (isSameStep(at, step) ? copyStoredValue(child, inner, rest) : child));
 }
 
 /**
  * Copies one element from the stored map. The element is added if it is only stored, and removed if it is only
  * configured.
  */
-function takeElement(map: Value, stored: Value, step: PathStep): Value {
-  const name = nameOf(step);
+function copyStoredElement(map: Value, stored: Value, step: PathStep): Value {
+  const name = stepKey(step);
   if (name === undefined || (map.data !== null && !isEntries(map.data))) return map;
   const entries = new Map(map.data === null ? [] : map.data);
   const before = isEntries(stored.data) ? stored.data.get(name) : undefined;
@@ -61,11 +61,11 @@ function takeElement(map: Value, stored: Value, step: PathStep): Value {
   return { ...map, data: entries };
 }
 
-const nameOf = (step: PathStep): string | undefined =>
+const stepKey = (step: PathStep): string | undefined =>
   "attribute" in step ? step.attribute : "key" in step ? step.key : undefined;
 
-function sameStep(a: PathStep, b: PathStep): boolean {
+function isSameStep(a: PathStep, b: PathStep): boolean {
   return "index" in a || "index" in b
     ? "index" in a && "index" in b && a.index === b.index
-    : nameOf(a) === nameOf(b);
+    : stepKey(a) === stepKey(b);
 }

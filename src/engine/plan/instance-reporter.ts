@@ -6,10 +6,10 @@ import type { Body } from "../../lang/hcl/tree.ts";
 import { type StepIdentity, stepName } from "../../values/step-name.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import { settingRange } from "../evaluate/resources/setting-range.ts";
-import type { Subject } from "../evaluate/resources/subject.ts";
+import type { InstanceSubject } from "../evaluate/resources/subject.ts";
 
 /** Returns the fields that identify an instance in a diagnostic. */
-export function concerned(instance: StepIdentity): DiagnosticLocation {
+export function instanceLocation(instance: StepIdentity): DiagnosticLocation {
   const { address, host } = instance;
   const name = stepName(instance);
   return {
@@ -23,21 +23,21 @@ export function concerned(instance: StepIdentity): DiagnosticLocation {
  * Creates a callback that reports diagnostics for one instance and adds location details to those without a source
  * range. The callback returns true if none of the diagnostics is an error.
  */
-export function reporter(
+export function createInstanceReporter(
   problems: Problems,
-  subject: Subject,
+  subject: InstanceSubject,
   body: Body | undefined,
   owner: SourceRange | undefined,
 ): (diagnostics: readonly Diagnostic[]) => boolean {
   const declared = body === undefined ? undefined : { body, range: owner };
-  const inExpression =
+  const reportExpressionError =
     body && subject.host !== undefined ? problems.evaluating(body, subject.host) : undefined;
   return (diagnostics) => {
     for (const diagnostic of diagnostics) {
       const { range, severity, address, host } = diagnostic;
-      if (range === undefined) problems.report(located(subject, declared, diagnostic));
-      else if (inExpression && severity === "error" && (address ?? host) === undefined)
-        inExpression(diagnostic);
+      if (range === undefined) problems.report(withInstanceLocation(subject, declared, diagnostic));
+      else if (reportExpressionError && severity === "error" && (address ?? host) === undefined)
+        reportExpressionError(diagnostic);
       else problems.report(diagnostic);
     }
     return !hasErrors(diagnostics);
@@ -49,8 +49,8 @@ export function reporter(
  *
  * @param declared the body and range of the instance's block, or undefined if it is no longer configured
  */
-export function located(
-  subject: Subject,
+export function withInstanceLocation(
+  subject: InstanceSubject,
   declared: { readonly body: Body; readonly range: SourceRange | undefined } | undefined,
   diagnostic: Diagnostic,
 ): Diagnostic {
@@ -59,5 +59,5 @@ export function located(
     declared === undefined || isHostLevelDiagnostic(diagnostic)
       ? undefined
       : (settingRange(declared.body, diagnostic.attribute) ?? declared.range);
-  return { ...concerned(subject), ...(range === undefined ? {} : { range }), ...diagnostic };
+  return { ...instanceLocation(subject), ...(range === undefined ? {} : { range }), ...diagnostic };
 }

@@ -5,7 +5,7 @@ import { at } from "../../values/path.ts";
 import { displayName } from "../../values/step-name.ts";
 import { boolValue, nullValue, objectValue, unknownValue, type Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
-import type { Loaded, LoadedType } from "../evaluate/load.ts";
+import type { LoadedConfiguration, LoadedType } from "../evaluate/load.ts";
 import type { PhaseValues } from "../evaluate/names/phase-values.ts";
 import { subjectFromAddress } from "../evaluate/resources/subject.ts";
 import type { PlannedChange } from "../plan.ts";
@@ -13,7 +13,7 @@ import type { InstanceToPlan } from "./plan-instance.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
 /** Tracks the instances that are not selected and have never been applied, and therefore have no attribute values. */
-export class Unapplied {
+export class UnappliedInstances {
   /** The instances, indexed by resource address and then by host. */
   readonly #instances = new Map<string, Map<string | undefined, InstanceToPlan[]>>();
 
@@ -30,14 +30,14 @@ export class Unapplied {
   }
 
   /** Returns an error if the given instance needs a value from an unapplied instance. */
-  neededBy({ loaded, subject }: InstanceToPlan, { resources }: Loaded): Diagnostic | undefined {
+  neededBy({ loaded, subject }: InstanceToPlan, { resources }: LoadedConfiguration): Diagnostic | undefined {
     for (const address of loaded.uses) {
       const onHosts = this.#instances.get(address);
-      const isForAll = resources.get(address)?.resource.origin?.runOnce === true;
-      const [needed] = (isForAll ? onHosts?.values().next().value : onHosts?.get(subject.host)) ?? [];
+      const runsOnce = resources.get(address)?.resource.origin?.runOnce === true;
+      const [needed] = (runsOnce ? onHosts?.values().next().value : onHosts?.get(subject.host)) ?? [];
       if (needed === undefined) continue;
       const [user, used] = [subject.member ?? loaded.resource.address, needed.subject.member ?? address];
-      const where = isForAll ? ` It runs only once, on ${needed.subject.host}.` : "";
+      const where = runsOnce ? ` It runs only once, on ${needed.subject.host}.` : "";
       return errorDiagnostic(
         "dependency-excluded",
         `"${user}" depends on "${used}", which is not selected`,
@@ -60,10 +60,10 @@ export class Unapplied {
  * Gives an unapplied instance a placeholder value for handlers to evaluate, in which `applied` is false and `revision`
  * is null.
  */
-export const setNotInEffect = (values: PhaseValues, { loaded, key }: InstanceToPlan): void =>
-  values.set(loaded.resource.address, key, notInEffect(loaded.type));
+export const setUnappliedValue = (values: PhaseValues, { loaded, key }: InstanceToPlan): void =>
+  values.set(loaded.resource.address, key, unappliedValue(loaded.type));
 
-function notInEffect({ objectType }: LoadedType): Value {
+function unappliedValue({ objectType }: LoadedType): Value {
   const attributes = objectType.kind === "object" ? Object.entries(objectType.attributes) : [];
   return objectValue(
     new Map(
@@ -82,7 +82,7 @@ export type PendingRemoval = Pick<PlannedChange, "address" | "member" | "before"
  * Returns an error for each selected handler that a pending removal would notify. A handler runs as soon as the step
  * disappears from its triggers, so it would run now instead of after the object is removed.
  */
-export function lostNotifications(
+export function checkMissedNotifications(
   changes: readonly PlannedChange[],
   removals: readonly PendingRemoval[],
 ): readonly Diagnostic[] {
@@ -91,7 +91,7 @@ export function lostNotifications(
   const errors = new Map<string, Diagnostic>();
   for (const { role, member, decision, before } of changes) {
     if (role !== "handler" || decision.action === "none" || decision.action === "delete") continue;
-    for (const revision of textsIn(getPath(before, at("triggers")))) {
+    for (const revision of collectStrings(getPath(before, at("triggers")))) {
       const removal = byRevision.get(revision);
       if (removal === undefined) continue;
       const summary = `Handler "${member}" would miss the removal of "${removal.member}"`;
@@ -103,8 +103,8 @@ export function lostNotifications(
   return [...errors.values()];
 }
 
-function textsIn(value: Value | undefined): readonly string[] {
+function collectStrings(value: Value | undefined): readonly string[] {
   const data = value?.data ?? null;
   if (typeof data === "string") return [data];
-  return isElements(data) || isEntries(data) ? [...data.values()].flatMap(textsIn) : [];
+  return isElements(data) || isEntries(data) ? [...data.values()].flatMap(collectStrings) : [];
 }

@@ -2,12 +2,12 @@ import { describe, expect, test } from "vitest";
 import { providerSchema } from "../../core/create-provider.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import { load } from "../evaluate/load.ts";
-import { functionsFor } from "../evaluate/names/functions.ts";
+import { loadForEvaluation } from "../evaluate/load.ts";
+import { createFunctions } from "../evaluate/names/functions.ts";
 import { Problems } from "../evaluate/problems.ts";
-import { subjectOf } from "../evaluate/resources/subject.ts";
+import { getInstanceSubject } from "../evaluate/resources/subject.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
-import { configuredLogins } from "./logins.ts";
+import { createLoginLookup } from "./logins.ts";
 
 const text = `resource "conn3x_file" "web__kept" {
   for_each = { h1 = "192.0.2.1", h2 = "192.0.2.2" }
@@ -20,17 +20,17 @@ const text = `resource "conn3x_file" "web__kept" {
   }
 }`;
 
-function logins() {
+function loadLogins() {
   const planTime = new Date();
   const problems = new Problems();
-  const functions = functionsFor(".", { planTime });
+  const functions = createFunctions(".", { planTime });
   const configuration = parseTestConfiguration(text);
-  const loaded = load(
+  const loaded = loadForEvaluation(
     { configuration, schema: providerSchema, variables: [], functions, planTime },
     problems,
   );
   expect(problems.all).toEqual([]);
-  return configuredLogins(loaded);
+  return createLoginLookup(loaded);
 }
 
 describe("the login for an instance that was removed from the configuration", () => {
@@ -39,18 +39,20 @@ describe("the login for an instance that was removed from the configuration", ()
       { path: "/gone", ssh: { private_key_file: "old", ...ssh } },
       schemaType(providerSchema.resources.get("conn3x_file")!),
     );
-  const besides = (address: string, key: string, ssh: PlainObject) => {
-    const login = logins().besides(subjectOf(undefined, address, key), stored(ssh));
+  const loginForRemoved = (address: string, key: string, ssh: PlainObject) => {
+    const login = loadLogins().forRemovedInstance(getInstanceSubject(undefined, address, key), stored(ssh));
     return login === undefined ? undefined : (toPlain(login) as PlainObject);
   };
 
   test("uses the login of another step on the same host with the stored become settings", () => {
-    expect(besides("conn3x_file.web__gone", "h2", { address: "192.0.2.2", become: false })).toMatchObject({
+    expect(
+      loginForRemoved("conn3x_file.web__gone", "h2", { address: "192.0.2.2", become: false }),
+    ).toMatchObject({
       address: "192.0.2.2",
       private_key_file: "renewed",
       become: false,
     });
-    expect(besides("conn3x_file.web__gone", "h1/key", { address: "192.0.2.1" })).toMatchObject({
+    expect(loginForRemoved("conn3x_file.web__gone", "h1/key", { address: "192.0.2.1" })).toMatchObject({
       private_key_file: "renewed",
       become: null,
     });
@@ -62,6 +64,6 @@ describe("the login for an instance that was removed from the configuration", ()
     ["an instance of another circuit", "conn3x_file.db__gone", "h1", "192.0.2.1"],
     ["a resource outside any circuit", "conn3x_file.gone", "h1", "192.0.2.1"],
   ])("is undefined for %s", (_, address, key, endpoint) => {
-    expect(besides(address, key, { address: endpoint })).toBeUndefined();
+    expect(loginForRemoved(address, key, { address: endpoint })).toBeUndefined();
   });
 });

@@ -10,21 +10,27 @@ import { at } from "../../values/path.ts";
 import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { getPath, isEntries, isWhollyKnown } from "../../values/walk.ts";
-import type { Loaded, LoadedResource } from "../evaluate/load.ts";
-import { createWorld } from "../evaluate/names/world.ts";
-import { type Expansion, expandResource, hasKey, keysOf, selfOf } from "../evaluate/resources/expansion.ts";
-import { nothingKnown } from "../evaluate/resources/resource-values.ts";
-import { circuitNames, type Subject, subjectOf } from "../evaluate/resources/subject.ts";
+import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
+import { createScopeFactory } from "../evaluate/names/world.ts";
+import {
+  type Expansion,
+  expandResource,
+  getInstanceBindings,
+  hasKey,
+  listInstanceKeys,
+} from "../evaluate/resources/expansion.ts";
+import { unknownResources } from "../evaluate/resources/resource-values.ts";
+import { circuitNames, getInstanceSubject, type InstanceSubject } from "../evaluate/resources/subject.ts";
 
 /** Looks up the `ssh` settings in the current configuration. */
-export interface Logins {
+export interface LoginLookup {
   /** Returns the configured login of an instance, or undefined if it cannot be evaluated before planning. */
-  of(resource: string, key: InstanceKey): Value | undefined;
+  forInstance(resource: string, key: InstanceKey): Value | undefined;
   /**
    * Returns the login for a circuit's host, taken from the first step whose login is known. The circuit name may omit
    * the module path.
    */
-  ofHost(circuit: string, host: string): Value | undefined;
+  forHost(circuit: string, host: string): Value | undefined;
   /**
    * Returns a current login for an instance that was removed from the configuration, because the stored keys may have
    * been rotated. The login is borrowed from another instance of the same circuit on the same host, which is matched by
@@ -32,51 +38,55 @@ export interface Logins {
    *
    * @param stored the instance's object in the state
    */
-  besides(subject: Subject, stored: Value): Value | undefined;
+  forRemovedInstance(subject: InstanceSubject, stored: Value): Value | undefined;
 }
 
-interface Instance {
+interface InstanceRef {
   /** The address of its resource. */
   readonly address: string;
   readonly key: InstanceKey;
 }
 
-export function configuredLogins(loaded: Loaded): Logins {
+export function createLoginLookup(loaded: LoadedConfiguration): LoginLookup {
   // Evaluation errors are ignored here because they are reported when the instance is planned.
-  const world = createWorld({ ...loaded.surroundings, fixed: new Map() }, nothingKnown, () => undefined);
+  const world = createScopeFactory(
+    { ...loaded.surroundings, fixed: new Map() },
+    unknownResources,
+    () => undefined,
+  );
   const expansions = new Map<string, Expansion | undefined>();
-  const expansionOf = ({ resource, module }: LoadedResource): Expansion | undefined => {
+  const getExpansion = ({ resource, module }: LoadedResource): Expansion | undefined => {
     const { address } = resource;
     if (!expansions.has(address)) {
       expansions.set(address, expandResource(resource, world.scope({}, undefined, module)).expansion);
     }
     return expansions.get(address);
   };
-  const loginOf = (address: string, key: InstanceKey): Value | undefined => {
+  const evaluateLogin = (address: string, key: InstanceKey): Value | undefined => {
     const resource = loaded.resources.get(address);
     const ssh = resource?.decoder.blocks.get("ssh");
     if (resource === undefined || ssh === undefined) return undefined;
-    const expansion = expansionOf(resource);
+    const expansion = getExpansion(resource);
     if (expansion === undefined || !hasKey(expansion, key)) return undefined;
     let failed = false;
-    const scope = world.scope(selfOf(expansion, key), undefined, resource.module);
+    const scope = world.scope(getInstanceBindings(expansion, key), undefined, resource.module);
     const login = ssh.decode(scope, ({ severity }) => {
       failed ||= severity === "error";
     });
     return failed || !isWhollyKnown(login) ? undefined : withoutMarks(login);
   };
-  const circuits = new Map<string, ReadonlyMap<string, readonly Instance[]>>();
+  const circuits = new Map<string, ReadonlyMap<string, readonly InstanceRef[]>>();
   /** Returns a circuit's instances grouped by host, with one instance per step. */
-  const instancesOf = (circuit: string): ReadonlyMap<string, readonly Instance[]> => {
+  const instancesByHost = (circuit: string): ReadonlyMap<string, readonly InstanceRef[]> => {
     const known = circuits.get(circuit);
     if (known !== undefined) return known;
-    const byHost = new Map<string, Instance[]>();
+    const byHost = new Map<string, InstanceRef[]>();
     for (const [address, loadedResource] of loaded.resources) {
       const origin = loadedResource.resource.origin?.circuit;
       if (origin === undefined || !circuitNames(origin).includes(circuit)) continue;
-      const expansion = expansionOf(loadedResource);
-      for (const key of expansion === undefined ? [] : keysOf(expansion)) {
-        const { host } = subjectOf(loadedResource.resource, address, key, expansion);
+      const expansion = getExpansion(loadedResource);
+      for (const key of expansion === undefined ? [] : listInstanceKeys(expansion)) {
+        const { host } = getInstanceSubject(loadedResource.resource, address, key, expansion);
         if (host === undefined) continue;
         const others = byHost.get(host);
         if (others === undefined) byHost.set(host, [{ address, key }]);
@@ -86,9 +96,9 @@ export function configuredLogins(loaded: Loaded): Logins {
     circuits.set(circuit, byHost);
     return byHost;
   };
-  function* loginsOf(instances: readonly Instance[] = []): Iterable<Value> {
+  function* evaluateLogins(instances: readonly InstanceRef[] = []): Iterable<Value> {
     for (const { address, key } of instances) {
-      const login = loginOf(address, key);
+      const login = evaluateLogin(address, key);
       if (login !== undefined) yield login;
     }
   }
@@ -98,8 +108,8 @@ export function configuredLogins(loaded: Loaded): Logins {
     const known = endpoints.get(circuit);
     if (known !== undefined) return known;
     const found = new Map<Endpoint, Value>();
-    for (const instances of instancesOf(circuit).values()) {
-      const [login] = loginsOf(instances);
+    for (const instances of instancesByHost(circuit).values()) {
+      const [login] = evaluateLogins(instances);
       const endpoint = getEndpoint(login);
       if (login !== undefined && endpoint !== undefined && !found.has(endpoint)) found.set(endpoint, login);
     }
@@ -107,20 +117,20 @@ export function configuredLogins(loaded: Loaded): Logins {
     return found;
   };
   return {
-    of: loginOf,
-    ofHost(circuit, host) {
-      const [first] = loginsOf(instancesOf(circuit).get(host));
+    forInstance: evaluateLogin,
+    forHost(circuit, host) {
+      const [first] = evaluateLogins(instancesByHost(circuit).get(host));
       return first;
     },
-    besides({ circuit, host }, stored) {
+    forRemovedInstance({ circuit, host }, stored) {
       const old = getPath(stored, at("ssh"));
       const endpoint = getEndpoint(old);
       if (circuit === undefined || host === undefined || old === undefined || endpoint === undefined)
         return undefined;
-      for (const login of loginsOf(instancesOf(circuit).get(host)))
-        if (getEndpoint(login) === endpoint) return actingAs(old, login);
+      for (const login of evaluateLogins(instancesByHost(circuit).get(host)))
+        if (getEndpoint(login) === endpoint) return withStoredStepSettings(old, login);
       const renamed = byEndpoint(circuit).get(endpoint);
-      return renamed && actingAs(old, renamed);
+      return renamed && withStoredStepSettings(old, renamed);
     },
   };
 }
@@ -132,11 +142,11 @@ function withoutMarks(login: Value): Value {
 }
 
 /** The login settings that a step may override: privilege escalation and the command timeout. */
-const actor = new Set(["become", "become_user", "become_method", "command_timeout"]);
+const stepLoginSettings = new Set(["become", "become_user", "become_method", "command_timeout"]);
 
 /** Returns `login` with the become settings and command timeout of `old`. */
-function actingAs(old: Value, login: Value): Value {
+function withStoredStepSettings(old: Value, login: Value): Value {
   if (!isEntries(old.data) || !isEntries(login.data)) return login;
-  const own = [...old.data].filter(([name]) => actor.has(name));
+  const own = [...old.data].filter(([name]) => stepLoginSettings.has(name));
   return objectValue(new Map([...login.data, ...own]));
 }

@@ -5,10 +5,10 @@ import { valuesEqual } from "../../values/equal.ts";
 import { containsMark, withMark } from "../../values/marks.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyFinite, isWhollyKnown } from "../../values/walk.ts";
-import type { Loaded } from "../evaluate/load.ts";
-import type { World } from "../evaluate/names/world.ts";
+import type { LoadedConfiguration } from "../evaluate/load.ts";
+import type { ScopeFactory } from "../evaluate/names/world.ts";
 import type { Problems } from "../evaluate/problems.ts";
-import { ephemeralOutput } from "../evaluate/variables/ephemeral.ts";
+import { ephemeralOutputError } from "../evaluate/variables/ephemeral.ts";
 import type { OutputChange } from "../plan.ts";
 import type { State } from "../state/state.ts";
 import { outputValue } from "../state/stored-object.ts";
@@ -16,7 +16,7 @@ import { outputValue } from "../state/stored-object.ts";
 /**
  * Adjusts the output changes for a partial run, so that an output whose new value is unknown keeps its stored value.
  */
-export function outputsOfPart(outputs: readonly OutputChange[]): readonly OutputChange[] {
+export function keepStoredIfUnknown(outputs: readonly OutputChange[]): readonly OutputChange[] {
   return outputs.map((output) => {
     const { before, after } = output;
     return after !== undefined && !isWhollyKnown(after) ? { ...output, after: before } : output;
@@ -30,8 +30,8 @@ export function outputsOfPart(outputs: readonly OutputChange[]): readonly Output
  * @param scopes the scope factory, or undefined if all outputs are being destroyed
  */
 export function planOutputs(
-  world: World | undefined,
-  loaded: Loaded,
+  world: ScopeFactory | undefined,
+  loaded: LoadedConfiguration,
   state: State,
   problems: Problems,
 ): readonly OutputChange[] {
@@ -55,7 +55,7 @@ export function planOutputs(
  * Evaluates all local values and all variables and outputs of child modules, so that their errors are found even if
  * nothing refers to them. The scope factory reports the errors.
  */
-export function evaluateNamedValues(world: World, { modules }: Loaded): void {
+export function evaluateNamedValues(world: ScopeFactory, { modules }: LoadedConfiguration): void {
   for (const module of modules) {
     const scope = world.scope({}, undefined, module);
     for (const name of module.configuration.locals.keys()) scope.resolve?.("local", [{ attribute: name }]);
@@ -68,8 +68,8 @@ export function evaluateNamedValues(world: World, { modules }: Loaded): void {
 
 /** Evaluates the root module's outputs. Null and invalid outputs are omitted, and sensitive outputs are marked. */
 export function evaluateOutputs(
-  world: World,
-  loaded: Loaded,
+  world: ScopeFactory,
+  loaded: LoadedConfiguration,
   problems: Problems,
 ): ReadonlyMap<string, Value> {
   const values = new Map<string, Value>();
@@ -79,7 +79,7 @@ export function evaluateOutputs(
     if (!problems.reportAll(diagnostics)) continue;
     if (output.ephemeral || containsMark(value, "ephemeral")) {
       problems.report(
-        ephemeralOutput(
+        ephemeralOutputError(
           output,
           "Root module outputs are stored in the state, so they cannot be ephemeral. Wrap the value in ephemeralasnull().",
         ),

@@ -6,10 +6,10 @@
 import { unknownValue, type Value } from "../../values/value.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
 import type { Problems } from "../evaluate/problems.ts";
-import { reporter } from "./instance-reporter.ts";
+import { createInstanceReporter } from "./instance-reporter.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
-import type { Planning } from "./planning.ts";
+import type { PlanningState } from "./planning.ts";
 import { readData } from "./read-data.ts";
 
 /**
@@ -18,22 +18,27 @@ import { readData } from "./read-data.ts";
  * @returns false if errors were reported
  */
 export async function planData(
-  planning: Planning,
+  planning: PlanningState,
   { resource, after }: LoadedResource,
   instances: readonly InstanceToPlan[],
   problems: Problems,
 ): Promise<boolean> {
   const { world, provider, planned, values, reads } = planning;
-  const waits = after.some((address) =>
+  const isDeferred = after.some((address) =>
     planned.get(address)?.some(({ decision }) => decision.action !== "none"),
   );
   const results = await Promise.all(
     instances.map(async (instance) => {
       const { subject, key } = instance;
-      const read = waits ? undefined : await readData(instance, world, provider);
+      const read = isDeferred ? undefined : await readData(instance, world, provider);
       if (read?.object !== undefined) values.set(resource.address, key, read.object);
-      reads.push({ instance: asPlanned(instance), object: read?.object });
-      return reporter(problems, subject, resource.body, resource.range)(read?.diagnostics ?? []);
+      reads.push({ instance: toPlannedInstance(instance), object: read?.object });
+      return createInstanceReporter(
+        problems,
+        subject,
+        resource.body,
+        resource.range,
+      )(read?.diagnostics ?? []);
     }),
   );
   return results.every(Boolean);
@@ -43,7 +48,7 @@ export async function planData(
  * Wraps a data source instance as a planned instance, so that the apply can order it, skip it and report its failures
  * like any other instance.
  */
-function asPlanned({ loaded, subject, key, self }: InstanceToPlan): PlannedInstance {
+function toPlannedInstance({ loaded, subject, key, self }: InstanceToPlan): PlannedInstance {
   const { type, resource } = loaded;
   const unknown: Value = unknownValue(type.objectType);
   return {

@@ -18,26 +18,26 @@ import { pack } from "../../values/packed.ts";
 import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { LoadedResource, LoadedType } from "../evaluate/load.ts";
-import type { Self } from "../evaluate/names/self.ts";
-import type { World } from "../evaluate/names/world.ts";
+import type { InstanceBindings } from "../evaluate/names/self.ts";
+import type { ScopeFactory } from "../evaluate/names/world.ts";
 import type { Problems } from "../evaluate/problems.ts";
-import type { Access } from "../evaluate/resources/resource-values.ts";
-import type { Subject } from "../evaluate/resources/subject.ts";
+import type { ResourceAccess } from "../evaluate/resources/resource-values.ts";
+import type { InstanceSubject } from "../evaluate/resources/subject.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
 import {
-  plannedResult,
-  problemsIn,
+  conditionErrors,
+  plannedCheckResult,
   unmetPostconditions,
   unmetPreconditions,
 } from "./checks/instance-conditions.ts";
-import { withStored } from "./ignored-changes.ts";
-import { concerned, reporter } from "./instance-reporter.ts";
-import { type Share, withSharedLogin } from "./objects/shared-values.ts";
+import { applyIgnoreChanges } from "./ignored-changes.ts";
+import { createInstanceReporter, instanceLocation } from "./instance-reporter.ts";
+import { internLogin, type ValueInterner } from "./objects/shared-values.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
-import { leftBehind } from "./stored/moved-host.ts";
-import { destroyPrevented } from "./stored/plan-delete.ts";
-import type { Refreshed } from "./stored/refresh.ts";
-import { forcedReplacement, verdict } from "./verdict.ts";
+import { hostAddressChangedWarning } from "./stored/moved-host.ts";
+import { destroyPreventedError } from "./stored/plan-delete.ts";
+import type { RefreshedInstance } from "./stored/refresh.ts";
+import { chooseAction, forcedReplacement } from "./verdict.ts";
 
 /** The evaluated configuration of one instance. */
 export interface ConfiguredObject {
@@ -52,19 +52,19 @@ export interface InstanceToPlan {
   /** The instance's configuration, if it has already been evaluated and validated. */
   readonly validated: ConfiguredObject | undefined;
   readonly loaded: LoadedResource;
-  readonly subject: Subject;
+  readonly subject: InstanceSubject;
   readonly key: InstanceKey;
-  readonly self: Self;
+  readonly self: InstanceBindings;
   /** The stored instance after the refresh, or undefined if it is not in the state. */
-  readonly refreshed: Refreshed | undefined;
+  readonly refreshed: RefreshedInstance | undefined;
   /** The object that an interrupted run had started to create, if any. */
-  readonly begun: Refreshed | undefined;
+  readonly begun: RefreshedInstance | undefined;
   /** Whether an interrupted run had started to change the stored object. */
   readonly unsettled: boolean;
   /** The reason to replace the object regardless of its configuration: `-replace` or `replace_triggered_by`. */
   readonly replacing: Reason | undefined;
   /** Interns logins, so that instances with equal logins share one value. */
-  readonly share: Share;
+  readonly share: ValueInterner;
   /** Returns the planned changes of the instances that this instance refers to. */
   readonly dependencies: (
     referring: Pick<PlannedInstance, "accesses" | "subject">,
@@ -78,55 +78,56 @@ export interface InstanceToPlan {
  */
 export async function planInstance(
   instance: InstanceToPlan,
-  world: World,
+  world: ScopeFactory,
   provider: Provider,
   problems: Problems,
 ): Promise<PlannedInstance | undefined> {
   const { loaded, subject, self, refreshed } = instance;
   const { type, resource } = loaded;
-  const report = reporter(problems, subject, resource.body, resource.range);
+  const report = createInstanceReporter(problems, subject, resource.body, resource.range);
   // All instances share the source location of a condition, so each diagnostic must name its instance.
-  const ofThis = (reported: readonly Diagnostic[]) =>
-    reported.map((one) => ({ ...concerned(subject), ...one }));
+  const withLocation = (reported: readonly Diagnostic[]) =>
+    reported.map((one) => ({ ...instanceLocation(subject), ...one }));
   const before = unmetPreconditions(loaded, self, world);
-  if (!report(ofThis(problemsIn(before)))) return undefined;
-  const accesses: Access[] = [];
-  const configured = instance.validated ?? configuredObject(instance, world, accesses, report);
+  if (!report(withLocation(conditionErrors(before)))) return undefined;
+  const accesses: ResourceAccess[] = [];
+  const configured = instance.validated ?? evaluateInstanceConfig(instance, world, accesses, report);
   if (configured === undefined) return undefined;
   const { marks } = configured;
   const existing = refreshed === undefined || isNull(refreshed.object) ? undefined : refreshed;
-  const config = withSharedLogin(configured.config, subject.host, instance.share);
+  const config = internLogin(configured.config, subject.host, instance.share);
   const hide = (reported: readonly Diagnostic[]) => withoutSecrets(reported, config, marks);
   if (instance.validated === undefined && !report(hide(provider.validateResourceConfig(type.name, config))))
     return undefined;
 
-  const left = refreshed === undefined ? undefined : leftBehind(refreshed);
-  if (left !== undefined) problems.report(left);
+  const addressWarning = refreshed === undefined ? undefined : hostAddressChangedWarning(refreshed);
+  if (addressWarning !== undefined) problems.report(addressWarning);
   const dependencies = existing === undefined ? [] : instance.dependencies({ accesses, subject });
-  const asked = await ask(provider, { instance, config, marks, existing, dependencies });
-  if (!report(hide(asked.first.diagnostics)) || !report(hide(asked.final.diagnostics))) return undefined;
-  const decision = decisionOf(asked, instance, existing, dependencies);
+  const responses = await requestPlans(provider, { instance, config, marks, existing, dependencies });
+  if (!report(hide(responses.first.diagnostics)) || !report(hide(responses.final.diagnostics)))
+    return undefined;
+  const decision = buildDecision(responses, instance, existing, dependencies);
   if (decision.action === "replace" && loaded.lifecycle.preventDestroy) {
-    report([destroyPrevented(subject, "replaced")]);
+    report([destroyPreventedError(subject, "replaced")]);
     return undefined;
   }
-  const planned = plannedFrom(asked, { instance, config, marks, existing, decision, accesses });
+  const planned = toPlannedInstance(responses, { instance, config, marks, existing, decision, accesses });
   const object = markedObject(type, planned.planned, planned.marks);
   const after = unmetPostconditions(loaded, self, object, world);
-  if (!report(ofThis(problemsIn(after)))) return undefined;
-  const conditions = plannedResult(loaded, subject.address, [...before, ...after]);
+  if (!report(withLocation(conditionErrors(after)))) return undefined;
+  const conditions = plannedCheckResult(loaded, subject.address, [...before, ...after]);
   return conditions === undefined ? planned : { ...planned, conditions };
 }
 
 /** An instance with its evaluated configuration and existing object, ready to be sent to the provider. */
-interface Configured extends ConfiguredObject {
+interface ConfiguredInstanceInput extends ConfiguredObject {
   readonly instance: InstanceToPlan;
   /** The existing object, or undefined if the instance is new or its object has disappeared. */
-  readonly existing: Refreshed | undefined;
+  readonly existing: RefreshedInstance | undefined;
 }
 
-function plannedFrom(
-  { final }: Answers,
+function toPlannedInstance(
+  { final }: PlanResponses,
   {
     instance,
     config,
@@ -134,7 +135,7 @@ function plannedFrom(
     existing,
     decision,
     accesses,
-  }: Configured & Pick<PlannedInstance, "decision" | "accesses">,
+  }: ConfiguredInstanceInput & Pick<PlannedInstance, "decision" | "accesses">,
 ): PlannedInstance {
   const { loaded, subject, key, self, begun, unsettled } = instance;
   const { type, resource } = loaded;
@@ -150,13 +151,13 @@ function plannedFrom(
     type,
     loaded,
     existing,
-    priorPrivate: privateBefore(existing, begun),
+    priorPrivate: priorPrivateData(existing, begun),
     unsettled,
     self,
     config: unchanged ?? pack(config),
     planned,
     plannedPrivate: final.private,
-    marks: withMarksOfSchema(marks, type, planned),
+    marks: withSchemaMarks(marks, type, planned),
     decision,
     accesses,
     wanted: enforcedSettings(type.schema, config),
@@ -169,7 +170,7 @@ function plannedFrom(
  * Combines an instance's marks with the sensitive paths of its schema. Most instances have no marks and share the
  * resource type's array.
  */
-function withMarksOfSchema(
+function withSchemaMarks(
   marks: readonly MarkedPath[],
   type: LoadedType,
   object: Value,
@@ -179,7 +180,7 @@ function withMarksOfSchema(
 }
 
 /** Returns a no-op plan for an instance that is not selected, or undefined if the instance is not in the state. */
-export function leftAlone({
+export function planUnselectedInstance({
   loaded,
   subject,
   key,
@@ -210,10 +211,10 @@ export function leftAlone({
 /**
  * Evaluates an instance's configuration and separates the marks from the value. Returns undefined if evaluation fails.
  */
-export function configuredObject(
+export function evaluateInstanceConfig(
   { loaded, self, refreshed }: Pick<InstanceToPlan, "loaded" | "self" | "refreshed">,
-  world: World,
-  accesses: Access[],
+  world: ScopeFactory,
+  accesses: ResourceAccess[],
   report: (diagnostics: readonly Diagnostic[]) => boolean,
 ): ConfiguredObject | undefined {
   const reported: Diagnostic[] = [];
@@ -222,23 +223,23 @@ export function configuredObject(
   );
   if (!report(reported)) return undefined;
   const { value: plain, paths } = containsHidden(value) ? unmarkDeep(value) : { value, paths: [] };
-  return { config: withIgnored(loaded, plain, refreshed), marks: paths };
+  return { config: withIgnoredChanges(loaded, plain, refreshed), marks: paths };
 }
 
 /** Applies `ignore_changes` by copying the ignored values from the existing object into the configuration. */
-function withIgnored(
+function withIgnoredChanges(
   { lifecycle, type }: LoadedResource,
   config: Value,
-  refreshed: Refreshed | undefined,
+  refreshed: RefreshedInstance | undefined,
 ): Value {
   const { ignoreChanges } = lifecycle;
   if (ignoreChanges.length === 0 || refreshed === undefined || isNull(refreshed.object)) return config;
   // A tainted object is replaced, and its replacement must use the configured values.
   if (refreshed.stored.tainted) return config;
-  return withStored(type.schema, config, refreshed.object, ignoreChanges);
+  return applyIgnoreChanges(type.schema, config, refreshed.object, ignoreChanges);
 }
 
-interface Answers {
+interface PlanResponses {
   /** The provider's response to the first plan request, which normally concerns the existing object. */
   readonly first: PlanResponse;
   /** For a replacement, the provider's plan for the new object. Otherwise it is the same as `first`. */
@@ -251,7 +252,10 @@ const noPrivate = new Uint8Array();
  * Returns the private data to send to the provider. Passing the data of an interrupted create keeps the provider from
  * mistaking that object for a pre-existing one.
  */
-function privateBefore(existing: Refreshed | undefined, begun: Refreshed | undefined): Uint8Array {
+function priorPrivateData(
+  existing: RefreshedInstance | undefined,
+  begun: RefreshedInstance | undefined,
+): Uint8Array {
   if (existing !== undefined) return existing.private;
   return begun === undefined || isNull(begun.object) ? noPrivate : begun.private;
 }
@@ -260,7 +264,7 @@ function privateBefore(existing: Refreshed | undefined, begun: Refreshed | undef
  * Requests a plan for the existing object from the provider, and a second plan for the new object if a replacement is
  * required.
  */
-async function ask(
+async function requestPlans(
   provider: Provider,
   {
     instance,
@@ -268,40 +272,40 @@ async function ask(
     marks,
     existing,
     dependencies,
-  }: Configured & { readonly dependencies: readonly DependencyChange[] },
-): Promise<Answers> {
-  const asNew: PlanRequest = {
+  }: ConfiguredInstanceInput & { readonly dependencies: readonly DependencyChange[] },
+): Promise<PlanResponses> {
+  const createRequest: PlanRequest = {
     type: instance.loaded.type.name,
     config,
     prior: nullValue(config.type),
-    priorPrivate: privateBefore(existing, instance.begun),
+    priorPrivate: priorPrivateData(existing, instance.begun),
     dependencies,
     sensitivePaths: marks.map(({ path }) => path),
   };
   if (existing === undefined || forcedReplacement(existing, instance.replacing) !== undefined) {
     // Planning a new object does not compare the recorded UUID, so it would accept the wrong disk.
     if (existing !== undefined && hasIdentityError(existing.object)) {
-      const checked = await provider.planResource({ ...asNew, prior: existing.object });
+      const checked = await provider.planResource({ ...createRequest, prior: existing.object });
       if (hasErrors(checked.diagnostics)) return { first: checked, final: checked };
     }
-    const answer = await provider.planResource(asNew);
-    return { first: answer, final: answer };
+    const response = await provider.planResource(createRequest);
+    return { first: response, final: response };
   }
   const { unsettled } = instance;
-  const first = await provider.planResource({ ...asNew, prior: existing.object, unsettled });
+  const first = await provider.planResource({ ...createRequest, prior: existing.object, unsettled });
   const replaces = first.requiresReplace.length > 0 && !hasErrors(first.diagnostics);
-  return { first, final: replaces ? await provider.planResource(asNew) : first };
+  return { first, final: replaces ? await provider.planResource(createRequest) : first };
 }
 
 /** Extends the provider's decision with forced replacements, `create_before_destroy` and changing dependencies. */
-function decisionOf(
-  { first }: Answers,
+function buildDecision(
+  { first }: PlanResponses,
   { loaded, refreshed, replacing }: InstanceToPlan,
-  existing: Refreshed | undefined,
+  existing: RefreshedInstance | undefined,
   dependencies: readonly DependencyChange[],
 ): Decision {
   const forced = existing && forcedReplacement(existing, replacing);
-  const decision = { ...first.decision, ...verdict(first, existing, refreshed, forced) };
+  const decision = { ...first.decision, ...chooseAction(first, existing, refreshed, forced) };
   const { action } = decision;
   return {
     ...decision,

@@ -7,25 +7,25 @@ import { type InstanceKey, instanceAddress } from "../../values/address.ts";
 import { at } from "../../values/path.ts";
 import { getPath } from "../../values/walk.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
-import type { Self } from "../evaluate/names/self.ts";
+import type { InstanceBindings } from "../evaluate/names/self.ts";
 import type { Problems } from "../evaluate/problems.ts";
-import { expandResource, keysOf, selfOf } from "../evaluate/resources/expansion.ts";
-import { subjectOf } from "../evaluate/resources/subject.ts";
-import { planPart } from "./decided.ts";
-import { setNotInEffect } from "./left-out.ts";
+import { expandResource, getInstanceBindings, listInstanceKeys } from "../evaluate/resources/expansion.ts";
+import { getInstanceSubject } from "../evaluate/resources/subject.ts";
+import { toPlanPart } from "./decided.ts";
+import { setUnappliedValue } from "./left-out.ts";
 import { planData } from "./plan-data.ts";
-import { type InstanceToPlan, leftAlone, planInstance } from "./plan-instance.ts";
+import { type InstanceToPlan, planInstance, planUnselectedInstance } from "./plan-instance.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
-import type { Planning } from "./planning.ts";
+import type { PlanningState } from "./planning.ts";
 import { changingDependencies } from "./reasons.ts";
-import { triggeredReplacement } from "./triggered.ts";
+import { evaluateReplaceTriggers } from "./triggered.ts";
 
 /**
  * Plans all resources concurrently. Each resource starts as soon as the resources that it refers to are planned.
  * `depends_on` affects only the apply order and does not delay planning, which lets more queries be sent to a host
  * together.
  */
-export async function planResources(planning: Planning, problems: Problems): Promise<void> {
+export async function planResources(planning: PlanningState, problems: Problems): Promise<void> {
   const started = new Map<string, Promise<void>>();
   for (const [address, resource] of planning.loaded.resources) {
     // A data source can be read now only if none of its dependencies changes, so all of them must be planned first.
@@ -42,7 +42,7 @@ export async function planResources(planning: Planning, problems: Problems): Pro
 /**
  * Checks whether an interrupted run had started to change an instance, using the old address if the instance was moved.
  */
-function isUnsettled({ moves, isUnsettled }: Planning, resource: string, key: InstanceKey): boolean {
+function isUnsettled({ moves, isUnsettled }: PlanningState, resource: string, key: InstanceKey): boolean {
   const from = moves.get(instanceAddress(resource, key))?.from;
   return isUnsettled(from?.resource ?? resource, from === undefined ? key : from.key);
 }
@@ -50,33 +50,37 @@ function isUnsettled({ moves, isUnsettled }: Planning, resource: string, key: In
 /**
  * Returns the reason why `replace_triggered_by` or `-replace` forces the replacement of an instance, if either does.
  */
-function replacing(
-  planning: Planning,
+function findReplaceReason(
+  planning: PlanningState,
   loaded: LoadedResource,
   key: InstanceKey,
-  self: Self,
+  self: InstanceBindings,
   problems: Problems,
 ): Reason | undefined {
-  const triggered = triggeredReplacement(loaded, self, planning, (problem) => problems.report(problem));
+  const triggered = evaluateReplaceTriggers(loaded, self, planning, (problem) => problems.report(problem));
   if (triggered !== undefined) return triggered;
   return planning.replace.has(instanceAddress(loaded.resource.address, key))
     ? { kind: "requested" }
     : undefined;
 }
 
-async function planResource(planning: Planning, loaded: LoadedResource, problems: Problems): Promise<void> {
+async function planResource(
+  planning: PlanningState,
+  loaded: LoadedResource,
+  problems: Problems,
+): Promise<void> {
   const { world, provider, values } = planning;
   const { address } = loaded.resource;
   // If a referenced resource failed to plan, any error in this resource would only be a consequence of that failure.
   if (!loaded.references.every((reference) => planning.planned.has(reference))) return;
-  const instances = instancesOf(planning, loaded, problems);
+  const instances = expandInstances(planning, loaded, problems);
   if (instances === undefined) return;
   if (loaded.resource.mode === "data") {
     const chosen = instances.filter(({ subject }) => planning.selection.includes(address, subject));
     if (await planData(planning, loaded, chosen, problems)) planning.planned.set(address, []);
     return;
   }
-  const selected = selectedOf(planning, loaded, instances, problems);
+  const selected = selectInstances(planning, loaded, instances, problems);
   if (selected === undefined) return;
   const planned = await Promise.all(
     [...selected].map((instance) =>
@@ -84,13 +88,13 @@ async function planResource(planning: Planning, loaded: LoadedResource, problems
     ),
   );
   if (planned.includes(undefined)) return;
-  const left = instances.filter((instance) => !selected.has(instance)).map(leftAlone);
+  const left = instances.filter((instance) => !selected.has(instance)).map(planUnselectedInstance);
   const done = [...planned, ...left].filter((instance) => instance !== undefined);
   for (const instance of done)
     values.set(address, instance.key, markedObject(instance.type, instance.planned, instance.marks));
   planning.planned.set(address, done);
   planning.onPlanned?.(
-    planPart(
+    toPlanPart(
       planning,
       planned.filter((instance) => instance !== undefined),
     ),
@@ -101,8 +105,8 @@ async function planResource(planning: Planning, loaded: LoadedResource, problems
  * Returns the instances that this run selects. Reports an error and returns undefined if one of them needs a value from
  * an unselected instance that has never been applied.
  */
-function selectedOf(
-  planning: Planning,
+function selectInstances(
+  planning: PlanningState,
   { resource, notifiers }: LoadedResource,
   instances: readonly InstanceToPlan[],
   problems: Problems,
@@ -126,7 +130,7 @@ function selectedOf(
       problems.report(problem);
       return undefined;
     }
-    for (const step of missing) setNotInEffect(values, step);
+    for (const step of missing) setUnappliedValue(values, step);
     selected.add(instance);
   }
   return selected;
@@ -138,8 +142,8 @@ const mayBeInEffect = ({ planned }: PlannedInstance): boolean =>
 /**
  * Expands a resource into the instances to plan. Returns undefined if its `count` or `for_each` is invalid or unknown.
  */
-function instancesOf(
-  planning: Planning,
+function expandInstances(
+  planning: PlanningState,
   loaded: LoadedResource,
   problems: Problems,
 ): readonly InstanceToPlan[] | undefined {
@@ -151,12 +155,12 @@ function instancesOf(
   planning.expansions.set(address, expansion);
   planning.values.declare(address, expansion, type.objectType);
   const stored = planning.refreshed.get(address);
-  return keysOf(expansion).map((key) => {
-    const self = selfOf(expansion, key);
+  return listInstanceKeys(expansion).map((key) => {
+    const self = getInstanceBindings(expansion, key);
     return {
       loaded,
       key,
-      subject: stored?.get(key)?.subject ?? subjectOf(resource, address, key, expansion),
+      subject: stored?.get(key)?.subject ?? getInstanceSubject(resource, address, key, expansion),
       self,
       validated: planning.validated.get(instanceAddress(address, key)),
       share: planning.share,
@@ -164,7 +168,7 @@ function instancesOf(
       refreshed: stored?.get(key),
       begun: planning.begun.get(address)?.get(key),
       unsettled: isUnsettled(planning, address, key),
-      replacing: replacing(planning, loaded, key, self, problems),
+      replacing: findReplaceReason(planning, loaded, key, self, problems),
     };
   });
 }

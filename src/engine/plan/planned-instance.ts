@@ -10,17 +10,17 @@ import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 import type { LoadedResource, LoadedType } from "../evaluate/load.ts";
-import type { Self } from "../evaluate/names/self.ts";
-import type { Access } from "../evaluate/resources/resource-values.ts";
-import type { Subject } from "../evaluate/resources/subject.ts";
+import type { InstanceBindings } from "../evaluate/names/self.ts";
+import type { ResourceAccess } from "../evaluate/resources/resource-values.ts";
+import type { InstanceSubject } from "../evaluate/resources/subject.ts";
 import type { PlannedChange } from "../plan.ts";
 import type { CheckResult } from "../state/check-results.ts";
 import type { MovedInstance } from "./stored/moves.ts";
-import type { Refreshed } from "./stored/refresh.ts";
+import type { RefreshedInstance } from "./stored/refresh.ts";
 
 /** The planned action for one instance, with all the data needed to apply it. */
 export interface PlannedInstance {
-  readonly subject: Subject;
+  readonly subject: InstanceSubject;
   /** The address of the instance's resource. */
   readonly resource: string;
   readonly key: InstanceKey;
@@ -30,7 +30,7 @@ export interface PlannedInstance {
   /** The configured resource, or undefined if it was removed from the configuration. */
   readonly loaded: LoadedResource | undefined;
   /** The existing object, or undefined if the object does not exist yet. */
-  readonly existing: Refreshed | undefined;
+  readonly existing: RefreshedInstance | undefined;
   /**
    * The private data to use when the instance is planned again during apply. It comes from the existing object or from
    * an interrupted create.
@@ -38,7 +38,7 @@ export interface PlannedInstance {
   readonly priorPrivate: Uint8Array;
   /** Whether an interrupted run had started to change the stored object. */
   readonly unsettled: boolean;
-  readonly self: Self;
+  readonly self: InstanceBindings;
   /** The configured object without marks, or null for a deletion. */
   readonly config: Packed;
   /** The planned object without marks, or null for a deletion. */
@@ -48,7 +48,7 @@ export interface PlannedInstance {
   readonly marks: readonly MarkedPath[];
   readonly decision: Decision;
   /** The resources and instances that the instance's configuration refers to. */
-  readonly accesses: readonly Access[];
+  readonly accesses: readonly ResourceAccess[];
   /** The names that the host uses for the object, if they differ from the configured name. */
   readonly realNames?: RealNames;
   /** The names of the settings that are reverted whenever they drift. */
@@ -96,10 +96,10 @@ export function markedObject(type: LoadedType, object: Value, marks: readonly Ma
  *
  * @param read the result of refreshing the instance
  */
-export function plannedChange(
+export function toPlannedChange(
   instance: PlannedInstance,
   moved?: MovedInstance,
-  read?: Refreshed,
+  read?: RefreshedInstance,
 ): PlannedChange {
   const { subject, type, existing, key, loaded, resource, decision } = instance;
   const { address, circuit, member, role, host, ownKey } = subject;
@@ -110,7 +110,7 @@ export function plannedChange(
   const after =
     existing !== undefined &&
     instance.planned === existing.object &&
-    sameMarks(instance.marks, existing.marks)
+    hasSameMarkedPaths(instance.marks, existing.marks)
       ? before
       : markedObject(type, instance.planned, instance.marks);
   return {
@@ -124,29 +124,29 @@ export function plannedChange(
     host,
     ...(ownKey === undefined ? {} : { ownKey }),
     ...(instance.deposed === undefined ? {} : { deposed: instance.deposed }),
-    ...(loaded === undefined ? {} : { repetition: repetitionOf(loaded) }),
-    decision: maskedDecision(decision, [...marks, ...oldMarks]),
+    ...(loaded === undefined ? {} : { repetition: repetitionKind(loaded) }),
+    decision: markDecision(decision, [...marks, ...oldMarks]),
     ...(existing?.differences && { differences: existing.differences }),
     ...(existing?.unread || instance.unseen ? { unread: true } : {}),
     ...(existing?.unreached || instance.unseen ? { unreached: true } : {}),
     ...(existing?.importing === undefined ? {} : { importing: existing.importing }),
     ...(moved === undefined ? {} : { movedFrom: instanceAddress(moved.from.resource, moved.from.key) }),
-    ...(read === undefined ? {} : asStored(read)),
+    ...(read === undefined ? {} : storedFields(read)),
     before,
     after,
   };
 }
 
-const repetitionOf = ({ resource: { forEach, count } }: LoadedResource) =>
+const repetitionKind = ({ resource: { forEach, count } }: LoadedResource) =>
   forEach !== undefined ? "each" : count !== undefined ? "count" : "single";
 
-const asStored = ({ type, stored, before, object, marks }: Refreshed) => ({
+const storedFields = ({ type, stored, before, object, marks }: RefreshedInstance) => ({
   prior: stored,
   ...(before === object ? {} : { stored: markedObject(type, before, marks) }),
 });
 
 /** Checks whether two lists of marks cover the same paths. */
-const sameMarks = (a: readonly MarkedPath[], b: readonly MarkedPath[]): boolean =>
+const hasSameMarkedPaths = (a: readonly MarkedPath[], b: readonly MarkedPath[]): boolean =>
   a === b || (a.length === b.length && pathList(a) === pathList(b));
 
 const pathList = (marks: readonly MarkedPath[]): string =>
@@ -156,18 +156,18 @@ const pathList = (marks: readonly MarkedPath[]): string =>
     .join("\n");
 
 /** Restores the marks on the values in a decision, because the provider returns them unmarked. */
-function maskedDecision(decision: Decision, marks: readonly MarkedPath[]): Decision {
+function markDecision(decision: Decision, marks: readonly MarkedPath[]): Decision {
   if (marks.length === 0 || decision.edits.length + decision.drift.length === 0) return decision;
   const mask = (change: Decision["edits"][number]) => ({
     ...change,
-    before: change.before && masked(change.before, change.path, marks),
-    after: change.after && masked(change.after, change.path, marks),
+    before: change.before && applyMarksAtPath(change.before, change.path, marks),
+    after: change.after && applyMarksAtPath(change.after, change.path, marks),
   });
   return { ...decision, edits: decision.edits.map(mask), drift: decision.drift.map(mask) };
 }
 
 /** Applies an object's marks to the value that is located at `path` within that object. */
-function masked(value: Value, path: Path, marks: readonly MarkedPath[]): Value {
+function applyMarksAtPath(value: Value, path: Path, marks: readonly MarkedPath[]): Value {
   const inside = marks
     .filter((mark) => mark.path.length > path.length && within(mark.path, path))
     .map((mark) => ({ path: mark.path.slice(path.length), marks: mark.marks }));

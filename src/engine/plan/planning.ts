@@ -2,26 +2,26 @@
 
 import type { Provider } from "../../core/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
-import type { Loaded } from "../evaluate/load.ts";
+import type { LoadedConfiguration } from "../evaluate/load.ts";
 import type { PhaseValues } from "../evaluate/names/phase-values.ts";
-import type { World } from "../evaluate/names/world.ts";
+import type { ScopeFactory } from "../evaluate/names/world.ts";
 import type { Expansion } from "../evaluate/resources/expansion.ts";
 import type { EventSink } from "../event.ts";
 import type { Plan, PlanPart } from "../plan.ts";
 import type { Selection } from "../select/selection.ts";
 import type { State, StateResource } from "../state/state.ts";
-import type { HostWindow } from "./host-window.ts";
-import type { Unapplied } from "./left-out.ts";
-import type { Share } from "./objects/shared-values.ts";
+import type { HostLimiter } from "./host-window.ts";
+import type { UnappliedInstances } from "./left-out.ts";
+import type { ValueInterner } from "./objects/shared-values.ts";
 import type { ConfiguredObject } from "./plan-instance.ts";
 import type { PlannedInstance, PlannedRead } from "./planned-instance.ts";
 import type { Imports } from "./stored/imports.ts";
 import type { Moves } from "./stored/moves.ts";
-import type { Refreshed, RefreshedInstances } from "./stored/refresh.ts";
+import type { RefreshedInstance, RefreshedInstances } from "./stored/refresh.ts";
 
 /** The inputs for creating a plan. */
-export interface DecideOptions {
-  readonly loaded: Loaded;
+export interface PlanningOptions {
+  readonly loaded: LoadedConfiguration;
   readonly provider: Provider;
   readonly state: State;
   /** The instances that `moved` blocks have given a new address, indexed by that new address. */
@@ -48,19 +48,19 @@ export interface DecideOptions {
 }
 
 /** The planner's inputs together with the results that have been collected so far. */
-export interface Planning extends Omit<DecideOptions, "begun"> {
+export interface PlanningState extends Omit<PlanningOptions, "begun"> {
   readonly refreshed: RefreshedInstances;
   /** The refreshed objects whose creation an earlier run started but did not finish. */
   readonly begun: RefreshedInstances;
   /** The old objects that have been replaced but not yet deleted. */
-  readonly deposed: readonly Refreshed[];
-  readonly window: HostWindow;
+  readonly deposed: readonly RefreshedInstance[];
+  readonly window: HostLimiter;
   /** Interns logins, so that instances with equal logins share one value. */
-  readonly share: Share;
+  readonly share: ValueInterner;
   readonly values: PhaseValues;
-  readonly world: World;
+  readonly world: ScopeFactory;
   readonly reads: PlannedRead[];
-  readonly unapplied: Unapplied;
+  readonly unapplied: UnappliedInstances;
   readonly expansions: Map<string, Expansion>;
   /**
    * The planned instances by resource address. A resource is added only if all of its instances were planned

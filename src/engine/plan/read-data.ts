@@ -4,10 +4,10 @@ import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
 import type { Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import type { World } from "../evaluate/names/world.ts";
+import type { ScopeFactory } from "../evaluate/names/world.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
 import { failedPostconditions, failedPreconditions } from "./checks/instance-conditions.ts";
-import { configuredObject, type InstanceToPlan } from "./plan-instance.ts";
+import { evaluateInstanceConfig, type InstanceToPlan } from "./plan-instance.ts";
 import { markedObject } from "./planned-instance.ts";
 
 /**
@@ -18,7 +18,7 @@ import { markedObject } from "./planned-instance.ts";
  */
 export async function readData(
   { loaded, self }: Pick<InstanceToPlan, "loaded" | "self">,
-  world: World,
+  world: ScopeFactory,
   provider: Provider,
 ): Promise<{ readonly object?: Value; readonly diagnostics: readonly Diagnostic[] }> {
   const { type } = loaded;
@@ -28,7 +28,7 @@ export async function readData(
     return !hasErrors(found);
   };
   if (!passes(failedPreconditions(loaded, self, world))) return { diagnostics };
-  const configured = configuredObject({ loaded, self, refreshed: undefined }, world, [], passes);
+  const configured = evaluateInstanceConfig({ loaded, self, refreshed: undefined }, world, [], passes);
   if (configured === undefined) return { diagnostics };
   const { config, marks } = configured;
   const invalid = withoutSecrets(provider.validateDataConfig(type.name, config), config, marks);

@@ -16,7 +16,7 @@ export function changingDependencies(
 ): readonly DependencyChange[] {
   const among = new Map<string, Map<InstanceKey, PlannedInstance>>();
   for (const { resource } of instance.accesses) {
-    if (!among.has(resource)) among.set(resource, changingOf(planned.get(resource) ?? []));
+    if (!among.has(resource)) among.set(resource, indexChangingInstances(planned.get(resource) ?? []));
   }
   return referredTo(instance, among)
     .map(({ subject, decision }) => ({
@@ -32,7 +32,7 @@ const changingLists = new WeakMap<readonly PlannedInstance[], Map<InstanceKey, P
  * Returns the instances of a resource that are updated or replaced. The result is cached for all instances that refer
  * to the resource.
  */
-function changingOf(instances: readonly PlannedInstance[]): Map<InstanceKey, PlannedInstance> {
+function indexChangingInstances(instances: readonly PlannedInstance[]): Map<InstanceKey, PlannedInstance> {
   const known = changingLists.get(instances);
   if (known !== undefined) return known;
   const found = new Map(instances.filter(isChanging).map((instance) => [instance.key, instance]));
@@ -49,10 +49,10 @@ export function withReasons(
   instances: readonly PlannedInstance[],
   others = instances,
 ): readonly PlannedInstance[] {
-  const all = byResource(others);
-  const changing = byResource(others.filter(isChanging));
+  const all = indexByResource(others);
+  const changing = indexByResource(others.filter(isChanging));
   return instances.map((instance) => {
-    const among = (index: Instances) => () =>
+    const among = (index: InstanceIndex) => () =>
       referredTo(instance, index).map(({ subject, decision }) => ({ address: subject.address, decision }));
     const referred = { all: among(all), changing: among(changing) };
     const decision = withCauses(instance.decision, instance.subject.role === "handler", referred);
@@ -60,10 +60,10 @@ export function withReasons(
   });
 }
 
-type Instances = ReadonlyMap<string, ReadonlyMap<InstanceKey, PlannedInstance>>;
+type InstanceIndex = ReadonlyMap<string, ReadonlyMap<InstanceKey, PlannedInstance>>;
 
 /** Indexes instances by resource address and then by instance key. */
-export function byResource(instances: readonly PlannedInstance[]): Instances {
+export function indexByResource(instances: readonly PlannedInstance[]): InstanceIndex {
   const found = new Map<string, Map<InstanceKey, PlannedInstance>>();
   for (const instance of instances) {
     const resource = found.get(instance.resource) ?? new Map<InstanceKey, PlannedInstance>();
@@ -75,7 +75,7 @@ export function byResource(instances: readonly PlannedInstance[]): Instances {
 /** Returns the instances in `among` that the given instance's configuration refers to. */
 export function referredTo(
   { accesses, subject }: Pick<PlannedInstance, "accesses" | "subject">,
-  among: Instances,
+  among: InstanceIndex,
 ): readonly PlannedInstance[] {
   const found = new Set<PlannedInstance>();
   for (const { resource, of, key } of accesses) {

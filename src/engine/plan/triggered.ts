@@ -15,28 +15,33 @@ import { unmark } from "../../values/marks.ts";
 import { compareText } from "../../values/set-order.ts";
 import { getPath } from "../../values/walk.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
-import type { Self } from "../evaluate/names/self.ts";
+import type { InstanceBindings } from "../evaluate/names/self.ts";
 import type { ReplaceTrigger } from "../evaluate/resources/replace-triggers.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
-import type { Planning } from "./planning.ts";
+import type { PlanningState } from "./planning.ts";
 
 /**
  * Returns the reason for replacing an existing instance if one of its triggers fires, and undefined otherwise.
  *
  * @param self the values of `each` and `count` for the instance
  */
-export function triggeredReplacement(
+export function evaluateReplaceTriggers(
   { lifecycle, module }: Pick<LoadedResource, "lifecycle" | "module">,
-  self: Self,
-  { planned, world }: Pick<Planning, "planned" | "world">,
+  self: InstanceBindings,
+  { planned, world }: Pick<PlanningState, "planned" | "world">,
   report: Report,
 ): Reason | undefined {
   const found = lifecycle.replaceTriggeredBy.flatMap((trigger) => {
-    const named = keyOf(trigger, world.scope(self, undefined, module), report);
+    const named = evaluateTriggerKey(trigger, world.scope(self, undefined, module), report);
     const resource = inModule(module.address, trigger.resource);
     return named === undefined
       ? []
-      : triggering(trigger, instanceAddress(resource, named.key), planned.get(resource) ?? [], report);
+      : findTriggeringInstances(
+          trigger,
+          instanceAddress(resource, named.key),
+          planned.get(resource) ?? [],
+          report,
+        );
   });
   if (found.length === 0) return undefined;
   const isReplaced = found.some(({ decision }) => decision.action === "replace");
@@ -47,19 +52,19 @@ export function triggeredReplacement(
 }
 
 /** Returns the referenced instances whose planned changes fire a trigger. */
-function triggering(
+function findTriggeringInstances(
   { path, expression, key: written }: ReplaceTrigger,
   address: string,
   instances: readonly PlannedInstance[],
   report: Report,
 ): readonly PlannedInstance[] {
   const isOne = written !== undefined || path.length > 0;
-  const meant = isOne ? instances.filter(({ subject }) => subject.address === address) : instances;
-  if (isOne && meant.length === 0) {
-    report(noInstance(address, expression));
+  const referenced = isOne ? instances.filter(({ subject }) => subject.address === address) : instances;
+  if (isOne && referenced.length === 0) {
+    report(unknownInstanceError(address, expression));
     return [];
   }
-  return meant.filter(({ decision: { action }, existing, planned }) => {
+  return referenced.filter(({ decision: { action }, existing, planned }) => {
     if (action !== "update" && action !== "replace") return false;
     if (path.length === 0) return true;
     const [before, after] = [getPath(existing!.object, path), getPath(planned, path)];
@@ -68,7 +73,7 @@ function triggering(
 }
 
 /** Evaluates the instance key of a trigger. Reports an error and returns undefined if the key is invalid or unknown. */
-function keyOf(
+function evaluateTriggerKey(
   { key, expression }: ReplaceTrigger,
   scope: Scope,
   report: Report,
@@ -80,11 +85,11 @@ function keyOf(
   const { data } = unmark(value);
   const known = typeof data === "string" ? data : (data as BigFloat | null)?.toNumber?.();
   if (known !== undefined) return { key: known };
-  report(noKey(expression));
+  report(invalidKeyError(expression));
   return undefined;
 }
 
-const noInstance = (address: string, range: ReplaceTrigger["expression"]): Diagnostic =>
+const unknownInstanceError = (address: string, range: ReplaceTrigger["expression"]): Diagnostic =>
   errorDiagnostic(
     "unknown-instance-key",
     "Unknown instance in replace_triggered_by",
@@ -92,7 +97,7 @@ const noInstance = (address: string, range: ReplaceTrigger["expression"]): Diagn
     { range },
   );
 
-const noKey = (range: ReplaceTrigger["expression"]): Diagnostic =>
+const invalidKeyError = (range: ReplaceTrigger["expression"]): Diagnostic =>
   errorDiagnostic(
     "instance-key-not-yet-known",
     "Invalid instance key in replace_triggered_by",

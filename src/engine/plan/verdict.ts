@@ -3,26 +3,29 @@ import type { PlanResponse } from "../../core/index.ts";
 import type { Decision, Reason } from "../../revision/decision.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
-import type { Refreshed } from "./stored/refresh.ts";
+import type { RefreshedInstance } from "./stored/refresh.ts";
 
 /**
  * Returns the reason that forces the replacement of an object, if any. As in OpenTofu core, a trigger takes precedence
  * over a tainted object, which takes precedence over `-replace`.
  */
-export function forcedReplacement({ stored }: Refreshed, replacing: Reason | undefined): Reason | undefined {
+export function forcedReplacement(
+  { stored }: RefreshedInstance,
+  replacing: Reason | undefined,
+): Reason | undefined {
   const isTriggered = replacing !== undefined && replacing.kind !== "requested";
   return stored.tainted && !isTriggered ? { kind: "last_apply_failed" } : replacing;
 }
 
 /** Chooses the action from the provider's plan, and adds the reasons that only the engine can determine. */
-export function verdict(
+export function chooseAction(
   { planned, requiresReplace, decision: { reasons } }: PlanResponse,
-  existing: Refreshed | undefined,
-  refreshed: Refreshed | undefined,
+  existing: RefreshedInstance | undefined,
+  refreshed: RefreshedInstance | undefined,
   forced: Reason | undefined,
 ): Pick<Decision, "action" | "reasons"> {
   if (existing === undefined) {
-    return { action: "create", reasons: refreshed === undefined ? reasons : [absence(refreshed)] };
+    return { action: "create", reasons: refreshed === undefined ? reasons : [absenceReason(refreshed)] };
   }
   if (forced !== undefined) return { action: "replace", reasons: [forced] };
   if (requiresReplace.length > 0) return { action: "replace", reasons };
@@ -31,12 +34,12 @@ export function verdict(
 }
 
 /** Returns the reason why a stored object was not found: either it was deleted or the host's address changed. */
-const absence = ({ movedFrom, rebuilt }: Refreshed): Reason =>
-  movedFrom === undefined ? goneFrom(rebuilt) : { kind: "config", paths: [at("ssh", "address")] };
+const absenceReason = ({ movedFrom, rebuilt }: RefreshedInstance): Reason =>
+  movedFrom === undefined ? goneReason(rebuilt) : { kind: "config", paths: [at("ssh", "address")] };
 
 /**
  * Returns the reason for an object that has disappeared from its host. `rebuilt` is true if the host is now a different
  * machine.
  */
-export const goneFrom = (rebuilt: true | undefined): Reason =>
+export const goneReason = (rebuilt: true | undefined): Reason =>
   rebuilt ? { kind: "gone", rebuilt } : { kind: "gone" };

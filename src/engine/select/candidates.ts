@@ -9,8 +9,8 @@ import {
   withKey,
   withoutModuleKeys,
 } from "../../values/address.ts";
-import type { Loaded, LoadedResource } from "../evaluate/load.ts";
-import { circuitNames, type Subject, subjectOf } from "../evaluate/resources/subject.ts";
+import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
+import { circuitNames, getInstanceSubject, type InstanceSubject } from "../evaluate/resources/subject.ts";
 import { parseStepPath, type StepPath } from "./step-pattern.ts";
 
 /** The part of a state that a selection needs: instances and their dependencies, by resource address. */
@@ -21,7 +21,7 @@ export interface StoredResources {
   >;
 }
 
-export interface Candidate extends Pick<Subject, "address" | "circuit" | "role"> {
+export interface Candidate extends Pick<InstanceSubject, "address" | "circuit" | "role"> {
   /** The configured resource, or undefined if the resource exists only in the state. */
   readonly configured: LoadedResource | undefined;
   /** The resource address with and without module keys, and the addresses of all enclosing modules. */
@@ -32,9 +32,9 @@ export interface Candidate extends Pick<Subject, "address" | "circuit" | "role">
   readonly tags: readonly string[];
 }
 
-export function createCandidate(address: string, loaded: Loaded): Candidate {
+export function createCandidate(address: string, loaded: LoadedConfiguration): Candidate {
   const configured = loaded.resources.get(address);
-  const { circuit, member, role } = subjectOf(configured?.resource, address, undefined);
+  const { circuit, member, role } = getInstanceSubject(configured?.resource, address, undefined);
   const circuits = circuit === undefined ? [] : circuitNames(circuit);
   return {
     address,

@@ -3,7 +3,7 @@
  * also tests individual instances.
  */
 import { parseAddress, withKey } from "../../values/address.ts";
-import { type Subject, subjectOf } from "../evaluate/resources/subject.ts";
+import { getInstanceSubject, type InstanceSubject } from "../evaluate/resources/subject.ts";
 import type { Candidate } from "./candidates.ts";
 import type { HostScope } from "./reachability.ts";
 import { createStepMatcher } from "./step-pattern.ts";
@@ -11,7 +11,7 @@ import { createStepMatcher } from "./step-pattern.ts";
 export interface Criterion {
   /** Returns the hosts on which instances of a resource can match. */
   hosts(candidate: Candidate): HostScope;
-  matches(candidate: Candidate, subject: Subject): boolean;
+  matches(candidate: Candidate, subject: InstanceSubject): boolean;
 }
 
 const resourceCriterion = (test: (candidate: Candidate) => boolean): Criterion => ({
@@ -33,7 +33,7 @@ export function byAddress(names: readonly string[]): Criterion {
       const { address, configured } = candidate;
       const hosts = names
         .filter((name) => name.startsWith(`${address}[`))
-        .map((name) => subjectOf(configured?.resource, address, parseAddress(name)?.key).host);
+        .map((name) => getInstanceSubject(configured?.resource, address, parseAddress(name)?.key).host);
       return !isWhole(candidate) && hosts.every((host) => host !== undefined) ? hosts : "all";
     },
     matches: (candidate, { address }) => named.has(address) || isWhole(candidate),
@@ -65,4 +65,7 @@ export const allOf = (criteria: readonly Criterion[]): Criterion => ({
 
 /** Checks whether all instances of a resource match a criterion, regardless of their keys. */
 export const matchesAllInstances = (criterion: Criterion, candidate: Candidate): boolean =>
-  criterion.matches(candidate, subjectOf(candidate.configured?.resource, candidate.address, undefined));
+  criterion.matches(
+    candidate,
+    getInstanceSubject(candidate.configured?.resource, candidate.address, undefined),
+  );

@@ -2,7 +2,7 @@
  * @module Determines the instances that `-skip-tags`, `-exclude` and skipped hosts remove from a run. `-exclude` also
  * removes resources that refer to the excluded ones, but `-skip-tags` does not.
  */
-import { isOfHost } from "../evaluate/hosts/host-pattern.ts";
+import { matchesHost } from "../evaluate/hosts/host-pattern.ts";
 import type { Inventory } from "../evaluate/hosts/inventory.ts";
 import { type Candidate, isFacts } from "./candidates.ts";
 import { byAddress, byStep, byTag, type Criterion, matchesAllInstances } from "./criteria.ts";
@@ -67,7 +67,8 @@ function computeHostExclusions(context: SelectionContext): Exclusions {
   const { names, candidates, inventory } = context;
   const skipped = new Set(names.skipped);
   const isExcluded = (host: string): boolean =>
-    skipped.has(host) || names.exclude.some((pattern) => isOfHost(pattern, host, inventory.groupsOf(host)));
+    skipped.has(host) ||
+    names.exclude.some((pattern) => matchesHost(pattern, host, inventory.groupsOf(host)));
   const hosts = inventory.hosts.filter(isExcluded);
   const relation = getExclusionRelation(context);
   const elsewhere = candidates.flatMap((from) =>

@@ -1,5 +1,5 @@
 /** @module The options that select part of a configuration. They are named after the flags of `conn3x plan`. */
-import { namesIn } from "../evaluate/hosts/host-pattern.ts";
+import { stripPatternPrefix } from "../evaluate/hosts/host-pattern.ts";
 
 /**
  * The selection options of a run. An instance must match at least one entry in each list. An empty or absent list
@@ -71,7 +71,7 @@ export const splitPatterns = (options: readonly string[]): readonly string[] =>
 
 /** Returns an error message if a `-limit` value contains an empty pattern, which must not be mistaken for all hosts. */
 export const validateLimit = (text: string): string | undefined =>
-  splitPatterns([text]).some((pattern) => namesIn(pattern) === "")
+  splitPatterns([text]).some((pattern) => stripPatternPrefix(pattern) === "")
     ? `must not contain an empty host pattern, but is ${JSON.stringify(text)}`
     : undefined;
 

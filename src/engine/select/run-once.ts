@@ -10,13 +10,13 @@ import type { Attribute } from "../../lang/hcl/tree.ts";
 import { instanceAddress } from "../../values/address.ts";
 import { stringValue } from "../../values/value.ts";
 import { isEntries } from "../../values/walk.ts";
-import { isLeft } from "../evaluate/hosts/host-pattern.ts";
-import { inventoryOf } from "../evaluate/hosts/inventory.ts";
-import type { Loaded, LoadedResource } from "../evaluate/load.ts";
-import { createWorld, type World } from "../evaluate/names/world.ts";
-import { expandResource, keysOf } from "../evaluate/resources/expansion.ts";
-import { nothingKnown } from "../evaluate/resources/resource-values.ts";
-import { circuitNames, subjectOf } from "../evaluate/resources/subject.ts";
+import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
+import { getInventory } from "../evaluate/hosts/inventory.ts";
+import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
+import { createScopeFactory, type ScopeFactory } from "../evaluate/names/world.ts";
+import { expandResource, listInstanceKeys } from "../evaluate/resources/expansion.ts";
+import { unknownResources } from "../evaluate/resources/resource-values.ts";
+import { circuitNames, getInstanceSubject } from "../evaluate/resources/subject.ts";
 import type { Plan } from "../plan.ts";
 import { mayLeaveGaps, type SelectionNames } from "./names.ts";
 
@@ -26,7 +26,7 @@ import { mayLeaveGaps, type SelectionNames } from "./names.ts";
  */
 export function runOnceWarnings(
   { mode, changes }: Plan,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   names: SelectionNames,
 ): readonly Diagnostic[] {
   const runOnceSteps = [...loaded.resources.values()].filter(
@@ -38,19 +38,24 @@ export function runOnceWarnings(
     changes.filter(({ decision }) => decision.action !== "none").map((one) => one.circuit),
   );
   const planned = new Set(changes.map(({ address }) => address));
-  const world = createWorld({ ...loaded.surroundings, fixed: new Map() }, nothingKnown, () => undefined);
+  const world = createScopeFactory(
+    { ...loaded.surroundings, fixed: new Map() },
+    unknownResources,
+    () => undefined,
+  );
   return runOnceSteps.flatMap((step) => {
     const { resource, module } = step;
     const { expansion } = expandResource(resource, world.scope({}, undefined, module));
-    const [key] = expansion === undefined ? [] : keysOf(expansion);
-    const { circuit, member, host } = subjectOf(resource, resource.address, key, expansion);
+    const [key] = expansion === undefined ? [] : listInstanceKeys(expansion);
+    const { circuit, member, host } = getInstanceSubject(resource, resource.address, key, expansion);
     if (host === undefined || !changing.has(circuit)) return [];
     const warning = (why: string, detail: string) =>
       warningDiagnostic("run-once-host-excluded", `"${member}" runs once, on ${host}, ${why}`, detail, {
         range: resource.range,
       });
     if (!planned.has(instanceAddress(resource.address, key))) {
-      return mayLeaveGaps(names) || isLeft(names.limit ?? [], host, inventoryOf(loaded).groupsOf(host))
+      return mayLeaveGaps(names) ||
+        isHostSelected(names.limit ?? [], host, getInventory(loaded).groupsOf(host))
         ? []
         : warning(
             "which is not selected",
@@ -73,8 +78,8 @@ export function runOnceWarnings(
 function findOtherEnabledHost(
   { resource: { body, origin }, module }: LoadedResource,
   host: string,
-  { circuits }: Loaded,
-  world: World,
+  { circuits }: LoadedConfiguration,
+  world: ScopeFactory,
 ): string | undefined {
   const when = body.items.find(
     (item): item is Attribute => item.kind === "attribute" && item.name === "when",

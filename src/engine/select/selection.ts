@@ -3,13 +3,13 @@
  * neither read nor planned, and their state is unchanged.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { isLeft } from "../evaluate/hosts/host-pattern.ts";
-import { type Inventory, inventoryOf } from "../evaluate/hosts/inventory.ts";
-import type { Loaded } from "../evaluate/load.ts";
-import { createWorld } from "../evaluate/names/world.ts";
-import { expandResource, keysOf } from "../evaluate/resources/expansion.ts";
-import { nothingKnown } from "../evaluate/resources/resource-values.ts";
-import { type Subject, subjectOf } from "../evaluate/resources/subject.ts";
+import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
+import { getInventory, type Inventory } from "../evaluate/hosts/inventory.ts";
+import type { LoadedConfiguration } from "../evaluate/load.ts";
+import { createScopeFactory } from "../evaluate/names/world.ts";
+import { expandResource, listInstanceKeys } from "../evaluate/resources/expansion.ts";
+import { unknownResources } from "../evaluate/resources/resource-values.ts";
+import { getInstanceSubject, type InstanceSubject } from "../evaluate/resources/subject.ts";
 import { type Coverage, narrowPlan, type Plan } from "../plan.ts";
 import { type Candidate, createCandidate, isFacts, type StoredResources } from "./candidates.ts";
 import { allOf, byAddress, byCircuit, byStep, byTag, type Criterion } from "./criteria.ts";
@@ -21,7 +21,7 @@ import { checkSelectionNames, type TestedInstance } from "./unknown-names.ts";
 export interface Selection {
   /** Whether the selection can exclude any instance. */
   readonly isPartial: boolean;
-  includes(resource: string, subject: Subject): boolean;
+  includes(resource: string, subject: InstanceSubject): boolean;
   /**
    * Returns errors for names that match nothing. Only instances that were passed to {@link includes} are considered.
    */
@@ -50,7 +50,7 @@ const fullSelection: Selection = {
  */
 export function createSelection(
   options: SelectionNames,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   state: StoredResources,
   mode: Plan["mode"],
   known?: Inventory,
@@ -60,7 +60,7 @@ export function createSelection(
   const addresses = new Set([...loaded.resources.keys(), ...state.resources.keys()]);
   const byResource = new Map([...addresses].map((address) => [address, createCandidate(address, loaded)]));
   const candidates = [...byResource.values()];
-  const inventory = known ?? inventoryOf(loaded);
+  const inventory = known ?? getInventory(loaded);
   const relations = buildRelations(byResource, state);
   const isChosen = createSelectionPredicate({
     names,
@@ -96,13 +96,17 @@ export function createSelection(
  * Passes every configured instance to a selection. Commands that do not plan need this, so that instances which are not
  * in the state yet count as valid names.
  */
-export function registerConfiguredInstances(selection: Selection, loaded: Loaded): void {
+export function registerConfiguredInstances(selection: Selection, loaded: LoadedConfiguration): void {
   if (!selection.isPartial) return;
-  const world = createWorld({ ...loaded.surroundings, fixed: new Map() }, nothingKnown, () => undefined);
+  const world = createScopeFactory(
+    { ...loaded.surroundings, fixed: new Map() },
+    unknownResources,
+    () => undefined,
+  );
   for (const [address, { resource, module }] of loaded.resources) {
     const { expansion } = expandResource(resource, world.scope({}, undefined, module));
-    for (const key of expansion === undefined ? [] : keysOf(expansion))
-      selection.includes(address, subjectOf(resource, address, key, expansion));
+    for (const key of expansion === undefined ? [] : listInstanceKeys(expansion))
+      selection.includes(address, getInstanceSubject(resource, address, key, expansion));
   }
 }
 
@@ -133,7 +137,8 @@ function createSelectionPredicate(context: SelectionContext): Criterion["matches
     const { host } = subject;
     // `-limit` does not apply to data sources, because they have no circuit host and no stored value to fall back on.
     const isLimited = limit.length > 0 && candidate.configured?.resource.mode !== "data";
-    if (isLimited && (host === undefined || !isLeft(limit, host, inventory.groupsOf(host)))) return false;
+    if (isLimited && (host === undefined || !isHostSelected(limit, host, inventory.groupsOf(host))))
+      return false;
     if (!isAllowed(candidate) || omitted.matches(candidate, subject)) return false;
     return dependencies.has(candidate, host) || named.matches(candidate, subject);
   };

@@ -2,7 +2,7 @@
  * @module Matches step patterns, such as `site`, `conf*` or `web/nginx/site`. A module name matches all steps of the
  * module, and `site["blog"]` matches a single key.
  */
-import { matches } from "../evaluate/hosts/host-pattern.ts";
+import { matchesGlob } from "../evaluate/hosts/host-pattern.ts";
 import { splitOutsideQuotes } from "./names.ts";
 
 /** The path of a step or handler: its circuit, the enclosing modules from outermost to innermost, and its own name. */
@@ -31,7 +31,7 @@ export function createStepMatcher(pattern: string): (path: StepPath, anyOwnKey: 
     const matchesFrom = (start: number): boolean =>
       parts.every(({ name: glob, key }, offset) => {
         const segment = path[start + offset];
-        if (segment === undefined || !matches(glob, segment.name)) return false;
+        if (segment === undefined || !matchesGlob(glob, segment.name)) return false;
         return key === "" || (anyOwnKey && segment === path.at(-1)) || key === segment.key;
       });
     return path.some((_, start) => start + parts.length > 1 && matchesFrom(start));

@@ -3,10 +3,15 @@
  * apply too little or too much.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { isLeft, rangeAdvice } from "../evaluate/hosts/host-pattern.ts";
+import { isHostSelected, numberRangeHint } from "../evaluate/hosts/host-pattern.ts";
 import type { Inventory } from "../evaluate/hosts/inventory.ts";
-import { hostProblem, nothingNamed, unknownGroups, withGroups } from "../evaluate/hosts/unknown-host.ts";
-import type { Subject } from "../evaluate/resources/subject.ts";
+import {
+  checkHostPattern,
+  hostAndGroupNames,
+  unknownGroupsError,
+  unknownNameError,
+} from "../evaluate/hosts/unknown-host.ts";
+import type { InstanceSubject } from "../evaluate/resources/subject.ts";
 import type { Candidate } from "./candidates.ts";
 import { byAddress, byCircuit, byStep, byTag, type Criterion, matchesAllInstances } from "./criteria.ts";
 import type { SelectionNames } from "./names.ts";
@@ -14,7 +19,7 @@ import { formatStepPath } from "./step-pattern.ts";
 
 export interface TestedInstance {
   readonly candidate: Candidate;
-  readonly subject: Subject;
+  readonly subject: InstanceSubject;
   readonly chosen: boolean;
 }
 
@@ -36,29 +41,34 @@ export function checkSelectionNames(
   const hosts = [...new Set([...inventory.hosts, ...seen.flatMap(({ subject }) => subject.host ?? [])])];
   const excludedHosts = exclude.filter(matchesNothing(byAddress)).filter(matchesNothing(byStep));
   return [
-    ...target.filter(matchesNothing(byAddress)).map((name) => nothingNamed("address", name, addresses())),
+    ...target.filter(matchesNothing(byAddress)).map((name) => unknownNameError("address", name, addresses())),
     ...circuit
       .filter(matchesNothing(byCircuit))
-      .map((name) => nothingNamed("circuit", name, all("circuits"))),
+      .map((name) => unknownNameError("circuit", name, all("circuits"))),
     ...step
       .filter(matchesNothing(byStep))
       .map((name) =>
-        nothingNamed("step or handler", name, listStepSuggestions(name, candidates), rangeAdvice(name)),
+        unknownNameError(
+          "step or handler",
+          name,
+          listStepSuggestions(name, candidates),
+          numberRangeHint(name),
+        ),
       ),
     ...[...tags, ...skipTags]
       .filter(matchesNothing(byTag))
-      .map((name) => nothingNamed("tag", name, all("tags"))),
+      .map((name) => unknownNameError("tag", name, all("tags"))),
     ...checkLimitPatterns(limit, hosts, inventory),
     ...excludedHosts.flatMap((name) => {
-      if (hostProblem(name, hosts, inventory) === undefined) return [];
+      if (checkHostPattern(name, hosts, inventory) === undefined) return [];
       const known = [
         ...addresses(),
         ...listStepSuggestions(name, candidates),
-        ...withGroups(hosts, inventory),
+        ...hostAndGroupNames(hosts, inventory),
       ];
       return [
-        unknownGroups(name, inventory) ??
-          nothingNamed("address, step or host", name, known, rangeAdvice(name)),
+        unknownGroupsError(name, inventory) ??
+          unknownNameError("address, step or host", name, known, numberRangeHint(name)),
       ];
     }),
   ];
@@ -78,9 +88,9 @@ export function checkLimitPatterns(
   hosts: readonly string[],
   inventory: Inventory,
 ): readonly Diagnostic[] {
-  const problems = patterns.flatMap((pattern) => hostProblem(pattern, hosts, inventory) ?? []);
+  const problems = patterns.flatMap((pattern) => checkHostPattern(pattern, hosts, inventory) ?? []);
   if (patterns.length === 0 || problems.length > 0) return problems;
-  if (hosts.some((host) => isLeft(patterns, host, inventory.groupsOf(host)))) return [];
+  if (hosts.some((host) => isHostSelected(patterns, host, inventory.groupsOf(host)))) return [];
   const detail =
     "To be selected, a host must match at least one pattern without a prefix, every pattern that starts with &, and no pattern that starts with !.";
   return [errorDiagnostic("no-hosts-selected", `No hosts match -limit ${patterns.join(",")}`, detail)];

@@ -3,7 +3,7 @@
  * kind may start in the meantime, so that several services are monitored concurrently. All other dependent work waits
  * for the result.
  */
-import type { Decided } from "../../plan/decided.ts";
+import type { PlanningResult } from "../../plan/decided.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
 import type { ApplyTask } from "../apply-task.ts";
 
@@ -19,7 +19,7 @@ export interface ServiceWatches {
   waitForAll(): Promise<unknown>;
 }
 
-export function createServiceWatches(decided: Pick<Decided, "others" | "fleets">): ServiceWatches {
+export function createServiceWatches(decided: Pick<PlanningResult, "others" | "fleets">): ServiceWatches {
   const followed = findFollowedHandlers(decided);
   /**
    * For each handler resource, one of its instances and a promise that resolves when all of its watches have finished.
@@ -56,7 +56,7 @@ function mustWaitFor(work: ApplyTask, handler: PlannedInstance): boolean {
 function findFollowedHandlers({
   others,
   fleets,
-}: Pick<Decided, "others" | "fleets">): ReadonlySet<PlannedInstance> {
+}: Pick<PlanningResult, "others" | "fleets">): ReadonlySet<PlannedInstance> {
   const followed = new Set<PlannedInstance>();
   const latest = new Map<string, PlannedInstance>();
   for (const instance of others) {

@@ -7,11 +7,11 @@ import { dynamicType } from "../../../values/type.ts";
 import { isMarked, objectValue, unknownValue, type Value } from "../../../values/value.ts";
 import { isEntries } from "../../../values/walk.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { Surroundings } from "../names/surroundings.ts";
-import { createWorld, type World } from "../names/world.ts";
+import type { EvaluationContext } from "../names/surroundings.ts";
+import { createScopeFactory, type ScopeFactory } from "../names/world.ts";
 import type { Problems } from "../problems.ts";
-import { nothingKnown } from "../resources/resource-values.ts";
-import { anyType } from "../variables/constraint.ts";
+import { unknownResources } from "../resources/resource-values.ts";
+import { anyTypeConstraint } from "../variables/constraint.ts";
 import { type CheckedHosts, checkHosts } from "./host-values.ts";
 
 /**
@@ -19,11 +19,11 @@ import { type CheckedHosts, checkHosts } from "./host-values.ts";
  */
 export function checkCircuitHosts(
   modules: readonly ModuleInstance[],
-  surroundings: Surroundings,
+  surroundings: EvaluationContext,
   schema: ProviderSchema,
   problems: Problems,
 ): void {
-  const check = hostsChecker(surroundings, schema);
+  const check = createHostsChecker(surroundings, schema);
   for (const module of modules) {
     // Evaluation errors are omitted here because they are reported when a step needs the hosts.
     for (const circuit of module.configuration.circuits) problems.reportAll(check(circuit, module).problems);
@@ -37,14 +37,14 @@ export function checkCircuitHosts(
 export type UsableHosts = ReadonlyMap<ModuleInstance, ReadonlyMap<string, Value>>;
 
 /** Reports all host errors, and returns replacement values in which the invalid hosts and settings are unknown. */
-export function usableHosts(
+export function findUsableHosts(
   modules: readonly ModuleInstance[],
-  surroundings: Surroundings,
+  surroundings: EvaluationContext,
   schema: ProviderSchema,
   problems: Problems,
 ): UsableHosts {
-  const check = hostsChecker(surroundings, schema);
-  const ofModule = (module: ModuleInstance): ReadonlyMap<string, Value> => {
+  const check = createHostsChecker(surroundings, schema);
+  const checkModule = (module: ModuleInstance): ReadonlyMap<string, Value> => {
     const values = new Map<string, Value>();
     for (const circuit of module.configuration.circuits) {
       const checked = check(circuit, module);
@@ -54,23 +54,25 @@ export function usableHosts(
       const name = hostsLocalName(circuit.name);
       const local = module.configuration.locals.get(name);
       if (local !== undefined)
-        values.set(name, usable(evaluate(local.expression, checked.scope).value, checked));
+        values.set(name, replaceInvalidHosts(evaluate(local.expression, checked.scope).value, checked));
     }
     return values;
   };
-  return new Map(modules.map((module) => [module, ofModule(module)]));
+  return new Map(modules.map((module) => [module, checkModule(module)]));
 }
 
-type Check = (circuit: Circuit, module: ModuleInstance) => CheckedHosts & { readonly scope: Scope };
+type HostsChecker = (circuit: Circuit, module: ModuleInstance) => CheckedHosts & { readonly scope: Scope };
 
-function hostsChecker(surroundings: Surroundings, schema: ProviderSchema): Check {
+function createHostsChecker(surroundings: EvaluationContext, schema: ProviderSchema): HostsChecker {
   // These scopes use a separate cache, because values that are computed before any resource is known must not be
   // reused.
-  const worldWith = (changed: Partial<Surroundings>): World =>
-    createWorld({ ...surroundings, ...changed, fixed: new Map() }, nothingKnown, () => undefined);
-  const world = worldWith({});
-  const anyTypes = new Map([...surroundings.constraints.keys()].map((variable) => [variable, anyType]));
-  const given = worldWith({ variables: surroundings.given, constraints: anyTypes });
+  const createScopes = (changed: Partial<EvaluationContext>): ScopeFactory =>
+    createScopeFactory({ ...surroundings, ...changed, fixed: new Map() }, unknownResources, () => undefined);
+  const world = createScopes({});
+  const anyTypes = new Map(
+    [...surroundings.constraints.keys()].map((variable) => [variable, anyTypeConstraint]),
+  );
+  const given = createScopes({ variables: surroundings.given, constraints: anyTypes });
   const ssh = schema.provider.blocks.ssh!;
   return ({ hosts }, module) => {
     const scope = world.scope({}, undefined, module);
@@ -83,17 +85,17 @@ function hostsChecker(surroundings: Surroundings, schema: ProviderSchema): Check
 }
 
 /** Returns the host map with every invalid host or setting replaced by an unknown value. */
-function usable(all: Value, { unusable }: CheckedHosts): Value {
+function replaceInvalidHosts(all: Value, { unusable }: CheckedHosts): Value {
   const unknown = unknownValue(dynamicType);
   // If the whole map is sensitive, its host names must not end up in instance addresses.
   if (!isEntries(all.data) || isMarked(all, "sensitive")) return unknown;
   const hosts = [...all.data].map(([name, host]): [string, Value] => {
-    const bad = unusable.get(name);
-    if (bad === undefined) return [name, host];
+    const invalidSettings = unusable.get(name);
+    if (invalidSettings === undefined) return [name, host];
     if (!isEntries(host.data)) return [name, unknown];
     const settings = [...host.data].map(([key, value]): [string, Value] => [
       key,
-      bad.has(key) ? unknown : value,
+      invalidSettings.has(key) ? unknown : value,
     ]);
     return [name, objectValue(new Map(settings))];
   });

@@ -12,12 +12,12 @@ import type { Value } from "../../../values/value.ts";
 import { isElements, isWhollyKnown } from "../../../values/walk.ts";
 import type { Plan } from "../../plan.ts";
 import type { Problems } from "../problems.ts";
-import { isOfHost } from "./host-pattern.ts";
+import { matchesHost } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";
-import { hostProblem } from "./unknown-host.ts";
+import { checkHostPattern } from "./unknown-host.ts";
 
 /** The host batches of one circuit, together with its execution order and failure policy. */
-export interface Fleet {
+export interface HostSchedule {
   readonly circuit: string;
   readonly order: Circuit["order"];
   readonly onFailure: Circuit["onFailure"];
@@ -35,7 +35,7 @@ export interface Fleet {
 }
 
 /** The hosts from which the batches of a circuit are computed. */
-export interface FleetHosts {
+export interface ScheduleHosts {
   /** The circuit's hosts that appear in the plan, including hosts that were removed from the configuration. */
   readonly planned: readonly string[];
   /** The hosts that have planned changes. */
@@ -47,12 +47,12 @@ export interface FleetHosts {
 export function checkRollout(circuit: Circuit, all: Inventory, scope: Scope, problems: Problems): void {
   const { rollout } = circuit;
   if (rollout === undefined) return;
-  const reader = new SettingReader(scope, 0, problems, "passed");
+  const reader = new RolloutSettingReader(scope, 0, problems, "passed");
   reader.sizes(rollout.batch);
   const first = reader.patterns(rollout.first);
   const inventory = all.of(circuit.name);
   if (inventory.hosts.length > 0 && inventory.incomplete.length === 0)
-    problems.reportAll(unknownFirst(circuit, first, inventory.hosts, inventory));
+    problems.reportAll(checkFirstPatterns(circuit, first, inventory.hosts, inventory));
   if (rollout.maxFailures !== undefined) reader.amount(rollout.maxFailures, 0);
   if (rollout.pause !== undefined) reader.duration(rollout.pause);
 }
@@ -61,18 +61,23 @@ export function checkRollout(circuit: Circuit, all: Inventory, scope: Scope, pro
  * Evaluates a circuit's rollout settings and assigns its changing hosts to batches. Invalid settings are reported to
  * `problems`.
  */
-export function readFleet(circuit: Circuit, hosts: FleetHosts, scope: Scope, problems: Problems): Fleet {
+export function evaluateHostSchedule(
+  circuit: Circuit,
+  hosts: ScheduleHosts,
+  scope: Scope,
+  problems: Problems,
+): HostSchedule {
   const { rollout } = circuit;
   const common = { circuit: circuit.name, order: circuit.order, onFailure: circuit.onFailure };
   const inventory = hosts.inventory.of(circuit.name);
   // Percentages refer to all hosts of the circuit, even if only a few of them are selected.
   const all = [...new Set([...inventory.hosts, ...hosts.planned])];
-  const reader = new SettingReader(scope, all.length, problems);
+  const reader = new RolloutSettingReader(scope, all.length, problems);
   const first = reader.patterns(rollout?.first);
   if (inventory.hosts.length + inventory.incomplete.length > 0)
-    problems.reportAll(unknownFirst(circuit, first, all, inventory));
+    problems.reportAll(checkFirstPatterns(circuit, first, all, inventory));
   const sizes = rollout === undefined ? [] : reader.sizes(rollout.batch);
-  const batchOf = batched(inRolloutOrder(hosts.changing, first, inventory), sizes);
+  const batchOf = assignBatches(sortInRolloutOrder(hosts.changing, first, inventory), sizes);
   return {
     ...common,
     batchOf,
@@ -83,18 +88,18 @@ export function readFleet(circuit: Circuit, hosts: FleetHosts, scope: Scope, pro
 }
 
 /** Returns an error for each pattern in `rollout.first` that matches no host. */
-const unknownFirst = (
+const checkFirstPatterns = (
   { rollout }: Circuit,
   patterns: readonly string[],
   hosts: readonly string[],
   inventory: Inventory,
 ): readonly Diagnostic[] =>
   patterns
-    .flatMap((pattern) => hostProblem(pattern, hosts, inventory) ?? [])
+    .flatMap((pattern) => checkHostPattern(pattern, hosts, inventory) ?? [])
     .map((problem) => ({ ...problem, range: rollout!.first! }));
 
 /** Converts host schedules to the `rollouts` field of a plan. Circuits with a single batch are omitted. */
-export function rolloutsOf(fleets: Iterable<Fleet>): Pick<Plan, "rollouts"> {
+export function toPlanRollouts(fleets: Iterable<HostSchedule>): Pick<Plan, "rollouts"> {
   const rollouts = [...fleets]
     .filter(({ batches }) => batches > 1)
     .map(({ circuit, batchOf }) => ({
@@ -107,22 +112,22 @@ export function rolloutsOf(fleets: Iterable<Fleet>): Pick<Plan, "rollouts"> {
 /**
  * Sorts hosts by the first pattern in `first` that they match, and then by name. Hosts that match no pattern come last.
  */
-function inRolloutOrder(
+function sortInRolloutOrder(
   hosts: readonly string[],
   first: readonly string[],
   inventory: Inventory,
 ): readonly string[] {
   const byName = hosts.toSorted(compareText);
-  const fitting = (pattern: string) =>
-    byName.filter((host) => isOfHost(pattern, host, inventory.groupsOf(host)));
-  return [...new Set([...first.flatMap(fitting), ...byName])];
+  const matchingHosts = (pattern: string) =>
+    byName.filter((host) => matchesHost(pattern, host, inventory.groupsOf(host)));
+  return [...new Set([...first.flatMap(matchingHosts), ...byName])];
 }
 
 /**
  * Assigns a batch number to each host. The last size applies to all remaining batches. If `sizes` is empty, all hosts
  * form one batch.
  */
-function batched(hosts: readonly string[], sizes: readonly number[]): ReadonlyMap<string, number> {
+function assignBatches(hosts: readonly string[], sizes: readonly number[]): ReadonlyMap<string, number> {
   const batchOf = new Map<string, number>();
   let batch = 0;
   let left = sizes[0] ?? Number.POSITIVE_INFINITY;
@@ -137,7 +142,7 @@ function batched(hosts: readonly string[], sizes: readonly number[]): ReadonlyMa
   return batchOf;
 }
 
-class SettingReader {
+class RolloutSettingReader {
   readonly #scope: Scope;
   readonly #hosts: number;
   readonly #problems: Problems;
@@ -157,7 +162,7 @@ class SettingReader {
     if (value === undefined) return [1];
     if (isElements(value.data)) {
       return value.data.length === 0
-        ? [this.#wrong(expression, amountForm, 1)]
+        ? [this.#wrong(expression, amountHint, 1)]
         : value.data.map((element) => this.#amountOf(element, expression, 1));
     }
     return [this.#amountOf(value, expression, 1)];
@@ -180,7 +185,7 @@ class SettingReader {
         0,
       );
     else if (items.every(isPattern)) return items;
-    else this.#wrong(expression, patternsForm, 0);
+    else this.#wrong(expression, patternsHint, 0);
     return [];
   }
 
@@ -188,8 +193,8 @@ class SettingReader {
   duration(expression: Expression): number {
     const value = this.#evaluate(expression);
     if (value === undefined) return 0;
-    const duration = durationOf(value);
-    if (duration === undefined) this.#problems.report(notADuration(expression));
+    const duration = parseDurationValue(value);
+    if (duration === undefined) this.#problems.report(invalidDurationError(expression));
     return duration ?? 0;
   }
 
@@ -215,38 +220,40 @@ class SettingReader {
       typeof data === "string" ? Number(data || Number.NaN) : (data as BigFloat | null)?.toNumber?.();
     return number !== undefined && Number.isInteger(number) && number >= least
       ? number
-      : this.#wrong(expression, amountForm, least);
+      : this.#wrong(expression, amountHint, least);
   }
 
-  #wrong(range: Expression, form: string, instead: number): number {
+  #wrong(range: Expression, form: string, fallback: number): number {
     this.#problems.report(
       errorDiagnostic("invalid-rollout-setting", "Invalid rollout setting", form, { range }),
     );
-    return instead;
+    return fallback;
   }
 }
 
 const isPattern = (item: unknown): item is string =>
   typeof item === "string" && /^(?:[\w.*?-]|\[!?[\w.-]+\])+$/.test(item);
 
-const patternsForm =
+const patternsHint =
   'The value must be a list of host names, group names or patterns, such as ["canary", "web[1-3]"]. The prefixes ! and & are not allowed here.';
-const amountForm = 'The value must be a number of hosts, or a percentage such as "25%".';
-const durationForm = 'The value must be a duration such as "500ms", "30s", "5m" or "1h".';
+const amountHint = 'The value must be a number of hosts, or a percentage such as "25%".';
+const durationHint = 'The value must be a duration such as "500ms", "30s", "5m" or "1h".';
 
-const units = { "": 1000, ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
+const millisecondsPerUnit = { "": 1000, ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
 
 /**
  * Parses a duration such as `"500ms"`, `"30s"`, `"5m"` or `"1h"`. A plain number means seconds.
  *
  * @returns the duration in milliseconds, or undefined if the value is not a valid duration
  */
-export function durationOf({ data }: Value): number | undefined {
+export function parseDurationValue({ data }: Value): number | undefined {
   const text = typeof data === "string" ? data : (data as BigFloat | null)?.toNumber?.().toString();
   const [, number, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h|)$/.exec(text ?? "") ?? [];
-  return number === undefined ? undefined : Number(number) * units[unit as keyof typeof units];
+  return number === undefined
+    ? undefined
+    : Number(number) * millisecondsPerUnit[unit as keyof typeof millisecondsPerUnit];
 }
 
 /** Returns the error for a value that is not a valid duration. */
-export const notADuration = (range: Expression): Diagnostic =>
-  errorDiagnostic("invalid-duration", "Invalid duration", durationForm, { range });
+export const invalidDurationError = (range: Expression): Diagnostic =>
+  errorDiagnostic("invalid-duration", "Invalid duration", durationHint, { range });

@@ -15,22 +15,24 @@ import type { Body, Expression } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { Access, ResourceValues } from "../resources/resource-values.ts";
+import type { ResourceAccess, ResourceValues } from "../resources/resource-values.ts";
 
 /**
  * Returns a copy of the body in which each compiler-generated expression is replaced by its equivalent direct lookup.
  */
-export const withMeanings = (body: Body): Body => rewriteBody(body, meaningOf);
+export const withDirectLookups = (body: Body): Body => rewriteBody(body, toDirectLookups);
 
 /** Caches rewritten expressions, because module inputs and outputs are evaluated once per instance or host. */
-const meanings = new WeakMap<Expression, Expression>();
+const rewrittenExpressions = new WeakMap<Expression, Expression>();
 
 /** Returns the expression with each compiler-generated part replaced by its equivalent direct lookup. */
-export function meaningOf(expression: Expression): Expression {
+export function toDirectLookups(expression: Expression): Expression {
   const found =
-    meanings.get(expression) ??
-    rewriteExpression(expression, (inner) => (inner.kind === "meant" ? meaningOf(inner.meaning) : undefined));
-  meanings.set(expression, found);
+    rewrittenExpressions.get(expression) ??
+    rewriteExpression(expression, (inner) =>
+      inner.kind === "meant" ? toDirectLookups(inner.meaning) : undefined,
+    );
+  rewrittenExpressions.set(expression, found);
   return found;
 }
 
@@ -38,7 +40,7 @@ export function meaningOf(expression: Expression): Expression {
  * Checks whether a root name is one of the internal names used by direct lookups. Such a name is followed by a resource
  * address.
  */
-export const isMeaningRoot = (root: string): boolean =>
+export const isDirectLookupRoot = (root: string): boolean =>
   root === instancesOnHostRoot || root === runOnceInstancesRoot;
 
 /**
@@ -46,12 +48,12 @@ export const isMeaningRoot = (root: string): boolean =>
  *
  * @param steps the resource address, followed by the host name if it is known
  */
-export function resolveMeaning(
+export function resolveDirectLookup(
   resources: ResourceValues,
   root: string,
   steps: readonly PathStep[],
   module: ModuleInstance,
-  accesses: Access[] | undefined,
+  accesses: ResourceAccess[] | undefined,
 ): Resolution {
   const [local, host] = steps.map((step) => ("key" in step ? step.key : undefined));
   const address = inModule(module.address, local!);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { splitPatterns, validateLimit } from "../../select/names.ts";
-import { isLeft, isOfHost, matches, patternAdvice } from "./host-pattern.ts";
+import { isHostSelected, matchesGlob, matchesHost, patternSyntaxHint } from "./host-pattern.ts";
 
 test.each([
   ["web*", "web1", true],
@@ -25,7 +25,7 @@ test.each([
   ["web[]", "web[]", true],
   ["a[^b]c", "a^c", true],
 ])("matching pattern %s against host %s returns %s", (pattern, name, expected) => {
-  expect(matches(pattern, name)).toBe(expected);
+  expect(matchesGlob(pattern, name)).toBe(expected);
 });
 
 test("splits comma-separated patterns, with or without spaces", () => {
@@ -50,7 +50,7 @@ test.each([
   ["!web1", false],
   ["web-1.example.org", false],
 ])("gives a syntax hint only for patterns in another tool's syntax (%s: %s)", (pattern, expected) => {
-  expect(patternAdvice(pattern) !== "").toBe(expected);
+  expect(patternSyntaxHint(pattern) !== "").toBe(expected);
 });
 
 test.each([
@@ -63,10 +63,10 @@ test.each([
   [["web1", "db1"], "web1 db1"],
   [["!*"], ""],
 ])("the patterns %j select the hosts %j", (patterns, expected) => {
-  expect(["web1", "web2", "db1"].filter((name) => isLeft(patterns, name)).join(" ")).toBe(expected);
+  expect(["web1", "web2", "db1"].filter((name) => isHostSelected(patterns, name)).join(" ")).toBe(expected);
 });
 
 test("ignores a leading ! or & when it matches a pattern against a host", () => {
-  for (const pattern of ["web1", "!web1", "& web*"]) expect(isOfHost(pattern, "web1")).toBe(true);
-  expect(isOfHost("!web2", "web1")).toBe(false);
+  for (const pattern of ["web1", "!web1", "& web*"]) expect(matchesHost(pattern, "web1")).toBe(true);
+  expect(matchesHost("!web2", "web1")).toBe(false);
 });

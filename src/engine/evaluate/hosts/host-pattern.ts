@@ -5,14 +5,20 @@
 import { hostGlobRegExp } from "../../../lang/regexp/glob.ts";
 
 /** Checks whether a list of patterns selects a host. An empty list selects every host. */
-export function isLeft(patterns: readonly string[], name: string, groups: readonly string[] = []): boolean {
-  const fitting = (kind: string): boolean[] =>
-    patterns.filter((pattern) => kindOf(pattern) === kind).map((pattern) => isOfHost(pattern, name, groups));
-  const chosen = fitting("");
+export function isHostSelected(
+  patterns: readonly string[],
+  name: string,
+  groups: readonly string[] = [],
+): boolean {
+  const matchResults = (kind: string): boolean[] =>
+    patterns
+      .filter((pattern) => patternPrefix(pattern) === kind)
+      .map((pattern) => matchesHost(pattern, name, groups));
+  const chosen = matchResults("");
   return (
     (chosen.length === 0 || chosen.includes(true)) &&
-    !fitting("&").includes(false) &&
-    !fitting("!").includes(true)
+    !matchResults("&").includes(false) &&
+    !matchResults("!").includes(true)
   );
 }
 
@@ -20,9 +26,9 @@ export function isLeft(patterns: readonly string[], name: string, groups: readon
  * Checks whether a pattern matches a host's name or one of its groups, ignoring a leading `!` or `&`. As in Ansible,
  * `all` matches every host.
  */
-export function isOfHost(pattern: string, name: string, groups: readonly string[] = []): boolean {
-  const glob = namesIn(pattern);
-  return glob === "all" || matches(glob, name) || groups.some((group) => matches(glob, group));
+export function matchesHost(pattern: string, name: string, groups: readonly string[] = []): boolean {
+  const glob = stripPatternPrefix(pattern);
+  return glob === "all" || matchesGlob(glob, name) || groups.some((group) => matchesGlob(glob, group));
 }
 
 /**
@@ -37,29 +43,30 @@ const hasNumberRange = (pattern: string): boolean =>
  * Returns a hint that explains why a numeric range matches no host, or an empty string if the pattern has no such
  * range.
  */
-export const rangeAdvice = (pattern: string): string =>
+export const numberRangeHint = (pattern: string): string =>
   hasNumberRange(pattern)
     ? " Brackets match a single character, not a range of numbers. For example, web[1-3] matches web1 to web3, and web1[0-2] matches web10 to web12."
     : "";
 
 /** Returns a syntax hint if the pattern appears to use another tool's syntax, and an empty string otherwise. */
-export function patternAdvice(pattern: string): string {
-  if (hasNumberRange(pattern)) return rangeAdvice(pattern);
+export function patternSyntaxHint(pattern: string): string {
+  if (hasNumberRange(pattern)) return numberRangeHint(pattern);
   return /[{}^~:]/.test(pattern)
     ? " Separate patterns with commas. In a pattern, * matches any characters, ? matches one character, and [1-3] matches one character in that range. !PATTERN excludes hosts, and &PATTERN keeps only the hosts that also match PATTERN."
     : "";
 }
 
-const kindOf = (pattern: string): string => (/^[!&]/.test(pattern) ? pattern[0]! : "");
+const patternPrefix = (pattern: string): string => (/^[!&]/.test(pattern) ? pattern[0]! : "");
 
 /** Removes the leading `!` or `&` from a pattern. */
-export const namesIn = (pattern: string): string => pattern.slice(kindOf(pattern).length).trim();
+export const stripPatternPrefix = (pattern: string): string =>
+  pattern.slice(patternPrefix(pattern).length).trim();
 
 /**
  * Checks whether a glob matches the entire name. `*` matches any characters, `?` matches one character, `[1-3]` and
  * `[abc]` match one of the listed characters, and `[!abc]` matches any other character.
  */
-export function matches(pattern: string, name: string): boolean {
+export function matchesGlob(pattern: string, name: string): boolean {
   if (!/[*?[]/.test(pattern)) return pattern === name;
   if (hasNumberRange(pattern)) return false;
   return hostGlobRegExp(pattern)?.test(name) ?? false;

@@ -20,41 +20,44 @@ export interface HostRanges {
 }
 
 /** The maximum number of local value references to follow. A longer chain could overflow the stack. */
-const longestChain = 200;
+const maxLocalChainLength = 200;
 
-type Item = ObjectExpression["items"][number];
+type ObjectItem = ObjectExpression["items"][number];
 
 /** Creates the range lookup for a `hosts` expression. It follows local values and calls of `merge` and `tomap`. */
-export function hostRanges(hosts: Expression, locals: ReadonlyMap<string, NamedExpression>): HostRanges {
+export function createHostRanges(
+  hosts: Expression,
+  locals: ReadonlyMap<string, NamedExpression>,
+): HostRanges {
   /**
    * Finds the object item with the given key. `seen` holds the local values that were already searched, which are
    * skipped.
    */
-  const itemOf = (object: Expression, key: string, seen: Set<string>): Item | undefined => {
+  const findItem = (object: Expression, key: string, seen: Set<string>): ObjectItem | undefined => {
     switch (object.kind) {
       case "parentheses":
-        return itemOf(object.inner, key, seen);
+        return findItem(object.inner, key, seen);
       case "object":
         return object.items.findLast((item) => literalKey(item.key) === key);
       case "attributeAccess": {
         if (object.object.kind !== "variable" || object.object.name !== "local") return undefined;
-        if (seen.has(object.name) || seen.size === longestChain) return undefined;
+        if (seen.has(object.name) || seen.size === maxLocalChainLength) return undefined;
         const local = locals.get(object.name);
-        return local && itemOf(local.expression, key, seen.add(object.name));
+        return local && findItem(local.expression, key, seen.add(object.name));
       }
       case "call":
-        if (object.name === "tomap") return object.args[0] && itemOf(object.args[0], key, seen);
+        if (object.name === "tomap") return object.args[0] && findItem(object.args[0], key, seen);
         return object.name === "merge" && !object.expandFinal
-          ? lastOf(object.args, (arg) => itemOf(arg, key, seen))
+          ? findLastResult(object.args, (arg) => findItem(arg, key, seen))
           : undefined;
       default:
         return undefined;
     }
   };
-  const hostItem = (host: string) => itemOf(hosts, host, new Set());
+  const hostItem = (host: string) => findItem(hosts, host, new Set());
   const settingItem = (host: string, setting: string) => {
     const item = hostItem(host);
-    return item && itemOf(item.value, setting, new Set());
+    return item && findItem(item.value, setting, new Set());
   };
   const value = (host: string): SourceRange => hostItem(host)?.value ?? hosts;
   return {
@@ -69,7 +72,7 @@ export function hostRanges(hosts: Expression, locals: ReadonlyMap<string, NamedE
  * Returns the last defined result of `find`. The search runs backwards because later arguments of `merge` take
  * precedence.
  */
-function lastOf<T, R>(items: readonly T[], find: (item: T) => R | undefined): R | undefined {
+function findLastResult<T, R>(items: readonly T[], find: (item: T) => R | undefined): R | undefined {
   for (const item of items.toReversed()) {
     const found = find(item);
     if (found !== undefined) return found;

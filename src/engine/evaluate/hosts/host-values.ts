@@ -32,7 +32,7 @@ import {
 } from "../../../values/schema/schema.ts";
 import { isMarked, isNull, type Value } from "../../../values/value.ts";
 import { isElements, isEntries, isWhollyFinite, isWhollyKnown } from "../../../values/walk.ts";
-import { type HostRanges, hostRanges } from "./host-ranges.ts";
+import { createHostRanges, type HostRanges } from "./host-ranges.ts";
 
 export interface HostsToCheck {
   /** The circuit's `hosts` expression, as the user wrote it. */
@@ -64,12 +64,12 @@ export function checkHosts({ hosts, locals, scope, given, ssh }: HostsToCheck): 
       problems: [sensitiveHostsError({ range: hosts })],
       unusable: new Map(),
     };
-  const reader = new HostReader(hostRanges(hosts, locals), ssh);
-  const entries = entriesOf(value);
-  const asGiven = entriesOf(evaluate(hosts, given).value);
+  const reader = new HostValidator(createHostRanges(hosts, locals), ssh);
+  const entries = knownEntries(value);
+  const rawEntries = knownEntries(evaluate(hosts, given).value);
   for (const [name, host] of entries ?? []) {
     reader.read(name, host);
-    const before = asGiven?.get(name);
+    const before = rawEntries?.get(name);
     if (before !== undefined && before !== host) reader.compare(name, host, before);
   }
   return { unevaluated: diagnostics, problems: reader.problems, unusable: reader.unusable };
@@ -79,12 +79,12 @@ export function checkHosts({ hosts, locals, scope, given, ssh }: HostsToCheck): 
  * Returns the entries of a map or object, or undefined for an unknown value or another type. Those cases are reported
  * when the step's instances are expanded.
  */
-function entriesOf(value: Value): ReadonlyMap<string, Value> | undefined {
+function knownEntries(value: Value): ReadonlyMap<string, Value> | undefined {
   const { data } = unmark(value);
   return isEntries(data) ? data : undefined;
 }
 
-class HostReader {
+class HostValidator {
   readonly problems: Diagnostic[] = [];
   readonly unusable = new Map<string, Set<string>>();
   readonly #ranges: HostRanges;
@@ -125,10 +125,10 @@ class HostReader {
    * Reports host settings, including misspelled ones, that the conversion to a variable's type would silently discard.
    */
   compare(name: string, host: Value, before: Value): void {
-    const [kept, given] = [entriesOf(host), entriesOf(before)];
-    if (kept === undefined || given === undefined) return;
+    const [converted, given] = [knownEntries(host), knownEntries(before)];
+    if (converted === undefined || given === undefined) return;
     for (const setting of given.keys()) {
-      if (kept.has(setting) || isNull(given.get(setting)!)) continue;
+      if (converted.has(setting) || isNull(given.get(setting)!)) continue;
       const near = findClosestName(setting, hostSettings);
       const known = hostSettings.includes(setting);
       if (!known && near === undefined) continue;
@@ -161,7 +161,7 @@ class HostReader {
     const { data } = unmark(given);
     if (!isElements(data)) return;
     for (const [index, element] of data.entries()) {
-      for (const [inner, value] of entriesOf(element) ?? []) {
+      for (const [inner, value] of knownEntries(element) ?? []) {
         if (Object.hasOwn(attributes, inner))
           this.#readSetting(name, setting, attributes[inner]!, value, `${setting}[${index}].${inner}`);
       }
@@ -169,7 +169,13 @@ class HostReader {
   }
 
   /** Validates one setting against its schema. `displayName` is the name that error messages use for the setting. */
-  #readSetting(name: string, setting: string, schema: AttributeSchema, given: Value, called = setting): void {
+  #readSetting(
+    name: string,
+    setting: string,
+    schema: AttributeSchema,
+    given: Value,
+    displayName = setting,
+  ): void {
     const { value } = unmarkDeep(given);
     const fail = (code: string, summary: string, detail: string): void => {
       this.problems.push(errorDiagnostic(code, summary, detail, this.#location(name, setting)));
@@ -179,19 +185,19 @@ class HostReader {
     if (isConversionError(converted)) {
       fail(
         "incorrect-value-type",
-        `Incorrect value type for "${called}"`,
-        `Inappropriate value for "${called}": ${converted.error}.`,
+        `Incorrect value type for "${displayName}"`,
+        `Inappropriate value for "${displayName}": ${converted.error}.`,
       );
       return;
     }
     if (!isWhollyFinite(converted.value)) {
-      fail("invalid-value", "Invalid value", `${called} must be a finite number, not infinity.`);
+      fail("invalid-value", "Invalid value", `${displayName} must be a finite number, not infinity.`);
       return;
     }
     if (schema.check === undefined || isNull(value) || !isWhollyKnown(converted.value)) return;
     const report = containsMark(given, "sensitive") ? hideValues : showValues;
     const problem = schema.check(toPlain(converted.value), report);
-    if (problem !== undefined) fail("invalid-value", "Invalid value", `${called} ${problem}.`);
+    if (problem !== undefined) fail("invalid-value", "Invalid value", `${displayName} ${problem}.`);
   }
 
   /**

@@ -4,9 +4,9 @@ import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { containsHidden } from "../../../values/marks.ts";
 import type { Value } from "../../../values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../../../values/walk.ts";
-import type { Loaded } from "../load.ts";
-import { createWorld } from "../names/world.ts";
-import { nothingKnown } from "../resources/resource-values.ts";
+import type { LoadedConfiguration } from "../load.ts";
+import { createScopeFactory } from "../names/world.ts";
+import { unknownResources } from "../resources/resource-values.ts";
 import { circuitNames } from "../resources/subject.ts";
 
 /**
@@ -51,27 +51,27 @@ export class Inventory {
   }
 }
 
-const inventories = new WeakMap<Loaded, Inventory>();
+const inventories = new WeakMap<LoadedConfiguration, Inventory>();
 
 /**
  * Returns the cached inventory of a configuration. Invalid hosts are not reported here, because host validation reports
  * them.
  */
-export function inventoryOf(loaded: Loaded): Inventory {
-  const inventory = inventories.get(loaded) ?? evaluated(loaded);
+export function getInventory(loaded: LoadedConfiguration): Inventory {
+  const inventory = inventories.get(loaded) ?? evaluateInventory(loaded);
   inventories.set(loaded, inventory);
   return inventory;
 }
 
-function evaluated({ surroundings, circuits }: Loaded): Inventory {
-  const world = createWorld({ ...surroundings, fixed: new Map() }, nothingKnown, () => undefined);
+function evaluateInventory({ surroundings, circuits }: LoadedConfiguration): Inventory {
+  const world = createScopeFactory({ ...surroundings, fixed: new Map() }, unknownResources, () => undefined);
   const all = [...circuits].map(([name, { module }]): [string, HostGroups] => {
     const local = module.configuration.locals.get(hostsLocalName(circuitNames(name)[1]));
     if (local === undefined) return [name, new Map()];
     const { data } = evaluate(local.expression, world.scope({}, undefined, module)).value;
     return [
       name,
-      isEntries(data) ? new Map([...data].map(([key, host]) => [key, groupsIn(host)])) : undefined,
+      isEntries(data) ? new Map([...data].map(([key, host]) => [key, readHostGroups(host)])) : undefined,
     ];
   });
   return new Inventory(new Map(all));
@@ -81,7 +81,7 @@ function evaluated({ surroundings, circuits }: Loaded): Inventory {
  * Returns the group names of a host, or undefined if they are unknown. Sensitive groups are treated as unknown because
  * error messages list group names.
  */
-function groupsIn({ data }: Value): readonly string[] | undefined {
+function readHostGroups({ data }: Value): readonly string[] | undefined {
   if (!isEntries(data)) return undefined;
   const groups = data.get("groups");
   if (groups === undefined) return [];

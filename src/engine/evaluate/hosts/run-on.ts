@@ -14,7 +14,7 @@ import { circuitNames } from "../resources/subject.ts";
  * Returns errors if `run_on` cannot be evaluated or names a host that the circuit does not have. Unknown values and
  * values other than strings are not checked.
  */
-export function unknownRunOn(
+export function checkRunOnHost(
   { resource, module }: Pick<LoadedResource, "resource" | "module">,
   scope: Scope,
 ): readonly Diagnostic[] {

@@ -6,41 +6,41 @@
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
 import { compareText } from "../../../values/set-order.ts";
-import { isOfHost, namesIn, patternAdvice } from "./host-pattern.ts";
+import { matchesHost, patternSyntaxHint, stripPatternPrefix } from "./host-pattern.ts";
 import type { Inventory } from "./inventory.ts";
 
 /**
  * Returns an error if a pattern matches no host or group, or if it depends on groups that are unknown. Returns
  * undefined for a valid pattern.
  */
-export function hostProblem(
+export function checkHostPattern(
   pattern: string,
   hosts: readonly string[],
   inventory: Inventory,
 ): Diagnostic | undefined {
-  if (hosts.some((host) => isOfHost(pattern, host))) return undefined;
-  const name = namesIn(pattern);
-  const unknown = unknownGroups(name, inventory);
-  if (unknown !== undefined || hosts.some((host) => isOfHost(pattern, host, inventory.groupsOf(host))))
+  if (hosts.some((host) => matchesHost(pattern, host))) return undefined;
+  const name = stripPatternPrefix(pattern);
+  const unknown = unknownGroupsError(name, inventory);
+  if (unknown !== undefined || hosts.some((host) => matchesHost(pattern, host, inventory.groupsOf(host))))
     return unknown;
-  const known = withGroups(hosts, inventory);
-  return nothingNamed(
+  const known = hostAndGroupNames(hosts, inventory);
+  return unknownNameError(
     known.length > hosts.length ? "host or group" : "host",
     name,
     known,
-    patternAdvice(name),
+    patternSyntaxHint(name),
   );
 }
 
 /** Returns the names of the given hosts and of their groups. */
-export const withGroups = (hosts: readonly string[], inventory: Inventory): readonly string[] =>
+export const hostAndGroupNames = (hosts: readonly string[], inventory: Inventory): readonly string[] =>
   hosts.flatMap((host) => [host, ...inventory.groupsOf(host)]);
 
 /**
  * Returns the error for a name that cannot be resolved because some host groups are unknown. Returns undefined if all
  * groups are known.
  */
-export const unknownGroups = (name: string, { incomplete }: Inventory): Diagnostic | undefined =>
+export const unknownGroupsError = (name: string, { incomplete }: Inventory): Diagnostic | undefined =>
   incomplete.length === 0
     ? undefined
     : errorDiagnostic(
@@ -54,13 +54,18 @@ export const unknownGroups = (name: string, { incomplete }: Inventory): Diagnost
  *
  * @param advice a hint to show instead of the suggestion
  */
-export function nothingNamed(what: string, name: string, known: Iterable<string>, advice = ""): Diagnostic {
+export function unknownNameError(
+  noun: string,
+  name: string,
+  known: Iterable<string>,
+  advice = "",
+): Diagnostic {
   const all = [...new Set(known)].sort(compareText);
   const near = advice === "" ? findClosestName(name, all) : undefined;
   const listed = `${all.length > 0 && all.length <= 10 ? ` Valid names: ${all.join(", ")}.` : ""}${advice}`;
   return errorDiagnostic(
     "undeclared-reference",
-    `Unknown ${what} ${name}`,
+    `Unknown ${noun} ${name}`,
     near === undefined
       ? `This name was not found in the configuration or the state.${listed}`
       : `${suggestText(near)}${listed}`,

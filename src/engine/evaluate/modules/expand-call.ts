@@ -5,11 +5,11 @@ import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import { isUnknown } from "../../../values/value.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
-import type { Surroundings } from "../names/surroundings.ts";
-import { createWorld } from "../names/world.ts";
+import type { EvaluationContext } from "../names/surroundings.ts";
+import { createScopeFactory } from "../names/world.ts";
 import type { Problems } from "../problems.ts";
 import { type Expansion, expand } from "../resources/expansion.ts";
-import { nothingKnown } from "../resources/resource-values.ts";
+import { unknownResources } from "../resources/resource-values.ts";
 import type { ModuleInstance } from "./module-instance.ts";
 
 /**
@@ -21,20 +21,20 @@ import type { ModuleInstance } from "./module-instance.ts";
 export function expandCall(
   module: ModuleInstance,
   { name, member, forEach, count }: ModuleCall,
-  surroundings: Omit<Surroundings, "isFixed" | "fixed">,
+  surroundings: Omit<EvaluationContext, "isFixed" | "fixed">,
   unset: "error" | "unknown",
   problems: Problems,
 ): Expansion | "unknown" | undefined {
   const everything = { ...surroundings, isFixed: () => false, fixed: new Map() };
-  const world = createWorld(everything, nothingKnown, (problem) => problems.report(problem));
+  const world = createScopeFactory(everything, unknownResources, (problem) => problems.report(problem));
   const scope = world.scope({}, undefined, module);
   const expression = forEach ?? count;
   if (expression !== undefined) {
     const { value, diagnostics } = evaluate(expression, scope);
-    const isOpen = isUnknown(value) || (value.type.kind === "set" && !isWhollyKnown(value));
-    if (isOpen && !hasErrors(diagnostics)) {
+    const hasUnknownKeys = isUnknown(value) || (value.type.kind === "set" && !isWhollyKnown(value));
+    if (hasUnknownKeys && !hasErrors(diagnostics)) {
       if (unset === "unknown") return "unknown";
-      problems.report(comesTooLate(member?.name ?? name, expression));
+      problems.report(unknownInstancesError(member?.name ?? name, expression));
       return undefined;
     }
   }
@@ -43,7 +43,7 @@ export function expandCall(
   return expansion;
 }
 
-const comesTooLate = (name: string, range: Expression) =>
+const unknownInstancesError = (name: string, range: Expression) =>
   errorDiagnostic(
     "module-instances-depend-on-resource",
     `Instances of module "${name}" depend on a resource`,

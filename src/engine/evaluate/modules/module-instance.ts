@@ -6,9 +6,9 @@ import { join } from "node:path";
 import type { Configuration, ModuleCall } from "../../../compiler/index.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type InstanceKey, inModule, withKey } from "../../../values/address.ts";
-import { anySelf, type Self } from "../names/self.ts";
+import { type InstanceBindings, unknownBindings } from "../names/self.ts";
 import type { Problems } from "../problems.ts";
-import { type Expansion, keysOf, selfOf } from "../resources/expansion.ts";
+import { type Expansion, getInstanceBindings, listInstanceKeys } from "../resources/expansion.ts";
 
 /** The root module, or one instance of a child module. */
 export interface ModuleInstance {
@@ -35,7 +35,7 @@ export interface Caller {
   /** The instance key that the call's `count` or `for_each` assigned to the module instance. */
   readonly key: InstanceKey;
   /** The values of `each` and `count` in the arguments of the call. */
-  readonly self: Self;
+  readonly self: InstanceBindings;
 }
 
 /** The instances of one module call. */
@@ -56,19 +56,19 @@ export type ExpandCall = (module: ModuleInstance, call: ModuleCall) => Expansion
  *
  * @param expandCall is invoked once for each call in each module instance, when the call's instances are first needed
  */
-export function rootModule(
+export function createRootModule(
   configuration: Configuration,
   expandCall: ExpandCall,
   problems: Problems,
 ): ModuleInstance {
-  const resourcesOf = new Map<Configuration, ReadonlySet<string>>();
-  const moduleOf = (
+  const resourcesByConfiguration = new Map<Configuration, ReadonlySet<string>>();
+  const createInstance = (
     { address, directory, caller }: Pick<ModuleInstance, "address" | "directory" | "caller">,
     called: Configuration,
   ): ModuleInstance => {
     const resources =
-      resourcesOf.get(called) ?? new Set(called.resources.map((resource) => resource.address));
-    resourcesOf.set(called, resources);
+      resourcesByConfiguration.get(called) ?? new Set(called.resources.map((resource) => resource.address));
+    resourcesByConfiguration.set(called, resources);
     const known = new Map<string, CalledModule | undefined>();
     const expanding = new Set<string>();
     const module: ModuleInstance = {
@@ -82,19 +82,19 @@ export function rootModule(
         const call = called.modules.get(name);
         if (call?.configuration === undefined) return undefined;
         if (expanding.has(name)) {
-          problems.report(needsItself(call));
+          problems.report(moduleCycleError(call));
           return undefined;
         }
         expanding.add(name);
         const expansion = expandCall(module, call);
-        const found = expansion && instancesOf(module, call, call.configuration, expansion);
+        const found = expansion && createInstances(module, call, call.configuration, expansion);
         known.set(name, found);
         return found;
       },
     };
     return module;
   };
-  function instancesOf(
+  function createInstances(
     module: ModuleInstance,
     call: ModuleCall,
     called: Configuration,
@@ -102,15 +102,15 @@ export function rootModule(
   ): CalledModule {
     const directory = relativeDirectory(module.directory, call.source ?? ".");
     const instances = new Map<InstanceKey, ModuleInstance>();
-    for (const key of expansion === "unknown" ? [undefined] : keysOf(expansion)) {
+    for (const key of expansion === "unknown" ? [undefined] : listInstanceKeys(expansion)) {
       const address = inModule(module.address, `module.${withKey(call.name, key)}`);
-      const self = expansion === "unknown" ? anySelf : selfOf(expansion, key);
-      instances.set(key, moduleOf({ address, directory, caller: { module, call, key, self } }, called));
+      const self = expansion === "unknown" ? unknownBindings : getInstanceBindings(expansion, key);
+      instances.set(key, createInstance({ address, directory, caller: { module, call, key, self } }, called));
     }
     return { expansion, instances };
   }
   // As in OpenTofu, relative paths start in the configuration directory, regardless of the current working directory.
-  return moduleOf({ address: "", directory: ".", caller: undefined }, configuration);
+  return createInstance({ address: "", directory: ".", caller: undefined }, configuration);
 }
 
 /** Yields a module instance and all of its descendants, with each parent before its children. */
@@ -125,13 +125,13 @@ export function* moduleInstances(root: ModuleInstance): Iterable<ModuleInstance>
  * Returns the calls that lead to a module, innermost first. Every resource in the module inherits the `depends_on` of
  * these calls.
  */
-export const callersOf = ({ caller }: ModuleInstance): readonly Caller[] =>
-  caller === undefined ? [] : [caller, ...callersOf(caller.module)];
+export const listCallers = ({ caller }: ModuleInstance): readonly Caller[] =>
+  caller === undefined ? [] : [caller, ...listCallers(caller.module)];
 
 /** Returns a child module's directory in the form that OpenTofu uses, such as `modules/web` or `../shared`. */
 const relativeDirectory = (from: string, source: string): string => join(from, source).replace(/\/$/, "");
 
-const needsItself = ({ name, range, forEach, count }: ModuleCall) =>
+const moduleCycleError = ({ name, range, forEach, count }: ModuleCall) =>
   errorDiagnostic(
     "dependency-cycle",
     "Dependency cycle between modules",

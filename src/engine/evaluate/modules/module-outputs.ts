@@ -6,38 +6,38 @@ import { containsMark, withMark } from "../../../values/marks.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
-import { meaningOf } from "../hosts/host-instances.ts";
-import { evaluated, type Finding } from "../names/named-values.ts";
-import { valueName } from "../names/reference-index.ts";
-import { instanceKey } from "../names/traversal.ts";
-import { missing, noSuchInstance } from "../names/unresolved.ts";
+import { toDirectLookups } from "../hosts/host-instances.ts";
+import { evaluateInModule, type ValueResolver } from "../names/named-values.ts";
+import { qualifiedValueName } from "../names/reference-index.ts";
+import { instanceKeyFromStep } from "../names/traversal.ts";
+import { undeclaredReferenceError, unknownInstanceError } from "../names/unresolved.ts";
 import { hasKey } from "../resources/expansion.ts";
-import type { Access } from "../resources/resource-values.ts";
-import { ephemeralOutput } from "../variables/ephemeral.ts";
+import type { ResourceAccess } from "../resources/resource-values.ts";
+import { ephemeralOutputError } from "../variables/ephemeral.ts";
 import type { ModuleInstance } from "./module-instance.ts";
-import { oneEntry } from "./one-entry.ts";
+import { evaluateMapEntry } from "./one-entry.ts";
 
 /** Resolves a `module.NAME` reference, including the instance key and output name if they follow it. */
 export function resolveModule(
-  finding: Finding,
+  resolver: ValueResolver,
   steps: readonly PathStep[],
   name: string,
   from: ModuleInstance,
-  accesses: Access[] | undefined,
+  accesses: ResourceAccess[] | undefined,
 ): Resolution {
   const calls = from.configuration.modules;
-  if (!calls.has(name)) return missing("module", name, calls.keys());
+  if (!calls.has(name)) return undeclaredReferenceError("module", name, calls.keys());
   const { expansion, instances } = from.called(name) ?? { expansion: "unknown" };
   if (expansion === "unknown") return { value: unknownValue(dynamicType), consumed: 1 };
-  const whole = (module: ModuleInstance): Value => allOutputs(finding, module, accesses);
-  const key = expansion.kind === "single" ? undefined : instanceKey(expansion.kind, steps[1]);
+  const whole = (module: ModuleInstance): Value => evaluateAllOutputs(resolver, module, accesses);
+  const key = expansion.kind === "single" ? undefined : instanceKeyFromStep(expansion.kind, steps[1]);
   if (expansion.kind !== "single" && key === undefined) {
     const all = [...instances!].map(([one, module]) => [String(one), whole(module)] as const);
     const value =
       expansion.kind === "count" ? tupleValue(all.map(([, one]) => one)) : objectValue(new Map(all));
     return { value, consumed: 1 };
   }
-  if (!hasKey(expansion, key)) return noSuchInstance(inModule(from.address, `module.${name}`), key);
+  if (!hasKey(expansion, key)) return unknownInstanceError(inModule(from.address, `module.${name}`), key);
   const module = instances!.get(key)!;
   const consumed = expansion.kind === "single" ? 1 : 2;
   const step = steps[consumed];
@@ -45,41 +45,41 @@ export function resolveModule(
   const wanted = "attribute" in step ? step.attribute : step.key;
   const { outputs } = module.configuration;
   const output = outputs.get(wanted);
-  if (output === undefined) return missing(`module.${name} output`, wanted, outputs.keys());
-  const entry = outputEntry(finding, output, module, steps[consumed + 1], accesses);
+  if (output === undefined) return undeclaredReferenceError(`module.${name} output`, wanted, outputs.keys());
+  const entry = evaluateOutputEntry(resolver, output, module, steps[consumed + 1], accesses);
   if (entry !== undefined) return { value: entry, consumed: consumed + 2 };
-  return { value: outputValue(finding, output, module, accesses), consumed: consumed + 1 };
+  return { value: evaluateOutput(resolver, output, module, accesses), consumed: consumed + 1 };
 }
 
 /**
  * Evaluates a single entry of a map output. Returns undefined if the whole output must be evaluated, or if the output
  * is constant for the entire run.
  */
-function outputEntry(
-  { surroundings, scope }: Finding,
+function evaluateOutputEntry(
+  { surroundings, scope }: ValueResolver,
   { name, expression, sensitive, ephemeral }: Output,
   module: ModuleInstance,
   step: PathStep | undefined,
-  accesses: Access[] | undefined,
+  accesses: ResourceAccess[] | undefined,
 ): Value | undefined {
-  if (ephemeral || surroundings.isFixed(valueName(module, "output", name))) return undefined;
-  const entry = oneEntry(expression, step, (own) => scope({}, own, module), accesses);
+  if (ephemeral || surroundings.isFixed(qualifiedValueName(module, "output", name))) return undefined;
+  const entry = evaluateMapEntry(expression, step, (own) => scope({}, own, module), accesses);
   return entry !== undefined && sensitive ? withMark(entry, "sensitive") : entry;
 }
 
-const outputValue = (
-  finding: Finding,
+const evaluateOutput = (
+  resolver: ValueResolver,
   output: Output,
   module: ModuleInstance,
-  accesses: Access[] | undefined,
+  accesses: ResourceAccess[] | undefined,
 ): Value =>
-  finding.named(valueName(module, "output", output.name), accesses, (own) => {
-    const value = evaluated(finding, meaningOf(output.expression), module, {}, own);
+  resolver.named(qualifiedValueName(module, "output", output.name), accesses, (own) => {
+    const value = evaluateInModule(resolver, toDirectLookups(output.expression), module, {}, own);
     const shown = output.sensitive ? withMark(value, "sensitive") : value;
     if (output.ephemeral) return withMark(shown, "ephemeral");
     if (!containsMark(value, "ephemeral")) return shown;
-    finding.report(
-      ephemeralOutput(
+    resolver.report(
+      ephemeralOutputError(
         output,
         "Set ephemeral = true in the output block, or wrap the value in ephemeralasnull().",
       ),
@@ -87,12 +87,16 @@ const outputValue = (
     return unknownValue(dynamicType);
   });
 
-const allOutputs = (finding: Finding, module: ModuleInstance, accesses: Access[] | undefined): Value =>
+const evaluateAllOutputs = (
+  resolver: ValueResolver,
+  module: ModuleInstance,
+  accesses: ResourceAccess[] | undefined,
+): Value =>
   objectValue(
     new Map(
       [...module.configuration.outputs.values()].map((output) => [
         output.name,
-        outputValue(finding, output, module, accesses),
+        evaluateOutput(resolver, output, module, accesses),
       ]),
     ),
   );

@@ -9,12 +9,12 @@ export interface CalledConfiguration {
 }
 
 /** Yields the configuration of every module, starting with the root. A module that is called twice is yielded twice. */
-export function* configurationsOf(
+export function* walkConfigurations(
   configuration: Configuration,
   path: readonly string[] = [],
 ): Iterable<CalledConfiguration> {
   yield { configuration, path };
   for (const call of configuration.modules.values()) {
-    if (call.configuration !== undefined) yield* configurationsOf(call.configuration, [...path, call.name]);
+    if (call.configuration !== undefined) yield* walkConfigurations(call.configuration, [...path, call.name]);
   }
 }

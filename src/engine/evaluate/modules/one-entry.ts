@@ -10,8 +10,8 @@ import { createInnerScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
-import { meaningOf } from "../hosts/host-instances.ts";
-import type { Access } from "../resources/resource-values.ts";
+import { toDirectLookups } from "../hosts/host-instances.ts";
+import type { ResourceAccess } from "../resources/resource-values.ts";
 
 /**
  * Evaluates the entry that `step` selects from an expression of the form `{ for k, v in … : k => … }`.
@@ -22,26 +22,26 @@ import type { Access } from "../resources/resource-values.ts";
  * @returns the entry, or undefined if the caller must evaluate the whole map. That is the case if the expression has
  *   another form, the collection is marked, or evaluation produces a diagnostic.
  */
-export function oneEntry(
+export function evaluateMapEntry(
   written: Expression,
   step: PathStep | undefined,
-  scopeWith: (accesses: Access[]) => Scope,
-  accesses: Access[] | undefined,
+  scopeWith: (accesses: ResourceAccess[]) => Scope,
+  accesses: ResourceAccess[] | undefined,
 ): Value | undefined {
-  const map = meaningOf(written);
+  const map = toDirectLookups(written);
   if (step === undefined || !("key" in step) || map.kind !== "for" || map.grouped) return undefined;
   const { key, keyName, valueName, collection, condition, file, start, end } = map;
   if (key?.kind !== "variable" || key.name !== keyName) return undefined;
   // A numeric string could also index a list, but the `for` expression would then bind its keys as numbers.
   if (!Number.isNaN(Number(step.key))) return undefined;
-  const own: Access[] = [];
-  const bound = new Map([[wantedKey, stringValue(step.key)]]);
+  const own: ResourceAccess[] = [];
+  const bound = new Map([[keyVariableName, stringValue(step.key)]]);
   const scope = createInnerScope(scopeWith(own), bound);
   const valueFor = (expression: Expression): Value | undefined => {
     const { value, diagnostics } = evaluate(expression, scope);
     return diagnostics.length === 0 ? value : undefined;
   };
-  const index = { ...key, name: wantedKey };
+  const index = { ...key, name: keyVariableName };
   const element = valueFor({ kind: "index", collection, key: index, legacy: false, file, start, end });
   if (!isUnmarked(element) || element.type.kind === "dynamic") return undefined;
   bound.set(keyName, stringValue(step.key)).set(valueName, element);
@@ -56,7 +56,7 @@ export function oneEntry(
  * The variable name for the requested key. It is not a valid identifier, so it cannot shadow a name that the collection
  * uses.
  */
-const wantedKey = "wanted key";
+const keyVariableName = "wanted key";
 
 const isUnmarked = (value: Value | undefined): value is Value =>
   value !== undefined && (value.marks?.size ?? 0) === 0;

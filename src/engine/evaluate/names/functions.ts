@@ -25,13 +25,13 @@ export interface FunctionClock {
  *
  * @param directory the base directory for relative file names
  */
-export const functionsFor = (
+export const createFunctions = (
   directory: string,
   clock: FunctionClock,
 ): ReadonlyMap<string, FunctionDefinition> =>
   createFunctionTable({
     baseDirectory: resolve(directory),
-    provided: providerFunctions.map((one) => provided(one, resolve(directory))),
+    provided: providerFunctions.map((one) => wrapProviderFunction(one, resolve(directory))),
     ...clock,
   });
 
@@ -39,15 +39,15 @@ export const functionsFor = (
  * Wraps a provider function and caches its results. A call in a step is evaluated once per host, and each call would
  * otherwise read the inventory files of all hosts.
  */
-function provided(called: ProviderFunction, directory: string): FunctionDefinition {
+function wrapProviderFunction(providerFunction: ProviderFunction, directory: string): FunctionDefinition {
   const results = new Map<string, ReturnType<typeof callProviderFunction>>();
   return {
-    ...called,
-    name: `provider::conn3x::${called.name}`,
+    ...providerFunction,
+    name: `provider::conn3x::${providerFunction.name}`,
     returnType: dynamicType,
     call(args) {
       const key = jsonText(args.map((arg) => toJson(arg, dynamicType)));
-      const result = results.get(key) ?? callProviderFunction(called, args, directory);
+      const result = results.get(key) ?? callProviderFunction(providerFunction, args, directory);
       results.set(key, result);
       return result;
     },

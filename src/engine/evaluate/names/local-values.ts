@@ -2,58 +2,68 @@
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { Access } from "../resources/resource-values.ts";
-import { evaluated, type Finding } from "./named-values.ts";
-import { referencesOf, valueName } from "./reference-index.ts";
-import { missing } from "./unresolved.ts";
+import type { ResourceAccess } from "../resources/resource-values.ts";
+import { evaluateInModule, type ValueResolver } from "./named-values.ts";
+import { cachedReferences, qualifiedValueName } from "./reference-index.ts";
+import { undeclaredReferenceError } from "./unresolved.ts";
 
 /** Resolves `local.NAME` in a module, and records the resources that the value depends on in `accesses`. */
 export function resolveLocal(
-  finding: Finding,
+  resolver: ValueResolver,
   name: string,
   module: ModuleInstance,
-  accesses: Access[] | undefined,
+  accesses: ResourceAccess[] | undefined,
 ): Resolution {
   const { locals } = module.configuration;
-  if (!locals.has(name)) return missing("local value", name, locals.keys());
-  if (!isFound(finding, name, module))
-    for (const needed of localsBefore(finding, name, module)) localValue(finding, needed, module);
-  return { value: localValue(finding, name, module, accesses), consumed: 1 };
+  if (!locals.has(name)) return undeclaredReferenceError("local value", name, locals.keys());
+  if (!isLocalCached(resolver, name, module))
+    for (const needed of uncachedDependencies(resolver, name, module))
+      evaluateLocal(resolver, needed, module);
+  return { value: evaluateLocal(resolver, name, module, accesses), consumed: 1 };
 }
 
-const localValue = (finding: Finding, name: string, module: ModuleInstance, accesses?: Access[]): Value =>
-  finding.named(valueName(module, "local", name), accesses, (own) =>
-    evaluated(finding, module.configuration.locals.get(name)!.expression, module, {}, own),
+const evaluateLocal = (
+  resolver: ValueResolver,
+  name: string,
+  module: ModuleInstance,
+  accesses?: ResourceAccess[],
+): Value =>
+  resolver.named(qualifiedValueName(module, "local", name), accesses, (own) =>
+    evaluateInModule(resolver, module.configuration.locals.get(name)!.expression, module, {}, own),
   );
 
-const isFound = (finding: Finding, name: string, module: ModuleInstance): boolean =>
-  finding.isFound(valueName(module, "local", name));
+const isLocalCached = (resolver: ValueResolver, name: string, module: ModuleInstance): boolean =>
+  resolver.isFound(qualifiedValueName(module, "local", name));
 
 /**
  * Returns the dependencies of a local value that are not cached yet, in dependency order. Evaluating them in this order
  * keeps a long chain of local values from overflowing the stack.
  */
-function localsBefore(finding: Finding, name: string, module: ModuleInstance): readonly string[] {
+function uncachedDependencies(
+  resolver: ValueResolver,
+  name: string,
+  module: ModuleInstance,
+): readonly string[] {
   const { locals } = module.configuration;
   const seen = new Set([name]);
   const order: string[] = [];
-  const open = [{ name, needed: neededBy(name, locals) }];
+  const open = [{ name, needed: referencedLocals(name, locals) }];
   for (let last = open.at(-1); last !== undefined; last = open.at(-1)) {
     const next = last.needed.pop();
     if (next === undefined) {
       open.pop();
       if (last.name !== name) order.push(last.name);
-    } else if (!seen.has(next) && !isFound(finding, next, module)) {
+    } else if (!seen.has(next) && !isLocalCached(resolver, next, module)) {
       seen.add(next);
-      open.push({ name: next, needed: neededBy(next, locals) });
+      open.push({ name: next, needed: referencedLocals(next, locals) });
     }
   }
   return order;
 }
 
 /** Returns the names of the local values that a local value refers to directly. */
-const neededBy = (name: string, locals: ModuleInstance["configuration"]["locals"]): string[] =>
-  referencesOf(locals.get(name)!.expression).flatMap(({ root, steps: [step] }) =>
+const referencedLocals = (name: string, locals: ModuleInstance["configuration"]["locals"]): string[] =>
+  cachedReferences(locals.get(name)!.expression).flatMap(({ root, steps: [step] }) =>
     root === "local" && step !== undefined && "attribute" in step && locals.has(step.attribute)
       ? [step.attribute]
       : [],

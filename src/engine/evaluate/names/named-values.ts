@@ -11,14 +11,14 @@ import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { Value } from "../../../values/value.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { Access, ResourceValues } from "../resources/resource-values.ts";
-import type { Self } from "./self.ts";
-import type { NamedValue, Surroundings } from "./surroundings.ts";
+import type { ResourceAccess, ResourceValues } from "../resources/resource-values.ts";
+import type { InstanceBindings } from "./self.ts";
+import type { CachedValue, EvaluationContext } from "./surroundings.ts";
 
 /** Evaluates named values and caches them for one phase. */
-export interface Finding {
-  readonly surroundings: Surroundings;
-  scope(self: Self, accesses?: Access[], module?: ModuleInstance): Scope;
+export interface ValueResolver {
+  readonly surroundings: EvaluationContext;
+  scope(self: InstanceBindings, accesses?: ResourceAccess[], module?: ModuleInstance): Scope;
   report(diagnostic: Diagnostic): void;
   /**
    * Returns a named value from the cache, or computes and caches it.
@@ -29,51 +29,52 @@ export interface Finding {
    */
   named(
     name: string,
-    accesses: Access[] | undefined,
-    find: (accesses: Access[], memory: Map<string, NamedValue>) => Value,
+    accesses: ResourceAccess[] | undefined,
+    find: (accesses: ResourceAccess[], cache: Map<string, CachedValue>) => Value,
   ): Value;
   /** Checks whether a named value is already cached. */
   isFound(name: string): boolean;
 }
 
 /** Creates a value resolver with an empty cache for the current phase. */
-export function createFinding(
-  { surroundings, ...rest }: Pick<Finding, "surroundings" | "scope" | "report">,
+export function createValueResolver(
+  { surroundings, ...rest }: Pick<ValueResolver, "surroundings" | "scope" | "report">,
   resources: ResourceValues,
-): Finding {
-  const versionOf = (accesses: readonly Access[]): number =>
+): ValueResolver {
+  const sumVersions = (accesses: readonly ResourceAccess[]): number =>
     accesses.reduce((sum, { resource }) => sum + resources.version(resource), 0);
-  const ofPhase = new Map<string, NamedValue>();
+  const phaseCache = new Map<string, CachedValue>();
   return {
     ...rest,
     surroundings,
     named(name, accesses, find) {
-      const memory = surroundings.isFixed(name) ? surroundings.fixed : ofPhase;
-      let found = memory.get(name);
+      const cache = surroundings.isFixed(name) ? surroundings.fixed : phaseCache;
+      let found = cache.get(name);
       if (
         found === undefined ||
-        (found.version !== undefined && found.version !== versionOf(found.accesses))
+        (found.version !== undefined && found.version !== sumVersions(found.accesses))
       ) {
-        const own: Access[] = [];
-        const value = find(own, memory);
-        found = { value, accesses: eachOnce(own) };
-        if (own.length > 0 && !isWhollyKnown(value)) found = { ...found, version: versionOf(found.accesses) };
-        memory.set(name, found);
+        const own: ResourceAccess[] = [];
+        const value = find(own, cache);
+        found = { value, accesses: uniqueAccesses(own) };
+        if (own.length > 0 && !isWhollyKnown(value))
+          found = { ...found, version: sumVersions(found.accesses) };
+        cache.set(name, found);
       }
       for (const access of found.accesses) accesses?.push(access);
       return found.value;
     },
-    isFound: (name) => ofPhase.has(name) || surroundings.fixed.has(name),
+    isFound: (name) => phaseCache.has(name) || surroundings.fixed.has(name),
   };
 }
 
 /** Evaluates an expression in the scope of a module and reports its diagnostics. */
-export function evaluated(
-  { scope, report }: Finding,
+export function evaluateInModule(
+  { scope, report }: ValueResolver,
   expression: Expression,
   module: ModuleInstance,
-  self: Self,
-  accesses: Access[],
+  self: InstanceBindings,
+  accesses: ResourceAccess[],
 ): Value {
   const { value, diagnostics } = evaluate(expression, scope(self, accesses, module));
   for (const diagnostic of diagnostics) report(diagnostic);
@@ -81,7 +82,7 @@ export function evaluated(
 }
 
 /** Removes duplicate accesses. Otherwise the list would double with every value that refers to another value twice. */
-function eachOnce(accesses: readonly Access[]): readonly Access[] {
+function uniqueAccesses(accesses: readonly ResourceAccess[]): readonly ResourceAccess[] {
   if (accesses.length < 2) return accesses;
   const byText = new Map(accesses.map((access) => [JSON.stringify(access), access]));
   return byText.size === accesses.length ? accesses : [...byText.values()];

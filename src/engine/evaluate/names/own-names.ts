@@ -2,20 +2,20 @@
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import { stringValue } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { Self } from "./self.ts";
-import { noAttribute, outside } from "./unresolved.ts";
+import type { InstanceBindings } from "./self.ts";
+import { missingRepetitionError, unsupportedAttributeError } from "./unresolved.ts";
 
 /** The root names that are valid only in steps and handlers, where the compiler replaces them before evaluation. */
-export const ofCircuits = new Set(["host", "step", "handler", "circuit"]);
+export const circuitOnlyRoots = new Set(["host", "step", "handler", "circuit"]);
 
-export const onlyInCircuits = (root: string): Resolution => ({
+export const circuitOnlyError = (root: string): Resolution => ({
   code: "reference-not-allowed",
   summary: `Invalid reference to "${root}"`,
   detail: `The "${root}" object is available only in the steps and handlers of a circuit.`,
 });
 
 /** The root names that the language reserves. */
-export const knownRoots = new Set([
+export const reservedRoots = new Set([
   "var",
   "local",
   "each",
@@ -29,7 +29,7 @@ export const knownRoots = new Set([
 ]);
 
 /** Yields the built-in root names that are available to an instance. */
-export function* rootNames(self: Self): Iterable<string> {
+export function* rootNames(self: InstanceBindings): Iterable<string> {
   yield* ["var", "local", "module", "path", "terraform", "tofu"];
   if (self.each !== undefined) yield "each";
   if (self.count !== undefined) yield "count";
@@ -39,32 +39,32 @@ export function* rootNames(self: Self): Iterable<string> {
 /**
  * Resolves `ROOT.NAME` for a built-in root such as `each` or `path`, or returns an error if the reference is invalid.
  */
-export function resolveOwn(
+export function resolveBuiltinName(
   root: string,
   name: string,
-  self: Self,
+  self: InstanceBindings,
   { directory }: ModuleInstance,
   workspace: string,
 ): Resolution {
   switch (root) {
     case "each":
-      if (self.each === undefined) return outside("each", "for_each");
+      if (self.each === undefined) return missingRepetitionError("each", "for_each");
       if (name === "key") return { value: self.each.key, consumed: 1 };
       if (name === "value") return { value: self.each.value, consumed: 1 };
-      return noAttribute("each", name, ["key", "value"]);
+      return unsupportedAttributeError("each", name, ["key", "value"]);
     case "count":
-      if (self.count === undefined) return outside("count", "count");
+      if (self.count === undefined) return missingRepetitionError("count", "count");
       if (name === "index") return { value: self.count, consumed: 1 };
-      return noAttribute("count", name, ["index"]);
+      return unsupportedAttributeError("count", name, ["index"]);
     case "path":
       if (name === "module") return { value: stringValue(directory), consumed: 1 };
       if (name === "root") return { value: stringValue("."), consumed: 1 };
       if (name === "cwd") return { value: stringValue(process.cwd()), consumed: 1 };
-      return noAttribute("path", name, ["module", "root", "cwd"]);
+      return unsupportedAttributeError("path", name, ["module", "root", "cwd"]);
     case "terraform":
     case "tofu":
       if (name === "workspace") return { value: stringValue(workspace), consumed: 1 };
-      return noAttribute(root, name, ["workspace"]);
+      return unsupportedAttributeError(root, name, ["workspace"]);
     case "self":
       return {
         code: "reference-not-allowed",

@@ -7,10 +7,10 @@ import { type Packed, unpack } from "../../../values/packed.ts";
 import type { Type } from "../../../values/type.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
-import { type Expansion, hostKeyOf, keysOf } from "../resources/expansion.ts";
+import { type Expansion, getHostKey, listInstanceKeys } from "../resources/expansion.ts";
 import type { ResourceValues } from "../resources/resource-values.ts";
 
-interface Known {
+interface ResourceEntry {
   readonly expansion: Expansion;
   readonly keys: ReadonlySet<InstanceKey>;
   /** The unknown placeholder for instances that have no value yet. */
@@ -24,13 +24,13 @@ interface Known {
 
 /** The values of all resource instances in the plan or apply phase. */
 export class PhaseValues implements ResourceValues {
-  readonly #resources = new Map<string, Known>();
+  readonly #resources = new Map<string, ResourceEntry>();
 
   /** Registers the instances of a resource. Each instance is unknown until {@link set} assigns its value. */
   declare(address: string, expansion: Expansion, objectType: Type): void {
     this.#resources.set(address, {
       expansion,
-      keys: new Set(keysOf(expansion)),
+      keys: new Set(listInstanceKeys(expansion)),
       pending: unknownValue(objectType),
       instances: new Map(),
       whole: undefined,
@@ -56,48 +56,48 @@ export class PhaseValues implements ResourceValues {
   instance(address: string, key: InstanceKey): Value | undefined {
     const known = this.#resources.get(address);
     if (known === undefined || !known.keys.has(key)) return undefined;
-    return valueAt(known, key);
+    return getInstanceValue(known, key);
   }
 
   whole(address: string): Value {
     const known = this.#resources.get(address);
     if (known === undefined) return unknownValue(dynamicType);
-    known.whole ??= wholeOf(known);
+    known.whole ??= combineInstances(known);
     return known.whole;
   }
 
   onHost(address: string, host: string | undefined): Value {
     const known = this.#resources.get(address);
     if (known === undefined || host === undefined) return unknownValue(dynamicType);
-    known.onHosts ??= byHost(known);
+    known.onHosts ??= groupInstancesByHost(known);
     return known.onHosts.get(host) ?? objectValue({});
   }
 
   byOwnKey(address: string): Value {
     const known = this.#resources.get(address);
     if (known === undefined) return unknownValue(dynamicType);
-    return objectValue(new Map(ownKeysOf(known).map(({ own, value }) => [own, value])));
+    return objectValue(new Map(listKeyedInstances(known).map(({ own, value }) => [own, value])));
   }
 }
 
-function valueAt({ instances, pending }: Known, key: InstanceKey): Value {
-  const kept = instances.get(key) ?? pending;
-  const value = unpack(kept);
-  if (value !== kept) instances.set(key, value);
+function getInstanceValue({ instances, pending }: ResourceEntry, key: InstanceKey): Value {
+  const packed = instances.get(key) ?? pending;
+  const value = unpack(packed);
+  if (value !== packed) instances.set(key, value);
   return value;
 }
 
-function wholeOf(known: Known): Value {
+function combineInstances(known: ResourceEntry): Value {
   const { expansion, keys } = known;
-  const values = [...keys].map((key) => [key, valueAt(known, key)] as const);
+  const values = [...keys].map((key) => [key, getInstanceValue(known, key)] as const);
   if (expansion.kind === "single") return values[0]![1];
   if (expansion.kind === "count") return tupleValue(values.map(([, value]) => value));
   return objectValue(new Map(values.map(([key, value]) => [String(key), value])));
 }
 
-function byHost(known: Known): ReadonlyMap<string, Value> {
+function groupInstancesByHost(known: ResourceEntry): ReadonlyMap<string, Value> {
   const hosts = new Map<string, Map<string, Value>>();
-  for (const { host, own, value } of ownKeysOf(known)) {
+  for (const { host, own, value } of listKeyedInstances(known)) {
     const onHost = hosts.get(host) ?? new Map<string, Value>();
     hosts.set(host, onHost.set(own, value));
   }
@@ -105,8 +105,10 @@ function byHost(known: Known): ReadonlyMap<string, Value> {
 }
 
 /** Returns the host, own key and value of each instance of a step that has its own `for_each`. */
-const ownKeysOf = (known: Known) =>
+const listKeyedInstances = (known: ResourceEntry) =>
   [...known.keys].flatMap((key) => {
-    const { host, own } = hostKeyOf(known.expansion, key) ?? {};
-    return host === undefined || own === undefined ? [] : [{ host, own, value: valueAt(known, key) }];
+    const { host, own } = getHostKey(known.expansion, key) ?? {};
+    return host === undefined || own === undefined
+      ? []
+      : [{ host, own, value: getInstanceValue(known, key) }];
   });

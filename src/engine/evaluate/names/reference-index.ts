@@ -10,16 +10,16 @@ import type { Expression } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { sortTopologically } from "../../graph/order.ts";
-import { isMeaningRoot } from "../hosts/host-instances.ts";
+import { isDirectLookupRoot } from "../hosts/host-instances.ts";
 import {
   type CalledModule,
-  callersOf,
+  listCallers,
   type ModuleInstance,
   moduleInstances,
 } from "../modules/module-instance.ts";
 import type { Problems } from "../problems.ts";
 import { hasKey } from "../resources/expansion.ts";
-import { instanceKey } from "./traversal.ts";
+import { instanceKeyFromStep } from "./traversal.ts";
 
 /** Looks up the resources that expressions and named values depend on. */
 export interface ReferenceIndex {
@@ -39,11 +39,14 @@ export interface ReferenceIndex {
 /**
  * Returns the qualified name of a named value, such as `local.a`, `module.b["x"].var.c` or `module.b["x"].output.d`.
  */
-export const valueName = (module: ModuleInstance, kind: "local" | "var" | "output", name: string): string =>
-  inModule(module.address, `${kind}.${name}`);
+export const qualifiedValueName = (
+  module: ModuleInstance,
+  kind: "local" | "var" | "output",
+  name: string,
+): string => inModule(module.address, `${kind}.${name}`);
 
 /** Builds the reference index for all module instances, and reports a dependency cycle between named values. */
-export function referenceIndex(root: ModuleInstance, problems: Problems): ReferenceIndex {
+export function buildReferenceIndex(root: ModuleInstance, problems: Problems): ReferenceIndex {
   const direct = new Map<string, readonly string[]>();
   const own = new Map<string, readonly string[]>();
   const read = new Map<string, readonly string[]>();
@@ -74,11 +77,11 @@ export function referenceIndex(root: ModuleInstance, problems: Problems): Refere
   for (const module of moduleInstances(root)) {
     // The position of a module call in a circuit orders only its steps. The module's values do not depend on earlier
     // members.
-    const callWaits = callersOf(module).flatMap(({ module: from, call }) =>
+    const callWaits = listCallers(module).flatMap(({ module: from, call }) =>
       call.member === undefined ? waitedFor(from, call.dependsOn) : [],
     );
-    for (const { name, range, expressions, seenFrom, dependsOn } of namedValues(module)) {
-      const found = expressions.map((expression) => split(expression, seenFrom));
+    for (const { name, range, expressions, seenFrom, dependsOn } of listValueDeclarations(module)) {
+      const found = expressions.map((expression) => classifyReferences(expression, seenFrom));
       direct.set(
         name,
         found.flatMap(({ values }) => values),
@@ -91,29 +94,29 @@ export function referenceIndex(root: ModuleInstance, problems: Problems): Refere
   }
   const { names, cycle } = sortTopologically(direct);
   if (cycle !== undefined) reportCycle(cycle, ranges, problems);
-  const all = throughValues(own, direct, names);
+  const all = propagateResources(own, direct, names);
   const isEmpty = (name: string) => (all.get(name)?.size ?? 0) === 0;
   return {
-    isFixed: (name) => isEmpty(name) && isEmpty(conditionsName(name)),
+    isFixed: (name) => isEmpty(name) && isEmpty(validationNodeName(name)),
     waitedFor,
-    resourcesOf: resourceFinder(all),
-    valuesOf: resourceFinder(throughValues(read, direct, names)),
+    resourcesOf: createResourceFinder(all),
+    valuesOf: createResourceFinder(propagateResources(read, direct, names)),
   };
 }
 
 /** Maps the qualified name of each value to the addresses of the resources that it depends on. */
-type ResourcesOfValues = ReadonlyMap<string, ReadonlySet<string>>;
+type ResourcesByValue = ReadonlyMap<string, ReadonlySet<string>>;
 
 /**
  * Computes the resources that each named value depends on, including the dependencies of the values that it refers to.
  *
  * @param names the value names in dependency order
  */
-function throughValues(
+function propagateResources(
   own: ReadonlyMap<string, readonly string[]>,
   direct: ReadonlyMap<string, readonly string[]>,
   names: readonly string[],
-): ResourcesOfValues {
+): ResourcesByValue {
   const all = new Map<string, ReadonlySet<string>>();
   for (const name of names) {
     const found = new Set(own.get(name));
@@ -123,12 +126,12 @@ function throughValues(
   return all;
 }
 
-const resourceFinder =
-  (all: ResourcesOfValues): ReferenceIndex["resourcesOf"] =>
+const createResourceFinder =
+  (all: ResourcesByValue): ReferenceIndex["resourcesOf"] =>
   (module, expressions) => {
     const found = new Set<string>();
     for (const expression of expressions) {
-      const { values, resources } = split(expression, module);
+      const { values, resources } = classifyReferences(expression, module);
       for (const resource of resources) found.add(resource);
       for (const value of values) for (const resource of all.get(value) ?? []) found.add(resource);
     }
@@ -139,9 +142,9 @@ const resourceFinder =
  * Returns the graph node name for a variable's validation rules. They need a separate node because they may refer to
  * the variable itself.
  */
-const conditionsName = (variable: string): string => `conditions of ${variable}`;
+const validationNodeName = (variable: string): string => `conditions of ${variable}`;
 
-interface NamedValue {
+interface ValueDeclaration {
   readonly name: string;
   readonly expressions: readonly Expression[];
   /** The module in whose scope the expressions are evaluated. */
@@ -150,11 +153,11 @@ interface NamedValue {
   readonly range: SourceRange;
 }
 
-function* namedValues(module: ModuleInstance): Iterable<NamedValue> {
+function* listValueDeclarations(module: ModuleInstance): Iterable<ValueDeclaration> {
   const { configuration, caller } = module;
   for (const { name, expression, range } of configuration.locals.values())
     yield {
-      name: valueName(module, "local", name),
+      name: qualifiedValueName(module, "local", name),
       expressions: [expression],
       seenFrom: module,
       dependsOn: [],
@@ -162,7 +165,7 @@ function* namedValues(module: ModuleInstance): Iterable<NamedValue> {
     };
   for (const { name, expression, range, dependsOn } of configuration.outputs.values())
     yield {
-      name: valueName(module, "output", name),
+      name: qualifiedValueName(module, "output", name),
       expressions: [expression],
       seenFrom: module,
       dependsOn: dependsOn ?? [],
@@ -171,7 +174,7 @@ function* namedValues(module: ModuleInstance): Iterable<NamedValue> {
   if (caller === undefined) return;
   for (const [name, expression] of caller.call.inputs)
     yield {
-      name: valueName(module, "var", name),
+      name: qualifiedValueName(module, "var", name),
       expressions: [expression],
       seenFrom: caller.module,
       dependsOn: [],
@@ -179,7 +182,7 @@ function* namedValues(module: ModuleInstance): Iterable<NamedValue> {
     };
   for (const { name, range, validations } of configuration.variables.values())
     yield {
-      name: conditionsName(valueName(module, "var", name)),
+      name: validationNodeName(qualifiedValueName(module, "var", name)),
       expressions: validations.flatMap(({ condition, message }) => [condition, message]),
       seenFrom: module,
       dependsOn: [],
@@ -194,25 +197,25 @@ const allResources = (module: ModuleInstance): readonly string[] =>
   );
 
 /** Caches references per expression, because all instances of a module share the same expressions. */
-const known = new WeakMap<Expression, readonly Reference[]>();
+const referenceCache = new WeakMap<Expression, readonly Reference[]>();
 
 /** Returns the references in an expression, using a cache. */
-export function referencesOf(expression: Expression): readonly Reference[] {
-  const found = known.get(expression) ?? findReferences(expression);
-  known.set(expression, found);
+export function cachedReferences(expression: Expression): readonly Reference[] {
+  const found = referenceCache.get(expression) ?? findReferences(expression);
+  referenceCache.set(expression, found);
   return found;
 }
 
-function split(expression: Expression, module: ModuleInstance) {
+function classifyReferences(expression: Expression, module: ModuleInstance) {
   const values: string[] = [];
   const resources: string[] = [];
-  for (const { root, steps, remainingSteps: beyond = [] } of referencesOf(expression)) {
+  for (const { root, steps, remainingSteps: beyond = [] } of cachedReferences(expression)) {
     const [step, ...rest] = [...steps, ...beyond];
     if (step === undefined || "index" in step) continue;
     const name = "attribute" in step ? step.attribute : step.key;
-    if (isMeaningRoot(root)) resources.push(inModule(module.address, name));
-    else if (root === "local" || root === "var") values.push(valueName(module, root, name));
-    else if (root === "module") values.push(...outputsMeant(module.called(name), rest));
+    if (isDirectLookupRoot(root)) resources.push(inModule(module.address, name));
+    else if (root === "local" || root === "var") values.push(qualifiedValueName(module, root, name));
+    else if (root === "module") values.push(...referencedOutputs(module.called(name), rest));
     else {
       const [next] = rest;
       const isData = root === "data" && next !== undefined && "attribute" in next;
@@ -227,23 +230,23 @@ function split(expression: Expression, module: ModuleInstance) {
  * Returns the qualified names of the outputs that a `module.NAME` reference selects. Without an instance key or output
  * name, the reference covers all instances or outputs.
  */
-function outputsMeant(
+function referencedOutputs(
   called: CalledModule | undefined,
   steps: readonly (PathStep | undefined)[],
 ): readonly string[] {
   if (called === undefined) return [];
   const { expansion, instances } = called;
   const kind = expansion === "unknown" ? "unknown" : expansion.kind;
-  const key = kind === "each" || kind === "count" ? instanceKey(kind, steps[0]) : undefined;
+  const key = kind === "each" || kind === "count" ? instanceKeyFromStep(kind, steps[0]) : undefined;
   const one = expansion !== "unknown" && hasKey(expansion, key) ? instances.get(key) : undefined;
   const output = steps[kind === "single" ? 0 : 1];
   return (one === undefined ? [...instances.values()] : [one]).flatMap((module) => {
     const names = [...module.configuration.outputs.keys()];
-    const meant =
+    const selected =
       output !== undefined && "attribute" in output
         ? names.filter((name) => name === output.attribute)
         : names;
-    return meant.map((name) => valueName(module, "output", name));
+    return selected.map((name) => qualifiedValueName(module, "output", name));
   });
 }
 

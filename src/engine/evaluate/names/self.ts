@@ -3,7 +3,7 @@ import { dynamicType, numberType, stringType } from "../../../values/type.ts";
 import { unknownValue, type Value } from "../../../values/value.ts";
 
 /** The values of `each`, `count` and `self` in the expressions of one instance. */
-export interface Self {
+export interface InstanceBindings {
   readonly each?: { readonly key: Value; readonly value: Value };
   /** The numeric value of `count.index`. */
   readonly count?: Value;
@@ -12,7 +12,7 @@ export interface Self {
 }
 
 /** Placeholder bindings for a block whose instances are not known yet. */
-export const anySelf: Self = {
+export const unknownBindings: InstanceBindings = {
   each: { key: unknownValue(stringType), value: unknownValue(dynamicType) },
   count: unknownValue(numberType),
 };

@@ -5,11 +5,11 @@ import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { Access } from "../resources/resource-values.ts";
+import type { ResourceAccess } from "../resources/resource-values.ts";
 import type { Constraint } from "../variables/constraint.ts";
 
 /** The modules, variables and functions that expressions can use. They are the same in every phase of a run. */
-export interface Surroundings {
+export interface EvaluationContext {
   readonly root: ModuleInstance;
   /** The values of the root module's variables. */
   readonly variables: ReadonlyMap<string, Value>;
@@ -35,13 +35,13 @@ export interface Surroundings {
     module: ModuleInstance,
   ) => Resolution | undefined;
   /** The cache for named values that do not depend on any resource. */
-  readonly fixed: Map<string, NamedValue>;
+  readonly fixed: Map<string, CachedValue>;
 }
 
 /** A cached named value, with the resource accesses that were recorded while evaluating it. */
-export interface NamedValue {
+export interface CachedValue {
   readonly value: Value;
-  readonly accesses: readonly Access[];
+  readonly accesses: readonly ResourceAccess[];
   /**
    * The sum of the versions of the accessed resources at evaluation time. It is set only for partly unknown values, to
    * detect when they are stale.

@@ -16,7 +16,7 @@ export interface Traversal {
 }
 
 /** Converts an expression to a traversal, or returns undefined if it is any other kind of expression. */
-export function traversalOf(expression: Expression): Traversal | undefined {
+export function toTraversal(expression: Expression): Traversal | undefined {
   const steps: TraversalStep[] = [];
   let at = expression;
   for (;;) {
@@ -42,7 +42,7 @@ export function traversalOf(expression: Expression): Traversal | undefined {
  * is not a traversal or an index is not a literal.
  */
 export function literalPath(expression: Expression): Path | undefined {
-  const traversal = traversalOf(expression);
+  const traversal = toTraversal(expression);
   if (traversal === undefined) return undefined;
   const steps = literalSteps(traversal.steps);
   return steps && [{ attribute: traversal.root }, ...steps];
@@ -68,7 +68,7 @@ function literalStep(step: TraversalStep): PathStep | undefined {
  * Converts the path step after a resource or module name to an instance key. Returns undefined if the step cannot be a
  * key for that kind of repetition.
  */
-export function instanceKey(shape: "count" | "each", step: PathStep | undefined): InstanceKey {
+export function instanceKeyFromStep(shape: "count" | "each", step: PathStep | undefined): InstanceKey {
   if (step === undefined) return undefined;
   if (shape === "count") return "index" in step ? step.index : undefined;
   if ("index" in step) return String(step.index);

@@ -19,13 +19,13 @@ import { unknownValue } from "../../../values/value.ts";
  * Creates a resolver that returns an unknown value for unsupported and invalid names in a module. The resolver returns
  * undefined for all other names.
  */
-export function unknownNames(
+export function createUnknownNameResolver(
   configuration: Configuration,
 ): (root: string, steps: readonly PathStep[]) => Resolution | undefined {
   const { foreign, skipped } = configuration;
-  const isMissing = skipped === undefined ? () => false : missingNames(configuration, skipped);
-  const addresses = new Set(foreign.flatMap(({ block }) => addressOf(block) ?? []));
-  const types = new Set(foreign.flatMap(({ block }) => otherType(block) ?? []));
+  const isMissing = skipped === undefined ? () => false : createLostNameCheck(configuration, skipped);
+  const addresses = new Set(foreign.flatMap(({ block }) => blockAddress(block) ?? []));
+  const types = new Set(foreign.flatMap(({ block }) => otherProviderType(block) ?? []));
   const declared = new Set(configuration.resources.map(({ type }) => type));
   // The compiler has already reported references to undeclared resource types.
   const isUndeclared = (root: string): boolean => root.includes("_") && !declared.has(root);
@@ -34,7 +34,7 @@ export function unknownNames(
     const name =
       first === undefined || "index" in first ? "" : "attribute" in first ? first.attribute : first.key;
     return root === invalidExpressionRoot ||
-      anyOf.has(root) ||
+      alwaysUnknownRoots.has(root) ||
       types.has(root) ||
       isUndeclared(root) ||
       addresses.has(`${root}.${name}`) ||
@@ -45,12 +45,12 @@ export function unknownNames(
 }
 
 /** The root names that the language defines without any declaration. */
-const ownRoots: ReadonlySet<string> = new Set(["each", "count", "self", "path", "terraform", "tofu"]);
+const builtinRoots: ReadonlySet<string> = new Set(["each", "count", "self", "path", "terraform", "tofu"]);
 
 /**
  * Creates a predicate that checks whether a name may belong to a declaration that the compiler could not fully parse.
  */
-function missingNames(
+function createLostNameCheck(
   { variables, locals, modules, resources }: Configuration,
   skipped: SkippedDeclarations,
 ): (root: string, name: string) => boolean {
@@ -62,21 +62,21 @@ function missingNames(
   const understood = resources.filter(({ name }) => !skipped.members.has(name));
   const addresses = new Set(understood.map(({ address }) => address));
   return (root, name) => {
-    if (ownRoots.has(root) || !mayBeSkippedDeclaration(root, name, skipped)) return false;
+    if (builtinRoots.has(root) || !mayBeSkippedDeclaration(root, name, skipped)) return false;
     return Object.hasOwn(values, root) ? !values[root]!.has(name) : !addresses.has(`${root}.${name}`);
   };
 }
 
-const anyOf: ReadonlySet<string> = new Set(["data", "ephemeral"]);
+const alwaysUnknownRoots: ReadonlySet<string> = new Set(["data", "ephemeral"]);
 
 /**
  * Returns the address of an unsupported `resource` or `module` block. These need individual addresses because other
  * blocks of the same type may be supported.
  */
-function addressOf({ type, labels }: Block): string | undefined {
+function blockAddress({ type, labels }: Block): string | undefined {
   const names = labels.map(({ value }) => value).join(".");
   return type === "resource" ? names : type === "module" ? `module.${names}` : undefined;
 }
 
-const otherType = ({ type, labels }: Block): string | undefined =>
+const otherProviderType = ({ type, labels }: Block): string | undefined =>
   type === "resource" && !labels[0]?.value.startsWith("conn3x_") ? labels[0]?.value : undefined;

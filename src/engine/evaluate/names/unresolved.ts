@@ -5,30 +5,30 @@ import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 
 /** Returns the error for using `each` or `count` in a resource that does not set the corresponding meta-argument. */
-export const outside = (root: string, argument: string): Resolution => ({
+export const missingRepetitionError = (root: string, argument: string): Resolution => ({
   code: "reference-not-allowed",
   summary: `Invalid reference to "${root}"`,
   detail: `The "${root}" object is available only in a resource that sets ${argument}.`,
 });
 
-export const incomplete = (root: string): Resolution => ({
+export const incompleteReferenceError = (root: string): Resolution => ({
   code: "incomplete-reference",
   summary: `Incomplete reference to "${root}"`,
   detail: `"${root}" cannot be used on its own. Follow it with a name, as in ${root}.NAME.`,
 });
 
 /** Returns the error for a reference to an undeclared object, and suggests the most similar of `names`. */
-export function missing(what: string, name: string, names: Iterable<string>): Resolution {
+export function undeclaredReferenceError(noun: string, name: string, names: Iterable<string>): Resolution {
   const near = findClosestName(name, names);
   return {
     code: "undeclared-reference",
-    summary: `Reference to undeclared ${what} "${name}"`,
+    summary: `Reference to undeclared ${noun} "${name}"`,
     detail: near === undefined ? `Declare "${name}", or remove the reference.` : suggestName(near),
   };
 }
 
 /** Returns the error for an unsupported attribute of a built-in object. `names` lists the supported attributes. */
-export function noAttribute(root: string, name: string, names: readonly string[]): Resolution {
+export function unsupportedAttributeError(root: string, name: string, names: readonly string[]): Resolution {
   const near = findClosestName(name, names);
   const all = names.map((one) => `${root}.${one}`).join(", ");
   return {
@@ -38,7 +38,7 @@ export function noAttribute(root: string, name: string, names: readonly string[]
   };
 }
 
-export const noSuchInstance = (address: string, key: InstanceKey): Resolution => ({
+export const unknownInstanceError = (address: string, key: InstanceKey): Resolution => ({
   code: "unknown-instance-key",
   summary: `Unknown instance of ${address}`,
   detail: `${address} has no instance with the key ${JSON.stringify(key)}.`,

@@ -21,18 +21,18 @@ import {
   schemaType,
 } from "../../../values/schema/schema.ts";
 import { nullValue, objectValue, unknownValue, type Value } from "../../../values/value.ts";
-import { ephemeralRefused } from "../variables/ephemeral.ts";
+import { ephemeralValueError } from "../variables/ephemeral.ts";
 import {
   type BlockPart,
-  blockPart,
+  createBlockPart,
+  createRepeatedReader,
   type DecodeBody,
   isRepeated,
-  type Reader,
-  repeatedReader,
+  type ValueReader,
 } from "./repeated-blocks.ts";
 
 /** Whether a decoded object is stored in the state or only used during the run. */
-export type Fate = "stored" | "used";
+export type ObjectUsage = "stored" | "used";
 
 /** Evaluates one configuration body to an object, in any number of scopes. */
 export interface BodyDecoder {
@@ -58,13 +58,13 @@ export interface BodyDecoder {
  * @param owner the source range to report when a required argument is missing
  * @param usage whether the object is stored in the state, in which case it must not contain ephemeral values
  */
-export function bodyDecoder(
+export function createBodyDecoder(
   body: Body,
   schema: BlockSchema,
   owner: SourceRange,
-  fate: Fate = "stored",
+  usage: ObjectUsage = "stored",
 ): BodyDecoder {
-  const inside = (...of: Parameters<DecodeBody>): BodyDecoder => bodyDecoder(...of, fate);
+  const createNestedDecoder = (...of: Parameters<DecodeBody>): BodyDecoder => createBodyDecoder(...of, usage);
   const problems: Diagnostic[] = [];
   const written = new Map<string, Attribute>();
   const blocks = new Map<string, BodyDecoder>();
@@ -74,30 +74,33 @@ export function bodyDecoder(
       if (Object.hasOwn(schema.attributes, item.name)) written.set(item.name, item);
       else problems.push(unexpectedAttribute(item, schema));
     } else if (isRepeated(schema, item)) {
-      const part = blockPart(item, schema, inside, problems);
+      const part = createBlockPart(item, schema, createNestedDecoder, problems);
       if (part !== undefined) repeated.set(part.type, [...(repeated.get(part.type) ?? []), part]);
     } else if (!Object.hasOwn(schema.blocks, item.type)) {
       problems.push(unexpectedBlock(item, schema));
     } else if (blocks.has(item.type)) {
-      problems.push(secondBlock(item));
+      problems.push(duplicateBlockError(item));
     } else {
-      blocks.set(item.type, inside(item.body, schema.blocks[item.type]!, item.header));
+      blocks.set(item.type, createNestedDecoder(item.body, schema.blocks[item.type]!, item.header));
     }
   }
   const readers = Object.entries(schema.attributes).map(
     ([name, attribute]) =>
-      [name, attributeReader(name, attribute, written.get(name), { owner, fate, problems })] as const,
+      [
+        name,
+        createAttributeReader(name, attribute, written.get(name), { owner, fate: usage, problems }),
+      ] as const,
   );
   for (const [name, block] of Object.entries(schema.blocks)) {
     const decoder = blocks.get(name);
     const parts = repeated.get(name);
     const absent = absentBlock(block);
-    if (parts !== undefined) readers.push([name, repeatedReader(block, parts)]);
+    if (parts !== undefined) readers.push([name, createRepeatedReader(block, parts)]);
     else readers.push([name, decoder === undefined ? () => absent : decoder.decode]);
   }
   const inner = [...blocks.values(), ...[...repeated.values()].flat()];
   // Thousands of objects can share one type, unless a dynamic attribute makes the type depend on the values.
-  const type = hasDynamic(schema) ? undefined : schemaType(schema);
+  const type = hasDynamicType(schema) ? undefined : schemaType(schema);
   return {
     problems: [...problems, ...inner.flatMap((decoder) => decoder.problems)],
     expressions: [
@@ -113,23 +116,23 @@ export function bodyDecoder(
   };
 }
 
-const hasDynamic = ({ attributes, blocks }: BlockSchema): boolean =>
+const hasDynamicType = ({ attributes, blocks }: BlockSchema): boolean =>
   Object.values(attributes).some(({ type }) => type.kind === "dynamic") ||
-  Object.values(blocks).some(hasDynamic);
+  Object.values(blocks).some(hasDynamicType);
 
-interface Reading {
+interface AttributeContext {
   readonly owner: SourceRange;
-  readonly fate: Fate;
+  readonly fate: ObjectUsage;
   /** Receives the structural errors, which do not depend on the attribute's value. */
   readonly problems: Diagnostic[];
 }
 
-function attributeReader(
+function createAttributeReader(
   name: string,
   schema: AttributeSchema,
   attribute: Attribute | undefined,
-  { owner, fate, problems }: Reading,
-): Reader {
+  { owner, fate: usage, problems }: AttributeContext,
+): ValueReader {
   if (attribute === undefined) {
     if (schema.required) problems.push(missingAttribute(name, owner));
     const absent = nullValue(schema.type);
@@ -140,20 +143,20 @@ function attributeReader(
     return () => nullValue(schema.type);
   }
   const { expression } = attribute;
-  const read: Reader = (scope, report) => {
+  const read: ValueReader = (scope, report) => {
     const { value, diagnostics } = evaluate(expression, scope);
     for (const diagnostic of diagnostics) report(diagnostic);
-    if (fate === "stored" && schema.writeOnly === undefined && containsMark(value, "ephemeral")) {
-      report(ephemeralSetting(name, expression));
+    if (usage === "stored" && schema.writeOnly === undefined && containsMark(value, "ephemeral")) {
+      report(ephemeralSettingError(name, expression));
       return unknownValue(schema.type);
     }
-    return fitting(name, value, schema, expression, report);
+    return convertAttribute(name, value, schema, expression, report);
   };
-  return isConstant(expression) ? once(read) : read;
+  return isConstant(expression) ? cacheReader(read) : read;
 }
 
-const ephemeralSetting = (name: string, range: Expression): Diagnostic =>
-  ephemeralRefused(
+const ephemeralSettingError = (name: string, range: Expression): Diagnostic =>
+  ephemeralValueError(
     `"${name}" is stored in the state, so it cannot have an ephemeral value. Ephemeral values are allowed in a file's secret_content, in the provider configuration, and in login secrets (such as private_key and password) of circuits in the root module.`,
     range,
   );
@@ -162,7 +165,7 @@ const ephemeralSetting = (name: string, range: Expression): Diagnostic =>
  * Converts a value to the attribute's type. Reports an error and returns an unknown value if the conversion fails or a
  * required value is null.
  */
-function fitting(
+function convertAttribute(
   name: string,
   value: Value,
   schema: AttributeSchema,
@@ -215,15 +218,15 @@ function isConstant(expression: Expression): boolean {
   }
 }
 
-const nothing = createScope({});
+const emptyScope = createScope({});
 
-function once(read: Reader): Reader {
+function cacheReader(read: ValueReader): ValueReader {
   let found: Value | undefined;
   let problems: readonly Diagnostic[] = [];
   return (_scope, report) => {
     if (found === undefined) {
       const reported: Diagnostic[] = [];
-      found = read(nothing, (diagnostic) => reported.push(diagnostic));
+      found = read(emptyScope, (diagnostic) => reported.push(diagnostic));
       problems = reported;
     }
     for (const problem of problems) report(problem);
@@ -237,7 +240,7 @@ function unexpectedAttribute({ name, nameRange }: Attribute, schema: BlockSchema
   );
   const detail = Object.hasOwn(schema.blocks, name)
     ? `"${name}" is a block, not an argument. Write ${name} { … } without an equals sign.`
-    : meant(name, settings);
+    : nameHint(name, settings);
   return errorDiagnostic("unsupported-argument", `Unsupported argument "${name}"`, detail, {
     range: nameRange,
   });
@@ -254,17 +257,17 @@ function unexpectedBlock({ type, header }: Block, schema: BlockSchema): Diagnost
   }
   const detail = Object.hasOwn(schema.attributes, type)
     ? `"${type}" is an argument, not a block. Write ${type} = … with an equals sign.`
-    : meant(type, Object.keys(schema.blocks));
+    : nameHint(type, Object.keys(schema.blocks));
   return errorDiagnostic("unsupported-block", `Unsupported block type "${type}"`, detail, { range: header });
 }
 
-function meant(name: string, names: readonly string[]): string {
+function nameHint(name: string, names: readonly string[]): string {
   const near = findClosestName(name, names);
   if (near !== undefined) return suggestName(near);
   return names.length === 0 ? "It is not expected here. Remove it." : `Valid names: ${names.join(", ")}.`;
 }
 
-const secondBlock = ({ type, header }: Block): Diagnostic =>
+const duplicateBlockError = ({ type, header }: Block): Diagnostic =>
   errorDiagnostic(
     "duplicate-block",
     `Duplicate "${type}" block`,

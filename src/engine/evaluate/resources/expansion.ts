@@ -21,8 +21,8 @@ import {
   type Value,
 } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import type { Self } from "../names/self.ts";
-import { ephemeralRefused } from "../variables/ephemeral.ts";
+import type { InstanceBindings } from "../names/self.ts";
+import { ephemeralValueError } from "../variables/ephemeral.ts";
 
 /** The set of instances that results from a block's `count` or `for_each`. */
 export type Expansion =
@@ -39,20 +39,20 @@ export type Expansion =
       readonly of?: "hosts" | "pairs";
     };
 
-export interface Expanded {
+export interface ExpansionResult {
   /** The instances, or undefined if they could not be determined. */
   readonly expansion: Expansion | undefined;
   readonly diagnostics: readonly Diagnostic[];
 }
 
 /** The upper limit for `count`. A higher value is almost certainly a mistake. */
-const mostInstances = 1_000_000;
+const maxInstances = 1_000_000;
 
 /** Determines the instances of a resource by evaluating its `for_each` or `count`. */
 export function expandResource(
   { forEach, count, origin }: Pick<Resource, "forEach" | "count" | "origin">,
   scope: Scope,
-): Expanded {
+): ExpansionResult {
   const { expansion, diagnostics } = expand(forEach, count, scope);
   return origin === undefined || expansion?.kind !== "each"
     ? { expansion, diagnostics }
@@ -63,16 +63,18 @@ export function expandResource(
  * Returns the host of a step or handler instance, and its key in the step's own `for_each`. Returns undefined for
  * instances of other resources.
  */
-export function hostKeyOf(expansion: Expansion, key: InstanceKey): HostKey | undefined {
+export function getHostKey(expansion: Expansion, key: InstanceKey): HostKey | undefined {
   if (expansion.kind !== "each" || expansion.of === undefined || typeof key !== "string") return undefined;
   if (expansion.of === "hosts") return { host: key, own: undefined };
   const pair = expansion.entries.get(key) ?? nullValue(dynamicType);
-  const [name, own] = [[...at("host"), ...at("name")], at("key")].map((path) => textOf(getPath(pair, path)));
+  const [name, own] = [[...at("host"), ...at("name")], at("key")].map((path) =>
+    toKeyString(getPath(pair, path)),
+  );
   return name === undefined || own === undefined ? undefined : { host: name, own };
 }
 
 /** Converts a value to a string. A host name or key can be a number if it was derived from a list index. */
-function textOf(value: Value | undefined): string | undefined {
+function toKeyString(value: Value | undefined): string | undefined {
   if (value === undefined) return undefined;
   const converted = convert(value, stringType);
   const data = isConversionError(converted) ? undefined : converted.value.data;
@@ -84,22 +86,22 @@ export function expand(
   forEach: Expression | undefined,
   count: Expression | undefined,
   scope: Scope,
-): Expanded {
+): ExpansionResult {
   if (forEach !== undefined && count !== undefined) {
-    return refused(
+    return expansionError(
       count,
       "conflicting-settings",
       'Invalid combination of "count" and "for_each"',
       'The "count" and "for_each" arguments are mutually exclusive. Remove one of them.',
     );
   }
-  if (forEach !== undefined) return evaluated(forEach, scope, expandEach);
-  if (count !== undefined) return evaluated(count, scope, expandCount);
+  if (forEach !== undefined) return evaluateAndExpand(forEach, scope, expandEach);
+  if (count !== undefined) return evaluateAndExpand(count, scope, expandCount);
   return { expansion: { kind: "single" }, diagnostics: [] };
 }
 
 /** Returns the instance keys in order. */
-export function keysOf(expansion: Expansion): readonly InstanceKey[] {
+export function listInstanceKeys(expansion: Expansion): readonly InstanceKey[] {
   if (expansion.kind === "single") return [undefined];
   if (expansion.kind === "each") return [...expansion.entries.keys()];
   return Array.from({ length: expansion.count }, (_, index) => index);
@@ -112,17 +114,17 @@ export function hasKey(expansion: Expansion, key: InstanceKey): boolean {
 }
 
 /** Returns the values of `each` and `count` for one instance. */
-export function selfOf(expansion: Expansion, key: InstanceKey): Self {
+export function getInstanceBindings(expansion: Expansion, key: InstanceKey): InstanceBindings {
   if (expansion.kind === "single") return {};
   if (expansion.kind === "count") return { count: numberValue(key as number) };
   return { each: { key: stringValue(key as string), value: expansion.entries.get(key as string)! } };
 }
 
-function evaluated(
+function evaluateAndExpand(
   expression: Expression,
   scope: Scope,
-  then: (value: Value, range: Expression) => Expanded,
-): Expanded {
+  then: (value: Value, range: Expression) => ExpansionResult,
+): ExpansionResult {
   const { value, diagnostics } = evaluate(expression, scope);
   if (diagnostics.some(({ severity }) => severity === "error")) return { expansion: undefined, diagnostics };
   const expanded = then(value, expression);
@@ -130,20 +132,20 @@ function evaluated(
 }
 
 /** Rejects an ephemeral `count` or `for_each`, because instance keys are stored in the state as part of addresses. */
-const ephemeral = (name: "count" | "for_each", range: Expression): Expanded => ({
+const ephemeralKeysError = (name: "count" | "for_each", range: Expression): ExpansionResult => ({
   expansion: undefined,
   diagnostics: [
-    ephemeralRefused(
+    ephemeralValueError(
       `"${name}" is derived from an ephemeral value, but instance keys are stored in the state. Use ephemeralasnull(), or a value that is not ephemeral.`,
       range,
     ),
   ],
 });
 
-function expandCount(value: Value, range: Expression): Expanded {
-  if (isMarked(value, "ephemeral")) return ephemeral("count", range);
+function expandCount(value: Value, range: Expression): ExpansionResult {
+  if (isMarked(value, "ephemeral")) return ephemeralKeysError("count", range);
   if (isMarked(value, "sensitive")) {
-    return refused(
+    return expansionError(
       range,
       "sensitive-count",
       'Sensitive value in "count"',
@@ -152,56 +154,61 @@ function expandCount(value: Value, range: Expression): Expanded {
   }
   const converted = convert(value, numberType);
   if (isConversionError(converted))
-    return refused(range, "invalid-count", 'Invalid "count" argument', `${sentence(converted.error)}.`);
+    return expansionError(
+      range,
+      "invalid-count",
+      'Invalid "count" argument',
+      `${capitalize(converted.error)}.`,
+    );
   if (converted.value.data === null)
-    return refused(
+    return expansionError(
       range,
       "invalid-count",
       'Invalid "count" argument',
       "The value is null, but it must be a whole number.",
     );
   if (isUnknown(converted.value)) {
-    return refused(range, "count-not-yet-known", '"count" is not known yet', notKnownYet);
+    return expansionError(range, "count-not-yet-known", '"count" is not known yet', notKnownYetDetail);
   }
   const number = converted.value.data as BigFloat;
-  if (!number.isInteger || number.sign < 0 || number.toNumber() > mostInstances) {
-    return refused(
+  if (!number.isInteger || number.sign < 0 || number.toNumber() > maxInstances) {
+    return expansionError(
       range,
       "invalid-count",
       'Invalid "count" argument',
-      `The value is ${number}, but it must be a whole number from 0 to ${mostInstances}.`,
+      `The value is ${number}, but it must be a whole number from 0 to ${maxInstances}.`,
     );
   }
   return { expansion: { kind: "count", count: number.toNumber() }, diagnostics: [] };
 }
 
-const notKnownYet =
+const notKnownYetDetail =
   "The value depends on attributes that are known only after apply, but the set of instances must be known during planning. Apply the resources that it depends on first.";
 
-function expandEach(value: Value, range: Expression): Expanded {
+function expandEach(value: Value, range: Expression): ExpansionResult {
   const { data, type } = value;
-  if (isMarked(value, "ephemeral")) return ephemeral("for_each", range);
+  if (isMarked(value, "ephemeral")) return ephemeralKeysError("for_each", range);
   if (isMarked(value, "sensitive")) {
-    return refused(
+    return expansionError(
       range,
       "sensitive-for-each",
-      `Sensitive value in "${eachName(range)}"`,
+      `Sensitive value in "${forEachArgumentName(range)}"`,
       "The keys become part of instance addresses, which are visible in the plan. If the keys are safe to reveal, wrap them in nonsensitive(). The values of a map can stay sensitive.",
     );
   }
   if (data === null)
-    return refused(
+    return expansionError(
       range,
       "invalid-for-each",
-      `Invalid "${eachName(range)}" argument`,
+      `Invalid "${forEachArgumentName(range)}" argument`,
       "The value is null, but it must be a map or a set of strings. Use an empty map to create no instances.",
     );
   if (isUnknown(value))
-    return refused(
+    return expansionError(
       range,
       "for-each-not-yet-known",
-      `The keys of "${eachName(range)}" are not known yet`,
-      notKnownYet,
+      `The keys of "${forEachArgumentName(range)}" are not known yet`,
+      notKnownYetDetail,
     );
   if (type.kind === "map" || type.kind === "object") {
     const entries = [...(data as ReadonlyMap<string, Value>)].sort(([a], [b]) => compareText(a, b));
@@ -209,37 +216,37 @@ function expandEach(value: Value, range: Expression): Expanded {
   }
   if (type.kind === "set") return expandSet(data as readonly Value[], range);
   const advice = type.kind === "list" || type.kind === "tuple" ? " Convert it with toset()." : "";
-  return refused(
+  return expansionError(
     range,
     "invalid-for-each",
-    `Invalid "${eachName(range)}" argument`,
+    `Invalid "${forEachArgumentName(range)}" argument`,
     `The value must be a map or a set of strings, but its type is ${friendlyName(type)}.${advice}`,
   );
 }
 
-function expandSet(elements: readonly Value[], range: Expression): Expanded {
+function expandSet(elements: readonly Value[], range: Expression): ExpansionResult {
   const entries = new Map<string, Value>();
   for (const element of elements) {
     if (isUnknown(element))
-      return refused(
+      return expansionError(
         range,
         "for-each-not-yet-known",
-        `The keys of "${eachName(range)}" are not known yet`,
-        notKnownYet,
+        `The keys of "${forEachArgumentName(range)}" are not known yet`,
+        notKnownYetDetail,
       );
-    if (isMarked(element, "ephemeral")) return ephemeral("for_each", range);
+    if (isMarked(element, "ephemeral")) return ephemeralKeysError("for_each", range);
     if (isMarked(element, "sensitive"))
-      return refused(
+      return expansionError(
         range,
         "sensitive-for-each",
-        `Sensitive value in "${eachName(range)}"`,
+        `Sensitive value in "${forEachArgumentName(range)}"`,
         "An element of the set is sensitive, but each element becomes an instance key that is visible in the plan. Use a map with non-sensitive keys instead.",
       );
     if (typeof element.data !== "string") {
-      return refused(
+      return expansionError(
         range,
         "invalid-for-each",
-        `Invalid "${eachName(range)}" argument`,
+        `Invalid "${forEachArgumentName(range)}" argument`,
         `The set must contain only strings, but it contains ${element.data === null ? "a null value" : `a value of type ${friendlyName(element.type)}`}.`,
       );
     }
@@ -252,9 +259,14 @@ function expandSet(elements: readonly Value[], range: Expression): Expanded {
  * Returns the argument name to use in errors. The `for_each` of a compiled step is generated from the circuit's
  * `hosts`, which is the name that the user wrote.
  */
-const eachName = (range: Expression): string => (isOfHosts(range) ? "hosts" : "for_each");
+const forEachArgumentName = (range: Expression): string => (isHostsExpression(range) ? "hosts" : "for_each");
 
-const refused = (range: Expression, code: string, summary: string, detail: string): Expanded => ({
+const expansionError = (
+  range: Expression,
+  code: string,
+  summary: string,
+  detail: string,
+): ExpansionResult => ({
   expansion: undefined,
   diagnostics: [
     errorDiagnostic(code, summary, detail, {
@@ -264,7 +276,7 @@ const refused = (range: Expression, code: string, summary: string, detail: strin
 });
 
 /** Checks whether a `for_each` expression was generated from a circuit's `hosts` instead of written by the user. */
-const isOfHosts = (forEach: Expression): boolean =>
+const isHostsExpression = (forEach: Expression): boolean =>
   forEach.kind === "attributeAccess" && isHostsLocalName(forEach.name);
 
-const sentence = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -29,7 +29,7 @@ export interface Lifecycle {
   readonly postconditions: readonly Condition[];
 }
 
-const plainLifecycle: Lifecycle = {
+const defaultLifecycle: Lifecycle = {
   preventDestroy: false,
   createBeforeDestroy: false,
   ignoreChanges: [],
@@ -50,8 +50,8 @@ export function readLifecycle(
   addresses: ReadonlySet<string>,
   report: Report,
 ): Lifecycle {
-  if (body === undefined) return plainLifecycle;
-  let lifecycle = plainLifecycle;
+  if (body === undefined) return defaultLifecycle;
+  let lifecycle = defaultLifecycle;
   for (const item of body.items) {
     if (item.kind === "block") lifecycle = withCondition(lifecycle, item, report);
     else lifecycle = { ...lifecycle, ...readArgument(item, schema, addresses, report) };
@@ -71,7 +71,7 @@ function withCondition(lifecycle: Lifecycle, block: Block, report: Report): Life
   );
   const list = { precondition: "preconditions", postcondition: "postconditions" } as const;
   if (block.type !== "precondition" && block.type !== "postcondition") {
-    report(unsupported(block.type, block.header));
+    report(unsupportedSettingError(block.type, block.header));
     return lifecycle;
   }
   if (condition === undefined || message === undefined) return lifecycle;
@@ -91,11 +91,11 @@ function readArgument(
     case "create_before_destroy":
       return { createBeforeDestroy: readFlag(item, report) };
     case "ignore_changes":
-      return { ignoreChanges: readIgnored(item, schema, report) };
+      return { ignoreChanges: readIgnoreChanges(item, schema, report) };
     case "replace_triggered_by":
       return { replaceTriggeredBy: readTriggers(item.expression, addresses, report) };
     default:
-      report(unsupported(item.name, item.nameRange));
+      report(unsupportedSettingError(item.name, item.nameRange));
       return {};
   }
 }
@@ -115,7 +115,7 @@ function readFlag({ name, expression }: Attribute, report: Report): boolean {
   return false;
 }
 
-function readIgnored(
+function readIgnoreChanges(
   { expression }: Attribute,
   schema: BlockSchema,
   report: Report,
@@ -123,7 +123,7 @@ function readIgnored(
   if (expression.kind === "variable" && expression.name === "all") return "all";
   if (expression.kind !== "tuple") {
     report(
-      notAllowedHere(
+      invalidIgnoreChangesError(
         expression,
         "The value must be a list of arguments, such as [mode, owner], or the keyword all.",
       ),
@@ -132,20 +132,20 @@ function readIgnored(
   }
   return expression.items.flatMap((item) => {
     const path = literalPath(item);
-    const why = path === undefined ? howToName : notThere(schema, path);
-    if (why === undefined) return [path!];
-    report(notAllowedHere(item, why));
+    const detail = path === undefined ? pathSyntaxHint : checkSchemaPath(schema, path);
+    if (detail === undefined) return [path!];
+    report(invalidIgnoreChangesError(item, detail));
     return [];
   });
 }
 
-const howToName =
+const pathSyntaxHint =
   'Write argument names without quotes. To refer to one element of an argument, use an index, as in environment["LOG_LEVEL"].';
 
 /** Returns an error message if a path does not exist in the schema, and undefined otherwise. */
-function notThere(schema: BlockSchema, path: Path): string | undefined {
+function checkSchemaPath(schema: BlockSchema, path: Path): string | undefined {
   const [first, ...rest] = path;
-  if (first === undefined || !("attribute" in first)) return howToName;
+  if (first === undefined || !("attribute" in first)) return pathSyntaxHint;
   const { attribute: name } = first;
   if (Object.hasOwn(schema.attributes, name)) return undefined;
   if (!Object.hasOwn(schema.blocks, name)) {
@@ -154,16 +154,16 @@ function notThere(schema: BlockSchema, path: Path): string | undefined {
   }
   const block = schema.blocks[name]!;
   const inner = rest[0] !== undefined && "index" in rest[0] ? rest.slice(1) : rest;
-  const why = inner.length === 0 ? undefined : notThere(block, inner);
-  return why === undefined ? undefined : `In ${formatPath(path)}: ${why}`;
+  const detail = inner.length === 0 ? undefined : checkSchemaPath(block, inner);
+  return detail === undefined ? undefined : `In ${formatPath(path)}: ${detail}`;
 }
 
-const notAllowedHere = (range: Expression, why: string): Diagnostic =>
-  errorDiagnostic("invalid-ignore-changes", 'Invalid "ignore_changes" argument', why, {
+const invalidIgnoreChangesError = (range: Expression, detail: string): Diagnostic =>
+  errorDiagnostic("invalid-ignore-changes", 'Invalid "ignore_changes" argument', detail, {
     range,
   });
 
-const unsupported = (name: string, range: Diagnostic["range"]): Diagnostic =>
+const unsupportedSettingError = (name: string, range: Diagnostic["range"]): Diagnostic =>
   errorDiagnostic(
     "unsupported-feature",
     `Unsupported lifecycle setting "${name}"`,

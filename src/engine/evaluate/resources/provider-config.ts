@@ -8,12 +8,12 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import { markedStrings, registerSensitiveSettings } from "../../../values/secrets/secret-registry.ts";
 import { nullValue } from "../../../values/value.ts";
-import type { Surroundings } from "../names/surroundings.ts";
-import { createWorld } from "../names/world.ts";
+import type { EvaluationContext } from "../names/surroundings.ts";
+import { createScopeFactory } from "../names/world.ts";
 import type { Problems } from "../problems.ts";
 import { withoutSecrets } from "../without-secrets.ts";
-import { bodyDecoder } from "./body-decoder.ts";
-import { nothingKnown } from "./resource-values.ts";
+import { createBodyDecoder } from "./body-decoder.ts";
+import { unknownResources } from "./resource-values.ts";
 import { settingRange } from "./setting-range.ts";
 
 /** The meta-arguments of a provider block, which the engine does not pass to the provider. */
@@ -25,50 +25,53 @@ const metaArguments = new Set(["alias", "version"]);
  */
 export function configureProvider(
   { providers }: Configuration,
-  surroundings: Surroundings,
+  surroundings: EvaluationContext,
   provider: Provider,
   problems: Problems,
 ): void {
   const [block, ...others] = providers;
-  for (const other of others) problems.report(secondProvider(other));
+  for (const other of others) problems.report(multipleProvidersError(other));
   if (block?.body.items.some((item) => item.kind === "attribute" && item.name === "alias")) {
-    problems.report(secondProvider(block));
+    problems.report(multipleProvidersError(block));
   }
   const { value: config, paths: marks } =
     block === undefined
       ? { value: nullValue(schemaType(provider.schema.provider)), paths: [] }
-      : evaluated(block, surroundings, provider, problems);
+      : evaluateProviderBlock(block, surroundings, provider, problems);
   if (problems.failed) return;
   const report = (found: readonly Diagnostic[]): boolean =>
-    problems.reportAll(located(withoutSecrets(found, config, marks), block));
+    problems.reportAll(addSettingRanges(withoutSecrets(found, config, marks), block));
   if (report(provider.validateProviderConfig(config))) report(provider.configure(config));
 }
 
 /** Adds the source range of the relevant provider setting to each diagnostic that has no range. */
-const located = (diagnostics: readonly Diagnostic[], block: Block | undefined): readonly Diagnostic[] =>
+const addSettingRanges = (
+  diagnostics: readonly Diagnostic[],
+  block: Block | undefined,
+): readonly Diagnostic[] =>
   diagnostics.map((diagnostic) =>
     block === undefined || diagnostic.range !== undefined
       ? diagnostic
       : { range: settingRange(block.body, diagnostic.attribute) ?? block.header, ...diagnostic },
   );
 
-function evaluated(
+function evaluateProviderBlock(
   block: Block,
-  surroundings: Surroundings,
+  surroundings: EvaluationContext,
   provider: Provider,
   problems: Problems,
 ): ReturnType<typeof unmarkDeep> {
   const items = block.body.items.filter((item) => item.kind === "block" || !metaArguments.has(item.name));
-  const decoder = bodyDecoder({ ...block.body, items }, provider.schema.provider, block.header, "used");
+  const decoder = createBodyDecoder({ ...block.body, items }, provider.schema.provider, block.header, "used");
   problems.reportAll(decoder.problems);
   // Local values that depend on resources are still unknown here, so they are cached in a temporary scope factory.
-  const world = createWorld(surroundings, nothingKnown, (problem) => problems.report(problem));
+  const world = createScopeFactory(surroundings, unknownResources, (problem) => problems.report(problem));
   const config = decoder.decode(world.scope({}), (problem) => problems.report(problem));
   registerSensitiveSettings(markedStrings(config));
   return unmarkDeep(config);
 }
 
-const secondProvider = ({ header }: Block) =>
+const multipleProvidersError = ({ header }: Block) =>
   errorDiagnostic(
     "multiple-provider-configurations",
     "Multiple provider configurations are not supported",

@@ -8,7 +8,7 @@ import { fromPlain, type Plain, toPlain } from "../../../values/plain.ts";
 import { type BlockSchema, string } from "../../../values/schema/schema.ts";
 import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
 import { objectValue, stringValue, Unknown, unknownValue, type Value } from "../../../values/value.ts";
-import { bodyDecoder } from "./body-decoder.ts";
+import { createBodyDecoder } from "./body-decoder.ts";
 
 const schema: BlockSchema = {
   description: "",
@@ -26,11 +26,11 @@ const schema: BlockSchema = {
   },
 };
 
-const dynamicOf = (plain: Plain): Value => fromPlain(plain, { kind: "dynamic" });
+const toDynamicValue = (plain: Plain): Value => fromPlain(plain, { kind: "dynamic" });
 
 function decode(text: string, values: Readonly<Record<string, Value>> = {}) {
   const { body } = parseFile(new SourceFile("x.tf", text));
-  const decoder = bodyDecoder(body, schema, body);
+  const decoder = createBodyDecoder(body, schema, body);
   const said: Diagnostic[] = [...decoder.problems];
   const value = decoder.decode(createScope(values), (problem) => said.push(problem));
   const hops = (value.data as ReadonlyMap<string, Value>).get("hop")!;
@@ -50,7 +50,7 @@ const dynamic = (forEach: string, more = "") =>
   `hop {\n  to = "first"\n}\ndynamic "hop" {\n  for_each = ${forEach}\n${more}  content {\n    to  = hop.value.to\n    key = hop.key\n  }\n}\n`;
 
 test("generates one block for each element of a dynamic block's collection", () => {
-  const list = dynamicOf([{ to: "a" }, { to: "b" }]);
+  const list = toDynamicValue([{ to: "a" }, { to: "b" }]);
   expect(decode(dynamic("x"), { x: list }).plain).toEqual([
     { to: "first", key: null },
     { to: "a", key: "0" },
@@ -71,9 +71,9 @@ test("returns an unknown list for an unknown collection and rejects a null colle
 });
 
 test("treats names in the collection as references, but not the iterator", () => {
-  const [first, made] = decode(dynamic("conn3x_x.y")).decoder.expressions;
+  const [first, generated] = decode(dynamic("conn3x_x.y")).decoder.expressions;
   expect(first).toMatchObject({ kind: "template" });
-  expect(made).toMatchObject({ kind: "for", valueName: "hop" });
+  expect(generated).toMatchObject({ kind: "for", valueName: "hop" });
 });
 
 test("reports sensitive paths only for the blocks that the object contains", () => {
@@ -84,9 +84,9 @@ test("reports sensitive paths only for the blocks that the object contains", () 
 });
 
 test("copies the marks of the collection to the resulting list", () => {
-  const x = withMark(dynamicOf([{ to: "a" }]), "sensitive");
+  const x = withMark(toDynamicValue([{ to: "a" }]), "sensitive");
   expect([...(decode(dynamic("x"), { x }).hops.marks ?? [])]).toEqual(["sensitive"]);
   const inner = objectValue(new Map([["to", withMark(stringValue("a"), "sensitive")]]));
-  const one = { ...dynamicOf([{ to: "a" }]), data: [inner] };
+  const one = { ...toDynamicValue([{ to: "a" }]), data: [inner] };
   expect(decode(dynamic("x"), { x: one }).hops.marks ?? []).toHaveLength(0);
 });

@@ -17,13 +17,13 @@ import { type BlockSchema, blockType } from "../../../values/schema/schema.ts";
 import { type Mark, objectValue, unknownValue, type Value } from "../../../values/value.ts";
 
 /** Evaluates one attribute or nested block of an object in the given scope. */
-export type Reader = (scope: Scope, report: Report) => Value;
+export type ValueReader = (scope: Scope, report: Report) => Value;
 
 /** The decoder for the body of one block. */
 interface Decoder {
   readonly problems: readonly Diagnostic[];
   readonly expressions: readonly Expression[];
-  readonly decode: Reader;
+  readonly decode: ValueReader;
 }
 
 export type DecodeBody = (body: Body, schema: BlockSchema, owner: SourceRange) => Decoder;
@@ -49,13 +49,13 @@ export const isRepeated = ({ blocks }: BlockSchema, item: Block): boolean => {
  * Prepares a literal or `dynamic` block for decoding. If the block is invalid, adds an error to `problems` and returns
  * undefined.
  */
-export function blockPart(
+export function createBlockPart(
   item: Block,
   schema: BlockSchema,
   decodeBody: DecodeBody,
   problems: Diagnostic[],
 ): BlockPart | undefined {
-  if (item.type === "dynamic") return dynamicPart(item, schema, decodeBody, problems);
+  if (item.type === "dynamic") return createDynamicPart(item, schema, decodeBody, problems);
   const decoder = decodeBody(item.body, schema.blocks[item.type]!, item.header);
   const { problems: own, expressions } = decoder;
   return {
@@ -67,7 +67,7 @@ export function blockPart(
 }
 
 /** Creates a reader that combines all blocks of one type into a list. */
-export function repeatedReader(block: BlockSchema, parts: readonly BlockPart[]): Reader {
+export function createRepeatedReader(block: BlockSchema, parts: readonly BlockPart[]): ValueReader {
   const type = blockType(block);
   return (scope, report) => {
     const read = parts.map((part) => part.elements(scope, report));
@@ -78,7 +78,7 @@ export function repeatedReader(block: BlockSchema, parts: readonly BlockPart[]):
   };
 }
 
-function dynamicPart(
+function createDynamicPart(
   item: Block,
   schema: BlockSchema,
   decodeBody: DecodeBody,
@@ -91,11 +91,11 @@ function dynamicPart(
   return {
     type,
     problems: decoder.problems,
-    expressions: [iteration(forEach, iterator, decoder.expressions)],
+    expressions: [toForExpression(forEach, iterator, decoder.expressions)],
     elements(scope, report) {
       const { value: collection, diagnostics } = evaluate(forEach, scope);
       for (const diagnostic of diagnostics) report(diagnostic);
-      const items = itemsIn(collection, forEach, report);
+      const items = iterateCollection(collection, forEach, report);
       const values = items?.map(({ key, value }) => {
         const each = objectValue(
           new Map([
@@ -114,7 +114,7 @@ function dynamicPart(
  * Builds a `for` expression that has the same references as a `dynamic` block, so that the iterator is not mistaken for
  * an external reference.
  */
-const iteration = (collection: Expression, name: string, contents: readonly Expression[]): For => {
+const toForExpression = (collection: Expression, name: string, contents: readonly Expression[]): For => {
   const { file, start, end } = collection;
   return {
     kind: "for",
@@ -131,7 +131,7 @@ const iteration = (collection: Expression, name: string, contents: readonly Expr
   };
 };
 
-function itemsIn(collection: Value, range: Expression, report: Report) {
+function iterateCollection(collection: Value, range: Expression, report: Report) {
   const iterable = ["list", "set", "tuple", "map", "object", "dynamic"].includes(collection.type.kind);
   if (collection.data !== null && iterable) return listCollectionItems(collection);
   report(

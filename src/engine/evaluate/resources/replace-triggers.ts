@@ -7,7 +7,7 @@ import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
-import { literalSteps, type TraversalStep, traversalOf } from "../names/traversal.ts";
+import { literalSteps, type TraversalStep, toTraversal } from "../names/traversal.ts";
 
 /** One element of a `replace_triggered_by` list. */
 export interface ReplaceTrigger {
@@ -32,7 +32,7 @@ export function readTriggers(
 ): readonly ReplaceTrigger[] {
   if (expression.kind !== "tuple") {
     report(
-      noTrigger(
+      invalidTriggerError(
         expression,
         "The value must be a list of references, such as [step.config.revision] or [conn3x_file.a].",
       ),
@@ -42,20 +42,20 @@ export function readTriggers(
   return expression.items.flatMap((item) => {
     const trigger = readTrigger(item, addresses);
     if (typeof trigger !== "string") return [trigger];
-    report(noTrigger(item, trigger));
+    report(invalidTriggerError(item, trigger));
     return [];
   });
 }
 
 /** Parses one element of `replace_triggered_by`, or returns an error message if the element is invalid. */
 function readTrigger(expression: Expression, addresses: ReadonlySet<string>): ReplaceTrigger | string {
-  const traversal = traversalOf(expression);
+  const traversal = toTraversal(expression);
   const [first, ...rest] = traversal?.steps ?? [];
-  if (traversal === undefined || first === undefined || !("name" in first)) return whatItNames;
-  if (namesNoResource.has(traversal.root)) return whatItNames;
+  if (traversal === undefined || first === undefined || !("name" in first)) return triggerSyntaxHint;
+  if (nonResourceRoots.has(traversal.root)) return triggerSyntaxHint;
   const resource = `${traversal.root}.${first.name}`;
-  if (!addresses.has(resource)) return `The resource ${resource} is not declared. ${whatItNames}`;
-  const { key, steps } = withoutKey(rest);
+  if (!addresses.has(resource)) return `The resource ${resource} is not declared. ${triggerSyntaxHint}`;
+  const { key, steps } = splitInstanceKey(rest);
   const path = literalSteps(steps);
   return path === undefined
     ? "An index into an attribute of an instance must be a literal value."
@@ -63,7 +63,7 @@ function readTrigger(expression: Expression, addresses: ReadonlySet<string>): Re
 }
 
 /** The root names that never refer to a managed resource. */
-const namesNoResource = new Set([
+const nonResourceRoots = new Set([
   "each",
   "count",
   "var",
@@ -75,13 +75,13 @@ const namesNoResource = new Set([
   "terraform",
 ]);
 
-const whatItNames =
+const triggerSyntaxHint =
   "Each element must refer to a resource in this configuration, or to one of its instances or attributes. Variables, local values and function calls are not allowed.";
 
-function withoutKey(steps: readonly TraversalStep[]) {
+function splitInstanceKey(steps: readonly TraversalStep[]) {
   const [first, ...rest] = steps;
   return first !== undefined && "key" in first ? { key: first.key, steps: rest } : { key: undefined, steps };
 }
 
-const noTrigger = (range: Expression, why: string): Diagnostic =>
-  errorDiagnostic("invalid-replace-trigger", 'Invalid "replace_triggered_by" argument', why, { range });
+const invalidTriggerError = (range: Expression, detail: string): Diagnostic =>
+  errorDiagnostic("invalid-replace-trigger", 'Invalid "replace_triggered_by" argument', detail, { range });

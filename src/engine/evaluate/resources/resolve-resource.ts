@@ -3,9 +3,9 @@ import type { Resolution } from "../../../lang/eval/scope.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import { instanceKey } from "../names/traversal.ts";
-import { missing, noSuchInstance } from "../names/unresolved.ts";
-import type { Access, ResourceValues } from "./resource-values.ts";
+import { instanceKeyFromStep } from "../names/traversal.ts";
+import { undeclaredReferenceError, unknownInstanceError } from "../names/unresolved.ts";
+import type { ResourceAccess, ResourceValues } from "./resource-values.ts";
 
 /** Resolves a reference to a whole resource or to one of its instances, and records the access in `accesses`. */
 export function resolveResource(
@@ -13,18 +13,18 @@ export function resolveResource(
   local: string,
   steps: readonly PathStep[],
   module: ModuleInstance,
-  accesses: Access[] | undefined,
+  accesses: ResourceAccess[] | undefined,
 ): Resolution {
-  if (!module.resources.has(local)) return missing("resource", local, module.resources);
+  if (!module.resources.has(local)) return undeclaredReferenceError("resource", local, module.resources);
   const address = inModule(module.address, local);
   const shape = resources.shape(address);
-  const key = shape === "single" || shape === "unknown" ? undefined : instanceKey(shape, steps[1]);
+  const key = shape === "single" || shape === "unknown" ? undefined : instanceKeyFromStep(shape, steps[1]);
   if (shape === "single" || key === undefined) {
     accesses?.push({ resource: address, of: shape === "single" ? "one" : "all", key: undefined });
     return { value: resources.whole(address), consumed: 1 };
   }
   const value = resources.instance(address, key);
-  if (value === undefined) return noSuchInstance(address, key);
+  if (value === undefined) return unknownInstanceError(address, key);
   accesses?.push({ resource: address, of: "one", key });
   return { value, consumed: 2 };
 }
@@ -35,7 +35,7 @@ export function resolveData(
   type: string,
   [, ...steps]: readonly PathStep[],
   module: ModuleInstance,
-  accesses: Access[] | undefined,
+  accesses: ResourceAccess[] | undefined,
 ): Resolution {
   const [name] = steps;
   if (name === undefined || !("attribute" in name))

@@ -17,7 +17,7 @@ export interface ResourceReferences {
   readonly notifiers: readonly string[];
 }
 
-export function resourceReferences(
+export function findResourceReferences(
   { forEach, count, body, origin }: Resource,
   { decoder, lifecycle }: { readonly decoder: BodyDecoder; readonly lifecycle: Lifecycle },
   module: ModuleInstance,
@@ -33,12 +33,17 @@ export function resourceReferences(
   if (origin?.role !== "handler")
     return { references, uses: withTriggers(index.valuesOf(module, expressions)), notifiers: [] };
   const part = (which: HandlerPart) =>
-    collectBodyExpressions({ ...body, items: body.items.filter((item) => partOf(item) === which) });
+    collectBodyExpressions({
+      ...body,
+      items: body.items.filter((item) => classifyHandlerItem(item) === which),
+    });
   const notifiers = index.valuesOf(module, part("triggers"));
   // Inside a module, `when` also includes the condition of the module call. The resources in that condition are
   // ordinary dependencies and do not notify the handler.
-  const ofCall = index.valuesOf(module, part("when")).filter((address) => !notifiers.includes(address));
-  const uses = [...new Set([...index.valuesOf(module, [...meta, ...part("written")]), ...ofCall])];
+  const callDependencies = index
+    .valuesOf(module, part("when"))
+    .filter((address) => !notifiers.includes(address));
+  const uses = [...new Set([...index.valuesOf(module, [...meta, ...part("written")]), ...callDependencies])];
   return { references, uses, notifiers };
 }
 
@@ -48,5 +53,5 @@ export function resourceReferences(
  */
 type HandlerPart = "triggers" | "when" | "written";
 
-const partOf = (item: Body["items"][number]): HandlerPart =>
+const classifyHandlerItem = (item: Body["items"][number]): HandlerPart =>
   item.kind === "attribute" && (item.name === "triggers" || item.name === "when") ? item.name : "written";

@@ -4,7 +4,7 @@ import { dynamicType } from "../../../values/type.ts";
 import { unknownValue, type Value } from "../../../values/value.ts";
 
 /** A record that an expression read a resource or one of its instances. */
-export interface Access {
+export interface ResourceAccess {
   /** The address of the resource. */
   readonly resource: string;
   /** Whether the expression read all instances or only the instance identified by `key`. */
@@ -34,7 +34,7 @@ export interface ResourceValues {
 }
 
 /** Resource values for use before planning, when every resource is unknown. */
-export const nothingKnown: ResourceValues = {
+export const unknownResources: ResourceValues = {
   shape: () => "unknown",
   instance: () => undefined,
   whole: () => unknownValue(dynamicType),

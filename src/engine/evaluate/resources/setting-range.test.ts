@@ -33,7 +33,7 @@ const { body } = parseFile(file);
 
 type Steps = readonly (string | number | { readonly key: string })[];
 
-const found = (...steps: Steps): string | undefined => {
+const sourceTextAt = (...steps: Steps): string | undefined => {
   const range = settingRange(body, at(...steps));
   return range && file.text.slice(range.start, range.end);
 };
@@ -57,6 +57,6 @@ describe("settingRange", () => {
     ["finds a setting in a dynamic block's collection", ["login", "bastion", 0, "address"], '"third"'],
     ["returns undefined for a missing top-level setting", ["mode"], undefined],
   ])("%s", (_, steps, text) => {
-    expect(found(...steps)).toBe(text);
+    expect(sourceTextAt(...steps)).toBe(text);
   });
 });

@@ -2,7 +2,7 @@
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Block, Body, Expression } from "../../../lang/hcl/tree.ts";
 import type { Path } from "../../../values/path.ts";
-import { partAt } from "../variables/input-value.ts";
+import { findSubexpression } from "../variables/input-value.ts";
 
 /**
  * Returns the source range of the value at a path, or of the closest enclosing expression or block. Returns undefined
@@ -14,19 +14,19 @@ export function settingRange(body: Body, path: Path | undefined): SourceRange | 
   const name = step.attribute;
   for (const item of body.items) {
     if (item.kind !== "attribute" || item.name !== name) continue;
-    return partAt(item.expression, rest);
+    return findSubexpression(item.expression, rest);
   }
-  const { block, inside } = blockAt(body, name, rest);
+  const { block, inside } = findBlock(body, name, rest);
   if (block !== undefined) return settingRange(block.body, inside) ?? block.header;
-  const list = dynamicList(body, name);
-  return list && partOfFirst(list, rest);
+  const list = findDynamicCollection(body, name);
+  return list && findInCollection(list, rest);
 }
 
 /**
  * Returns the nested block that a path selects, and the rest of the path. A leading index selects one of several
  * repeated blocks.
  */
-function blockAt(
+function findBlock(
   body: Body,
   type: string,
   path: Path,
@@ -39,7 +39,7 @@ function blockAt(
 }
 
 /** Returns the `for_each` expression of the `dynamic` block that generates the given block type. */
-function dynamicList(body: Body, type: string): Expression | undefined {
+function findDynamicCollection(body: Body, type: string): Expression | undefined {
   const block = body.items.find(
     (item): item is Block =>
       item.kind === "block" && item.type === "dynamic" && item.labels[0]?.value === type,
@@ -52,8 +52,10 @@ function dynamicList(body: Body, type: string): Expression | undefined {
  * Finds the subexpression at a path, including inside a `try()` call. The successful argument of `try()` is not known
  * here, so an argument is used only if no other argument contains the path.
  */
-function partOfFirst(list: Expression, path: Path): Expression {
-  if (list.kind !== "call" || list.name !== "try") return partAt(list, path);
-  const found = list.args.map((arg) => partAt(arg, path)).filter((part, index) => part !== list.args[index]);
+function findInCollection(list: Expression, path: Path): Expression {
+  if (list.kind !== "call" || list.name !== "try") return findSubexpression(list, path);
+  const found = list.args
+    .map((arg) => findSubexpression(arg, path))
+    .filter((part, index) => part !== list.args[index]);
   return found.length === 1 ? found[0]! : list;
 }

@@ -3,8 +3,8 @@ import { createScope } from "../../../lang/eval/scope.ts";
 import { parseTestExpression } from "../../../lang/eval/testing.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { nullValue, numberValue, objectValue, stringValue, type Value } from "../../../values/value.ts";
-import { type Expansion, expandResource, hostKeyOf } from "./expansion.ts";
-import { subjectOf } from "./subject.ts";
+import { type Expansion, expandResource, getHostKey } from "./expansion.ts";
+import { getInstanceSubject } from "./subject.ts";
 
 const { file, start, end } = parseTestExpression("null");
 const range = { file, start, end };
@@ -25,7 +25,7 @@ const resource = (ownKeys: boolean) => ({
 const pair = (host: Value, key: Value): Value =>
   objectValue({ host: objectValue({ name: host }), key, value: nullValue(dynamicType) });
 
-function expansionOf(ownKeys: boolean, entries: Readonly<Record<string, Value>>): Expansion {
+function expandEntries(ownKeys: boolean, entries: Readonly<Record<string, Value>>): Expansion {
   const scope = createScope({ hosts: objectValue(entries) });
   return expandResource(resource(ownKeys), scope).expansion!;
 }
@@ -77,7 +77,7 @@ describe("determining the host and own key of an instance", () => {
       undefined,
     ],
   ])("%s", (_, ownKeys, key, value, expected) => {
-    expect(hostKeyOf(expansionOf(ownKeys, { [key]: value }), key)).toEqual(expected);
+    expect(getHostKey(expandEntries(ownKeys, { [key]: value }), key)).toEqual(expected);
   });
 
   test.each([
@@ -85,7 +85,7 @@ describe("determining the host and own key of an instance", () => {
     ["a step whose for_each was added", resource(true), "h1", "h1", undefined],
     ["a step that was removed", undefined, "h1/x/y", "h1", "x/y"],
   ])("parses the stored instance key for %s", (_, configured, key, host, ownKey) => {
-    const subject = subjectOf(configured, "conn3x_file.web__a", key, expansionOf(true, {}));
+    const subject = getInstanceSubject(configured, "conn3x_file.web__a", key, expandEntries(true, {}));
     expect([subject.circuit, subject.member, subject.host, subject.ownKey]).toEqual([
       "web",
       "a",
@@ -95,7 +95,7 @@ describe("determining the host and own key of an instance", () => {
   });
 
   test("returns no host or circuit for a plain resource block", () => {
-    const { host, circuit } = subjectOf(
+    const { host, circuit } = getInstanceSubject(
       { ...resource(false), origin: undefined },
       "conn3x_file.web__a",
       "h1/x",

@@ -17,10 +17,10 @@ import {
 import type { StepIdentity } from "../../../values/step-name.ts";
 import type { EventSubject } from "../../event.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import { type Expansion, hostKeyOf } from "./expansion.ts";
+import { type Expansion, getHostKey } from "./expansion.ts";
 
 /** Identifies a resource instance by its address, circuit, member and host. */
-export interface Subject extends EventSubject {
+export interface InstanceSubject extends EventSubject {
   readonly role: "step" | "handler" | undefined;
   /** The instance's key in the step's own `for_each`. It is absent if the step has no `for_each`. */
   readonly ownKey?: string;
@@ -34,14 +34,14 @@ export interface Subject extends EventSubject {
  * @param expansion the configured instances, if they are known. For any other instance, the host is parsed from the
  *   key.
  */
-export function subjectOf(
+export function getInstanceSubject(
   resource: Resource | undefined,
   address: string,
   key: InstanceKey,
   expansion?: Expansion,
-): Subject {
-  const origin = resource === undefined ? formerOrigin(address) : configuredOrigin(resource);
-  const { host, own } = (origin && ((expansion && hostKeyOf(expansion, key)) ?? formerHostKey(key))) ?? {};
+): InstanceSubject {
+  const origin = resource === undefined ? originFromAddress(address) : configuredOrigin(resource);
+  const { host, own } = (origin && ((expansion && getHostKey(expansion, key)) ?? parseHostKey(key))) ?? {};
   return {
     address: instanceAddress(address, key),
     circuit: origin?.circuit,
@@ -56,22 +56,26 @@ export function subjectOf(
 export function subjectFromAddress(address: string): StepIdentity {
   const parsed = parseAddress(address);
   if (parsed === undefined) return { address };
-  return { ...subjectOf(undefined, formatAddress({ ...parsed, key: undefined }), parsed.key), address };
+  return {
+    ...getInstanceSubject(undefined, formatAddress({ ...parsed, key: undefined }), parsed.key),
+    address,
+  };
 }
 
 /** A module instance, or only its address if it comes from a state or from another engine's plan. */
-type Module = ModuleInstance | string;
+type ModuleOrAddress = ModuleInstance | string;
 
-const addressOf = (module: Module): string => (typeof module === "string" ? module : module.address);
+const moduleAddress = (module: ModuleOrAddress): string =>
+  typeof module === "string" ? module : module.address;
 
 /** Returns a copy of the resource whose address, circuit name and member name are qualified with the module path. */
-export function inAllModules(resource: Resource, module: Module): Resource {
-  if (addressOf(module) === "") return resource;
+export function qualifyResource(resource: Resource, module: ModuleOrAddress): Resource {
+  if (moduleAddress(module) === "") return resource;
   const { address, origin } = resource;
   return {
     ...resource,
-    address: inModule(addressOf(module), address),
-    origin: origin && { ...origin, ...inOutermost(origin, module) },
+    address: inModule(moduleAddress(module), address),
+    origin: origin && { ...origin, ...qualifyMember(origin, module) },
   };
 }
 
@@ -84,10 +88,10 @@ interface MemberName {
  * Qualifies a member name. A member of a circuit module belongs to the outermost calling circuit, under a name such as
  * `nginx/site` or `site["blog"]/root`.
  */
-function inOutermost({ circuit, member }: MemberName, module: Module): MemberName {
-  const call = typeof module === "string" ? callInAddress(module) : configuredCall(module);
-  if (call === undefined) return { circuit: inModule(addressOf(module), circuit), member };
-  return inOutermost(
+function qualifyMember({ circuit, member }: MemberName, module: ModuleOrAddress): MemberName {
+  const call = typeof module === "string" ? callFromAddress(module) : configuredCall(module);
+  if (call === undefined) return { circuit: inModule(moduleAddress(module), circuit), member };
+  return qualifyMember(
     { circuit: call.circuit, member: `${withKey(call.member, call.key)}/${member}` },
     call.parent,
   );
@@ -96,7 +100,7 @@ function inOutermost({ circuit, member }: MemberName, module: Module): MemberNam
 /** The `module` block in a circuit that created a module instance. */
 interface CircuitCall extends MemberName {
   readonly key: InstanceKey;
-  readonly parent: Module;
+  readonly parent: ModuleOrAddress;
 }
 
 function configuredCall({ caller }: ModuleInstance): CircuitCall | undefined {
@@ -108,7 +112,7 @@ function configuredCall({ caller }: ModuleInstance): CircuitCall | undefined {
  * Derives the circuit's module call from a module address. Only the compiler generates module names of the form
  * `CIRCUIT__NAME`.
  */
-function callInAddress(address: string): CircuitCall | undefined {
+function callFromAddress(address: string): CircuitCall | undefined {
   const modules = address.includes("__") ? (parseModule(address) ?? []) : [];
   const last = modules.at(-1);
   const names = last && splitResourceName(last.name);
@@ -121,7 +125,7 @@ export const circuitNames = (circuit: string): readonly [string, string] => [
   circuit.slice(circuit.lastIndexOf(".") + 1),
 ];
 
-type Origin = Pick<Subject, "circuit" | "member" | "role">;
+type Origin = Pick<InstanceSubject, "circuit" | "member" | "role">;
 
 const configuredOrigin = ({ origin }: Resource): Origin | undefined =>
   origin && { circuit: origin.circuit, member: origin.member, role: origin.role };
@@ -130,12 +134,12 @@ const configuredOrigin = ({ origin }: Resource): Origin | undefined =>
  * Derives the circuit, member and role from a resource address. Compiled resources are named `CIRCUIT__MEMBER`, and
  * only handler types end with `_action`.
  */
-function formerOrigin(address: string): Origin | undefined {
+function originFromAddress(address: string): Origin | undefined {
   const { module, type, name } = resourceNameOf(address);
   const names = splitResourceName(name);
-  return names && { ...inOutermost(names, module), role: type.endsWith("_action") ? "handler" : "step" };
+  return names && { ...qualifyMember(names, module), role: type.endsWith("_action") ? "handler" : "step" };
 }
 
 /** Parses the host and own key from an instance key alone, regardless of how the member is currently configured. */
-const formerHostKey = (key: InstanceKey): HostKey | undefined =>
+const parseHostKey = (key: InstanceKey): HostKey | undefined =>
   typeof key === "string" ? storedHostKey(key) : undefined;

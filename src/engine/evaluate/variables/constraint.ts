@@ -13,7 +13,7 @@ export interface Constraint {
 }
 
 /** The constraint of a variable that declares no type. */
-export const anyType: Constraint = { type: dynamicType, withDefaults: (value) => value };
+export const anyTypeConstraint: Constraint = { type: dynamicType, withDefaults: (value) => value };
 
 /** Parses a type expression, and reports an error if it is not a valid type constraint. */
 export function readConstraint(expression: Expression, problems: Problems): Constraint {

@@ -7,20 +7,20 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import type { Value } from "../../../values/value.ts";
 
-export const ephemeralRefused = (detail: string, range: SourceRange): Diagnostic =>
+export const ephemeralValueError = (detail: string, range: SourceRange): Diagnostic =>
   errorDiagnostic("ephemeral-value-not-allowed", "Ephemeral value not allowed", detail, { range });
 
 /** Returns the values of the root module's non-ephemeral variables, which are safe to store in a plan. */
-export const storedVariables = ({
+export const storableVariables = ({
   surroundings,
   configuration,
-}: EphemeralSource): ReadonlyMap<string, Value> =>
+}: VariableSource): ReadonlyMap<string, Value> =>
   new Map(
     [...surroundings.variables].filter(([name]) => configuration.variables.get(name)?.ephemeral !== true),
   );
 
 /** The variable declarations and values that are needed to filter out ephemeral variables. */
-interface EphemeralSource {
+interface VariableSource {
   readonly configuration: Pick<Configuration, "variables">;
   readonly surroundings: { readonly variables: ReadonlyMap<string, Value> };
 }
@@ -29,5 +29,5 @@ interface EphemeralSource {
  * Returns the error for an output that is derived from an ephemeral value. `remedy` is a sentence that explains how to
  * fix it.
  */
-export const ephemeralOutput = ({ name, expression }: Output, remedy: string): Diagnostic =>
-  ephemeralRefused(`Output "${name}" is derived from an ephemeral value. ${remedy}`, expression);
+export const ephemeralOutputError = ({ name, expression }: Output, remedy: string): Diagnostic =>
+  ephemeralValueError(`Output "${name}" is derived from an ephemeral value. ${remedy}`, expression);

@@ -1,11 +1,11 @@
 /** @module Validates the values of input variables before any host is contacted. */
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import { valueName } from "../names/reference-index.ts";
-import type { Surroundings } from "../names/surroundings.ts";
-import { createWorld } from "../names/world.ts";
+import { qualifiedValueName } from "../names/reference-index.ts";
+import type { EvaluationContext } from "../names/surroundings.ts";
+import { createScopeFactory } from "../names/world.ts";
 import type { Problems } from "../problems.ts";
-import { nothingKnown } from "../resources/resource-values.ts";
-import { locationOfInput, type VariableInput } from "./input-value.ts";
+import { unknownResources } from "../resources/resource-values.ts";
+import { formatInputLocation, type VariableInput } from "./input-value.ts";
 import { checkVariable } from "./variables.ts";
 
 /**
@@ -14,12 +14,12 @@ import { checkVariable } from "./variables.ts";
  * @param inputs the variable inputs, in order of increasing precedence
  */
 export function checkRootVariables(
-  surroundings: Surroundings,
+  surroundings: EvaluationContext,
   inputs: readonly VariableInput[],
   problems: Problems,
 ): void {
-  const locations = new Map(inputs.map((input) => [input.name, locationOfInput(input)]));
-  const world = createWorld(surroundings, nothingKnown, (problem) => problems.report(problem));
+  const locations = new Map(inputs.map((input) => [input.name, formatInputLocation(input)]));
+  const world = createScopeFactory(surroundings, unknownResources, (problem) => problems.report(problem));
   const { variables } = surroundings.root.configuration;
   for (const variable of variables.values())
     checkVariable(variable, world.scope({}), problems, locations.get(variable.name));
@@ -31,15 +31,16 @@ export function checkRootVariables(
  */
 export function checkFixedInputs(
   modules: readonly ModuleInstance[],
-  surroundings: Surroundings,
+  surroundings: EvaluationContext,
   problems: Problems,
 ): void {
-  const world = createWorld(surroundings, nothingKnown, (problem) => problems.report(problem));
+  const world = createScopeFactory(surroundings, unknownResources, (problem) => problems.report(problem));
   for (const module of modules) {
     if (module.caller === undefined) continue;
     const scope = world.scope({}, undefined, module);
     for (const name of module.configuration.variables.keys()) {
-      if (surroundings.isFixed(valueName(module, "var", name))) scope.resolve?.("var", [{ attribute: name }]);
+      if (surroundings.isFixed(qualifiedValueName(module, "var", name)))
+        scope.resolve?.("var", [{ attribute: name }]);
     }
   }
 }

@@ -17,7 +17,7 @@ import { stringValue, type Value } from "../../../values/value.ts";
 import type { Problems } from "../problems.ts";
 
 /** An evaluated value for an input variable, with its origin. */
-export interface GivenInput {
+export interface EvaluatedInput {
   readonly value: Value;
   /** The origin of the value as shown in messages, such as `-var`, `module "web"` or `prod.tfvars line 3`. */
   readonly source: string;
@@ -38,28 +38,28 @@ export function readInput(
   variable: Variable,
   type: Type,
   problems: Problems,
-): GivenInput | undefined {
+): EvaluatedInput | undefined {
   const { text, form, source, name, range } = input;
   if (form === "broken") return undefined;
-  const location = locationOfInput(input);
+  const location = formatInputLocation(input);
   const isPlain = variable.type === undefined || ["string", "number", "bool"].includes(type.kind);
   if (form !== "expression" && isPlain) return { value: stringValue(text), source: location };
   const file = new SourceFile(`<${source} for ${name}>`, text);
   const report = (found: readonly Diagnostic[]): boolean =>
     problems.reportAll(
       found.map((one) =>
-        isHidden(variable) ? unreadableSecret(variable, location) : inInput(one, file, range),
+        isHidden(variable) ? invalidSecretError(variable, location) : relocateDiagnostic(one, file, range),
       ),
     );
   const parsed = parseExpression(file);
-  if (!report(parsed.diagnostics) || !report(misplacedIn(parsed.expression))) return undefined;
+  if (!report(parsed.diagnostics) || !report(findDisallowedExpressions(parsed.expression))) return undefined;
   const { value, diagnostics } = evaluate(parsed.expression, createScope({}));
   if (!report(diagnostics)) return undefined;
   if (range === undefined || isHidden(variable)) return { value, source: location };
   return {
     value,
     source: location,
-    rangeOf: (path) => located(partAt(parsed.expression, path), file, range),
+    rangeOf: (path) => toFileRange(findSubexpression(parsed.expression, path), file, range),
   };
 }
 
@@ -67,7 +67,7 @@ export function readInput(
  * Returns an error for each reference and function call in a variable value. A reference is usually a string whose
  * quotes were forgotten.
  */
-function misplacedIn(expression: Expression): readonly Diagnostic[] {
+function findDisallowedExpressions(expression: Expression): readonly Diagnostic[] {
   const found = findReferences(expression).map(({ range }) =>
     errorDiagnostic(
       "reference-in-constant",
@@ -93,7 +93,7 @@ function misplacedIn(expression: Expression): readonly Diagnostic[] {
 const isHidden = ({ sensitive, ephemeral }: Variable): boolean => sensitive || ephemeral;
 
 /** Returns a generic parse error for a secret variable, because the original diagnostic could reveal the value. */
-const unreadableSecret = ({ name, range, sensitive }: Variable, location: string): Diagnostic =>
+const invalidSecretError = ({ name, range, sensitive }: Variable, location: string): Diagnostic =>
   errorDiagnostic(
     "invalid-variable-value",
     `Invalid value for variable "${name}"`,
@@ -102,16 +102,24 @@ const unreadableSecret = ({ name, range, sensitive }: Variable, location: string
   );
 
 /** Translates the range of a diagnostic from the parsed value to its position in the variable file. */
-function inInput(diagnostic: Diagnostic, file: SourceFile, range: SourceRange | undefined): Diagnostic {
+function relocateDiagnostic(
+  diagnostic: Diagnostic,
+  file: SourceFile,
+  range: SourceRange | undefined,
+): Diagnostic {
   if (range === undefined || diagnostic.range?.file !== file) return diagnostic;
-  return { ...diagnostic, range: located(diagnostic.range, file, range) };
+  return { ...diagnostic, range: toFileRange(diagnostic.range, file, range) };
 }
 
 /**
  * Translates a range within a non-secret value to a range in the variable file. In a JSON file the source differs from
  * the parsed text, so the range covers the whole value.
  */
-function located(part: SourceRange, { text }: SourceFile, { file, start, end }: SourceRange): SourceRange {
+function toFileRange(
+  part: SourceRange,
+  { text }: SourceFile,
+  { file, start, end }: SourceRange,
+): SourceRange {
   return file.text.slice(start, end) === text
     ? { file, start: start + part.start, end: start + part.end, shown: true }
     : { file, start, end, shown: true };
@@ -121,17 +129,17 @@ function located(part: SourceRange, { text }: SourceFile, { file, start, end }: 
  * Returns the subexpression that produces the value at a path, descending through literal tuples and objects as far as
  * possible.
  */
-export function partAt(expression: Expression, [step, ...rest]: Path): Expression {
+export function findSubexpression(expression: Expression, [step, ...rest]: Path): Expression {
   if (step === undefined) return expression;
-  if (expression.kind === "parentheses") return partAt(expression.inner, [step, ...rest]);
+  if (expression.kind === "parentheses") return findSubexpression(expression.inner, [step, ...rest]);
   if (expression.kind === "tuple" && "index" in step) {
     const item = expression.items[step.index];
-    return item === undefined ? expression : partAt(item, rest);
+    return item === undefined ? expression : findSubexpression(item, rest);
   }
   if (expression.kind !== "object" || "index" in step) return expression;
   const name = "attribute" in step ? step.attribute : step.key;
   const item = expression.items.findLast(({ key }) => literalKey(key) === name);
-  return item === undefined ? expression : partAt(item.value, rest);
+  return item === undefined ? expression : findSubexpression(item.value, rest);
 }
 
 /** An unparsed variable value from the command line, the environment or a file. */
@@ -153,5 +161,5 @@ export interface VariableInput {
 }
 
 /** Formats the origin of a variable value for a message, such as `TF_VAR_workers` or `prod.tfvars line 3`. */
-export const locationOfInput = ({ source, range }: Pick<VariableInput, "source" | "range">): string =>
+export const formatInputLocation = ({ source, range }: Pick<VariableInput, "source" | "range">): string =>
   range === undefined ? source : `${source} line ${range.file.lineOf(range.start)}`;

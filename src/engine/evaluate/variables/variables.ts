@@ -18,9 +18,15 @@ import { markedStrings, registerSecrets } from "../../../values/secrets/secret-r
 import { boolType, stringType } from "../../../values/type.ts";
 import { isNull, unknownValue, type Value } from "../../../values/value.ts";
 import type { Problems } from "../problems.ts";
-import { anyType, type Constraint, readConstraint } from "./constraint.ts";
-import { ephemeralRefused } from "./ephemeral.ts";
-import { type GivenInput, locationOfInput, partAt, readInput, type VariableInput } from "./input-value.ts";
+import { anyTypeConstraint, type Constraint, readConstraint } from "./constraint.ts";
+import { ephemeralValueError } from "./ephemeral.ts";
+import {
+  type EvaluatedInput,
+  findSubexpression,
+  formatInputLocation,
+  readInput,
+  type VariableInput,
+} from "./input-value.ts";
 
 export interface VariableOptions {
   readonly functions: ReadonlyMap<string, FunctionDefinition>;
@@ -33,8 +39,8 @@ export interface VariableOptions {
 }
 
 /** Returns the type constraint of a variable, including its attribute defaults. Reports an invalid type expression. */
-export const constraintOf = ({ type }: Variable, problems: Problems): Constraint =>
-  type === undefined ? anyType : readConstraint(type, problems);
+export const readVariableConstraint = ({ type }: Variable, problems: Problems): Constraint =>
+  type === undefined ? anyTypeConstraint : readConstraint(type, problems);
 
 /**
  * Determines the values of the root module's variables. Validation rules run later, because they may refer to other
@@ -59,7 +65,7 @@ export function loadVariables(
   for (const variable of declared.values()) {
     const constraint = options.constraints.get(variable)!;
     const value = variableValue(variable, given.get(variable.name), constraint, options, problems);
-    values.set(variable.name, marked(value, variable));
+    values.set(variable.name, applyVariableMarks(value, variable));
   }
   registerSecrets([...values.values()].flatMap(markedStrings));
   return values;
@@ -69,17 +75,17 @@ export function loadVariables(
  * Returns the value of a child module's variable: the caller's argument or the default, converted to the declared type.
  * Invalid values are unknown, and sensitive and ephemeral values are marked.
  */
-export function inputFor(
+export function prepareModuleInput(
   variable: Variable,
-  input: GivenInput | undefined,
+  input: EvaluatedInput | undefined,
   { constraint, functions }: { readonly constraint: Constraint } & Pick<VariableOptions, "functions">,
   problems: Problems,
 ): Value {
   // The compiler has already reported an error if the module call omits a required variable.
-  const value = settled(variable, input, constraint, { functions, unset: "unknown" }, problems);
-  if (variable.ephemeral || !containsMark(value, "ephemeral")) return marked(value, variable);
+  const value = valueOrDefault(variable, input, constraint, { functions, unset: "unknown" }, problems);
+  if (variable.ephemeral || !containsMark(value, "ephemeral")) return applyVariableMarks(value, variable);
   problems.report(
-    ephemeralRefused(
+    ephemeralValueError(
       `Variable "${variable.name}" of ${input!.source} cannot accept an ephemeral value. Declare the variable with ephemeral = true, or pass a value that is not ephemeral.`,
       input!.rangeOf?.([]) ?? variable.range,
     ),
@@ -88,7 +94,7 @@ export function inputFor(
 }
 
 /** Marks a value as sensitive or ephemeral according to the variable's declaration. */
-const marked = (value: Value, { sensitive, ephemeral }: Variable): Value =>
+const applyVariableMarks = (value: Value, { sensitive, ephemeral }: Variable): Value =>
   withMarks(value, [
     ...(sensitive ? (["sensitive"] as const) : []),
     ...(ephemeral ? (["ephemeral"] as const) : []),
@@ -105,7 +111,7 @@ function reportUndeclared(input: VariableInput, names: Iterable<string>, problem
   const hint = near === undefined ? "Declare the variable, or remove the value." : suggestName(near);
   const summary = `Value for undeclared variable ${quoted(name)}`;
   // The value may be a secret for another configuration, so the message includes only its location.
-  const detail = `${locationOfInput(input)} sets a variable that is not declared. ${hint}`;
+  const detail = `${formatInputLocation(input)} sets a variable that is not declared. ${hint}`;
   problems.report(
     range === undefined
       ? errorDiagnostic("undeclared-variable", summary, detail)
@@ -122,27 +128,27 @@ function variableValue(
 ): Value {
   const given = input === undefined ? undefined : readInput(input, variable, constraint.type, problems);
   if (input !== undefined && given === undefined) return unknownValue(constraint.type);
-  return settled(variable, given, constraint, options, problems);
+  return valueOrDefault(variable, given, constraint, options, problems);
 }
 
 /**
  * Returns the supplied value or the variable's default, converted to the declared type. The result is unknown after an
  * error.
  */
-function settled(
+function valueOrDefault(
   variable: Variable,
-  input: GivenInput | undefined,
+  input: EvaluatedInput | undefined,
   constraint: Constraint,
   { functions, unset, given: asGiven }: Omit<VariableOptions, "constraints">,
   problems: Problems,
 ): Value {
   const pending = unknownValue(constraint.type);
   if (input !== undefined) asGiven?.set(variable.name, input.value);
-  const given = input === undefined ? undefined : fitting(input, variable, constraint, problems);
+  const given = input === undefined ? undefined : convertInput(input, variable, constraint, problems);
   if (input !== undefined && given === undefined) return pending;
   // Passing null to a non-nullable variable selects its default.
   if (given !== undefined && !(isNull(given) && !variable.nullable && variable.default !== undefined)) {
-    return notNull(given, variable, problems) ? given : pending;
+    return checkNullable(given, variable, problems) ? given : pending;
   }
   if (variable.default === undefined && unset === "unknown") return pending;
   if (variable.default === undefined) {
@@ -159,16 +165,16 @@ function settled(
   const { value, diagnostics } = evaluate(variable.default, createScope({}, functions));
   if (!problems.reportAll(diagnostics)) return pending;
   asGiven?.set(variable.name, value);
-  const fitted = fitting(
-    { value, source: "its default", rangeOf: (path) => partAt(variable.default!, path) },
+  const fitted = convertInput(
+    { value, source: "its default", rangeOf: (path) => findSubexpression(variable.default!, path) },
     variable,
     constraint,
     problems,
   );
-  return fitted !== undefined && notNull(fitted, variable, problems) ? fitted : pending;
+  return fitted !== undefined && checkNullable(fitted, variable, problems) ? fitted : pending;
 }
 
-function notNull(value: Value, { name, nullable, range }: Variable, problems: Problems): boolean {
+function checkNullable(value: Value, { name, nullable, range }: Variable, problems: Problems): boolean {
   if (nullable || !isNull(value)) return true;
   problems.report(
     errorDiagnostic(
@@ -183,8 +189,8 @@ function notNull(value: Value, { name, nullable, range }: Variable, problems: Pr
   return false;
 }
 
-function fitting(
-  { value, source, rangeOf }: GivenInput,
+function convertInput(
+  { value, source, rangeOf }: EvaluatedInput,
   { name, range, sensitive, ephemeral }: Variable,
   constraint: Constraint,
   problems: Problems,
@@ -226,18 +232,18 @@ export function checkVariable(
       ),
     );
   };
-  const evaluated = (expression: Expression): Value | undefined => {
+  const evaluateOrReport = (expression: Expression): Value | undefined => {
     const { value, diagnostics } = evaluate(expression, scope);
     return problems.reportAll(diagnostics) ? value : undefined;
   };
   for (const { condition, message } of validations) {
-    const value = evaluated(condition);
+    const value = evaluateOrReport(condition);
     if (value === undefined) continue;
-    const answer = convert(value, boolType);
-    if (isConversionError(answer) || answer.value.data === null) {
+    const result = convert(value, boolType);
+    if (isConversionError(result) || result.value.data === null) {
       problem(condition, "The validation condition must evaluate to true or false.");
-    } else if (answer.value.data === false) {
-      const text = evaluated(message);
+    } else if (result.value.data === false) {
+      const text = evaluateOrReport(message);
       const reported = text === undefined ? undefined : convert(text, stringType);
       const shown =
         reported !== undefined &&

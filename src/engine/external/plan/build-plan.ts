@@ -26,7 +26,7 @@ import { withFollowing } from "../../../values/schema/sensitive-parts.ts";
 import { dynamicType, type Type } from "../../../values/type.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { sortTopologically } from "../../graph/order.ts";
 import {
   decodePlanValue,
@@ -34,7 +34,7 @@ import {
   type PlanValueTrees,
   unknownSchema,
 } from "../../json/plan-values.ts";
-import { movedFrom } from "../../plan/stored/moved-host.ts";
+import { previousEndpoint } from "../../plan/stored/moved-host.ts";
 import { instanceRemovalReason } from "../../plan/stored/removal-reason.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
@@ -52,7 +52,7 @@ import { getResourceAddress, isConn3xType, type SubjectResolver } from "./subjec
 
 /** The configuration and provider data that are needed to interpret an engine's JSON plan. */
 export interface PlanSource {
-  readonly configured: Loaded;
+  readonly configured: LoadedConfiguration;
   readonly schema: ProviderSchema;
   readonly log: ProviderLog;
   readonly subjects: SubjectResolver;
@@ -198,7 +198,7 @@ function explainMissingObject(
   if (gone === undefined) return undefined;
   const stored = unmarkDeep(decodeBeforeAndAfter(gone, type, source).before).value;
   const moved =
-    !isNull(stored) && movedFrom(stored, getPath(unmarkDeep(after).value, at("ssh"))) !== undefined;
+    !isNull(stored) && previousEndpoint(stored, getPath(unmarkDeep(after).value, at("ssh"))) !== undefined;
   return moved ? { kind: "config", paths: [at("ssh", "address")] } : { kind: "gone" };
 }
 

@@ -6,7 +6,7 @@ import { findConflicts, type PlannedInstance, providerSchema } from "../../../co
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 import { getResourceAddress } from "./subjects.ts";
@@ -15,13 +15,13 @@ import { getResourceAddress } from "./subjects.ts";
 export const findPlanConflicts = (
   changes: readonly PlannedChange[],
   log: ProviderLog,
-  loaded: Pick<Loaded, "resources">,
+  loaded: Pick<LoadedConfiguration, "resources">,
 ): readonly Diagnostic[] => findConflicts(changes.flatMap((change) => toHolders(change, log, loaded)));
 
 function toHolders(
   change: PlannedChange,
   log: ProviderLog,
-  { resources }: Pick<Loaded, "resources">,
+  { resources }: Pick<LoadedConfiguration, "resources">,
 ): readonly PlannedInstance[] {
   const { type, decision, after, address, circuit, member, ownKey, host } = change;
   const schema = providerSchema.resources.get(type);

@@ -4,8 +4,8 @@
  * engine's `console` command, which evaluates against the state.
  */
 import { hostsLocalName } from "../../../compiler/index.ts";
-import { Inventory, inventoryOf } from "../../evaluate/hosts/inventory.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import { getInventory, Inventory } from "../../evaluate/hosts/inventory.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { SelectionNames } from "../../select/names.ts";
 import type { ProgramRunner } from "../program/program-runner.ts";
 import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
@@ -19,11 +19,11 @@ type HostGroups = Readonly<Record<string, Readonly<Record<string, readonly strin
  */
 export async function loadEngineInventory(
   engine: ProgramRunner,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   options: RunSettings & SelectionNames,
 ): Promise<Inventory> {
   const { limit = [], exclude = [], statePath } = options;
-  const known = inventoryOf(loaded);
+  const known = getInventory(loaded);
   // The console can only access the root module.
   const circuits = loaded.configuration.circuits.filter(
     ({ name, rollout }) =>

@@ -6,17 +6,17 @@ import type { Configuration } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import { type Loaded, load } from "../../evaluate/load.ts";
+import { type LoadedConfiguration, loadForEvaluation } from "../../evaluate/load.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
-import { functionsFor } from "../../evaluate/names/functions.ts";
-import { createWorld } from "../../evaluate/names/world.ts";
+import { createFunctions } from "../../evaluate/names/functions.ts";
+import { createScopeFactory } from "../../evaluate/names/world.ts";
 import { Problems } from "../../evaluate/problems.ts";
-import { nothingKnown } from "../../evaluate/resources/resource-values.ts";
+import { unknownResources } from "../../evaluate/resources/resource-values.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 
 /** The parts of a configuration that Conn3x can evaluate without the external engine. */
 export interface KnownConfiguration {
-  readonly loaded: Loaded;
+  readonly loaded: LoadedConfiguration;
   /**
    * Creates an evaluation scope for a module, in which all resource values are unknown.
    *
@@ -34,14 +34,14 @@ export function loadKnownConfiguration(
   variables: readonly VariableInput[],
 ): KnownConfiguration {
   const planTime = new Date();
-  const functions = functionsFor(configuration.directory, { planTime });
+  const functions = createFunctions(configuration.directory, { planTime });
   const withoutForeign = { ...configuration, foreign: [], diagnostics: [] };
   const options = { configuration: withoutForeign, schema: providerSchema, variables, functions, planTime };
-  const loaded = load({ ...options, unset: "unknown" }, new Problems());
+  const loaded = loadForEvaluation({ ...options, unset: "unknown" }, new Problems());
   return {
     loaded,
     scope: (report, module) =>
-      createWorld(loaded.surroundings, nothingKnown, report).scope({}, undefined, module),
+      createScopeFactory(loaded.surroundings, unknownResources, report).scope({}, undefined, module),
   };
 }
 

@@ -5,7 +5,7 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
-import { lostNotifications } from "../../plan/left-out.ts";
+import { checkMissedNotifications } from "../../plan/left-out.ts";
 import type { Plan } from "../../plan.ts";
 import { isSelective, type SelectionNames } from "../../select/names.ts";
 import type { EngineSession } from "../program/session.ts";
@@ -93,5 +93,5 @@ export function checkUnselectedRemovals(
   const removals = fullPlan?.changes.filter(
     ({ address, decision }) => decision.action === "delete" && !planned.has(address),
   );
-  return lostNotifications(changes, removals ?? []);
+  return checkMissedNotifications(changes, removals ?? []);
 }

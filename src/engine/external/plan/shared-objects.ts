@@ -11,7 +11,7 @@ import {
 } from "../../../core/index.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
-import { type StayingObject, staysOnHost } from "../../plan/objects/stays-on-host.ts";
+import { type RetainedObject, retainedObjectWarnings } from "../../plan/objects/stays-on-host.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 
@@ -30,7 +30,7 @@ export function keepSharedObjects(plan: Plan, log: ProviderLog): Plan {
       .map((change) => toManagedObject(change, "after", log)),
   );
   const retentions = new Map(removals.map((change, i) => [change, found[i]]));
-  const staying: StayingObject[] = [];
+  const staying: RetainedObject[] = [];
   const changes = plan.changes.map((change): PlannedChange => {
     const retention = retentions.get(change);
     if (retention === undefined) return change;
@@ -39,7 +39,7 @@ export function keepSharedObjects(plan: Plan, log: ProviderLog): Plan {
     log.keep(type, unmarkDeep(before).value, retention.keeps);
     return { ...change, decision: keepObject(change, retention.keeps) };
   });
-  return { ...plan, changes, diagnostics: [...plan.diagnostics, ...staysOnHost(staying)] };
+  return { ...plan, changes, diagnostics: [...plan.diagnostics, ...retainedObjectWarnings(staying)] };
 }
 
 function toManagedObject(change: PlannedChange, side: "before" | "after", log: ProviderLog): ManagedObject {

@@ -11,8 +11,12 @@ import {
   withoutDeposedKey,
   withoutModuleKeys,
 } from "../../../values/address.ts";
-import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
-import { inAllModules, type Subject, subjectOf } from "../../evaluate/resources/subject.ts";
+import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
+import {
+  getInstanceSubject,
+  type InstanceSubject,
+  qualifyResource,
+} from "../../evaluate/resources/subject.ts";
 
 export interface AddressParts {
   /** The full address in the engine's notation, such as `module.a.conn3x_file.web__config["web1"]`. */
@@ -23,7 +27,7 @@ export interface AddressParts {
 }
 
 /** A function that resolves an instance address to its circuit, member and host. */
-export type SubjectResolver = (parts: AddressParts) => Subject;
+export type SubjectResolver = (parts: AddressParts) => InstanceSubject;
 
 /**
  * Creates a subject resolver for a configuration and its modules. It also resolves instances that only remain in the
@@ -31,7 +35,7 @@ export type SubjectResolver = (parts: AddressParts) => Subject;
  */
 export function createSubjectResolver(configuration: Configuration): SubjectResolver {
   const byAddress = new Map(
-    [...configurationsOf(configuration)].flatMap(({ configuration: { resources }, path }) => {
+    [...walkConfigurations(configuration)].flatMap(({ configuration: { resources }, path }) => {
       const module = callPathText(path);
       return resources.map((resource) => [inModule(module, resource.address), resource] as const);
     }),
@@ -42,7 +46,10 @@ export function createSubjectResolver(configuration: Configuration): SubjectReso
     const module = getModuleAddress(address);
     const resource = resourceAddress({ module, type, name });
     const configured = byAddress.get(withoutModuleKeys(resource));
-    return { ...subjectOf(configured && inAllModules(configured, module), resource, key), address };
+    return {
+      ...getInstanceSubject(configured && qualifyResource(configured, module), resource, key),
+      address,
+    };
   };
 }
 

@@ -13,8 +13,8 @@ import type { Json } from "../../../values/json/json-tree.ts";
 import { arrayAt, keyAt, textAt } from "../../../values/json/json-tree.ts";
 import { displayName } from "../../../values/step-name.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
-import type { Loaded } from "../../evaluate/load.ts";
-import type { Subject } from "../../evaluate/resources/subject.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
 import type { Coverage, Plan, PlannedChange } from "../../plan.ts";
 import type { StoredResources } from "../../select/candidates.ts";
 import {
@@ -27,7 +27,7 @@ import { createSelection } from "../../select/selection.ts";
 import { getResourceAddress, parseAddressParts, type SubjectResolver } from "./subjects.ts";
 
 export interface TargetOptions {
-  readonly configured: Loaded;
+  readonly configured: LoadedConfiguration;
   /** The inventory to select hosts from. Defaults to the hosts and groups that can be evaluated without the engine. */
   readonly inventory?: Inventory;
   readonly subjects: SubjectResolver;
@@ -90,9 +90,9 @@ export function buildTargets(names: SelectionNames, plan: Json, options: TargetO
  * any case, and would include them on every host if they were not targeted explicitly.
  */
 function addPrecedingInstances(
-  instances: readonly { readonly resource: string; readonly subject: Subject }[],
+  instances: readonly { readonly resource: string; readonly subject: InstanceSubject }[],
   selected: ReadonlySet<string>,
-  { resources }: Loaded,
+  { resources }: LoadedConfiguration,
 ): ReadonlySet<string> {
   const own = instances.filter(({ subject }) => selected.has(subject.address));
   const hosts = new Set(own.map(({ subject }) => subject.host));
@@ -208,7 +208,7 @@ function listInstances(plan: Json, subjects: SubjectResolver) {
 /** Sorts instances by resource, with dependencies first, to match the order of the embedded engine. */
 function sortInstances<T extends { readonly resource: string }>(
   instances: readonly T[],
-  { resources }: Loaded,
+  { resources }: LoadedConfiguration,
 ): readonly T[] {
   const positions = new Map([...resources.keys()].map((address, position) => [address, position]));
   const position = ({ resource }: T): number => positions.get(resource) ?? positions.size;
@@ -240,7 +240,10 @@ const unmatchedKey = "none";
  * An engine includes all instances of a target's dependency unless another target names some of them. Without the extra
  * target, it would apply such a step on all other hosts too early.
  */
-export function withEmptyTargets(targets: readonly string[], { resources }: Loaded): readonly string[] {
+export function withEmptyTargets(
+  targets: readonly string[],
+  { resources }: LoadedConfiguration,
+): readonly string[] {
   const targeted = new Set(
     targets.flatMap((target) => parseAddressParts(target) ?? []).map(getResourceAddress),
   );

@@ -8,9 +8,9 @@ import { callPathText, inModule, withoutModuleKeys } from "../../../values/addre
 import type { Json } from "../../../values/json/json-tree.ts";
 import { numberAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { at } from "../../../values/path.ts";
-import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
+import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { settingRange } from "../../evaluate/resources/setting-range.ts";
-import { concerned } from "../../plan/instance-reporter.ts";
+import { instanceLocation } from "../../plan/instance-reporter.ts";
 import { getResourceAddress, parseAddressParts, type SubjectResolver } from "../plan/subjects.ts";
 import type { FindUnsentFields } from "../provider/diagnostic-codes.ts";
 import { normaliseEngineMessage } from "./stderr-parser.ts";
@@ -33,7 +33,7 @@ export function createDiagnosticReader(
   subjects: SubjectResolver,
   { isHostDiagnostic, findUnsentFields }: ProviderDiagnostics = {},
 ): ReadDiagnostic {
-  const all = [...configurationsOf(configuration)];
+  const all = [...walkConfigurations(configuration)];
   const declared = new Map(
     all.flatMap(({ configuration: { resources }, path }) =>
       resources.map((resource) => [inModule(callPathText(path), resource.address), resource]),
@@ -62,7 +62,7 @@ export function createDiagnosticReader(
       : (toSourceRange(objectAt(json, "range"), files) ?? findSnippetRange(json, files) ?? configured);
     return {
       ...diagnostic,
-      ...(subject && concerned(subject)),
+      ...(subject && instanceLocation(subject)),
       ...(address === undefined ? {} : { address }),
       ...(setting === undefined ? {} : { attribute: setting.attribute }),
       ...(range === undefined ? {} : { range }),

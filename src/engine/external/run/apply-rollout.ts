@@ -6,7 +6,7 @@
 import { withLateReads } from "../../apply/late-reads.ts";
 import { withPendingHandlers } from "../../apply/pending-handlers.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { withoutReads } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
@@ -26,7 +26,7 @@ import { applyInStages } from "./staged-apply.ts";
 export async function applyRollout(
   { attached, engine, file }: EngineSession,
   options: ExternalRunOptions,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   plan: Plan,
   stages: readonly Stage[],
 ): Promise<ApplyOutcome> {

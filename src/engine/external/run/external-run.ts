@@ -6,13 +6,13 @@
 import { type Configuration, findSettingsIgnoredByExternalEngines } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
-import type { Loaded } from "../../evaluate/load.ts";
-import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { Problems } from "../../evaluate/problems.ts";
-import { unknownReplacements } from "../../plan/decide.ts";
+import { checkReplaceAddresses } from "../../plan/decide.ts";
 import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
-import { lostHosts } from "../../plan/stored/deletes.ts";
-import { importTargets } from "../../plan/stored/imports.ts";
+import { checkMissingHosts } from "../../plan/stored/deletes.ts";
+import { evaluateImportTargets } from "../../plan/stored/imports.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
 import type { Run } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
@@ -56,7 +56,7 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
   const imports = (): ImportSource => {
     const { loaded } = known();
     // Errors in import blocks are discarded here because the engine reports them.
-    return createImportSource(importTargets(loaded, new Problems(), "passed"), loaded);
+    return createImportSource(evaluateImportTargets(loaded, new Problems(), "passed"), loaded);
   };
   const { session, problems } = await openSession(options, {
     prepare: createPrepareStep(options),
@@ -129,7 +129,7 @@ function checkAndNarrowPlan(
   fullPlan: Plan,
   { targets, fullPlan: everything }: ResolvedSelection,
   options: ExternalRunOptions,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   log: ProviderLog,
 ) {
   const selectionErrors = targets === undefined ? [] : checkPlanWithinSelection(fullPlan, options, targets);
@@ -137,10 +137,10 @@ function checkAndNarrowPlan(
   const changes = [...fullPlan.changes, ...listUnselectedInstances(fullPlan, everything)];
   const stored = changes.filter(({ before }) => !isNull(before)).map(({ address }) => address);
   const refusals = [
-    ...(fullPlan.mode === "normal" ? lostHosts(options.configuration, fullPlan.changes) : []),
+    ...(fullPlan.mode === "normal" ? checkMissingHosts(options.configuration, fullPlan.changes) : []),
     ...findPlanConflicts(changes, log, loaded),
     ...checkUnselectedRemovals(fullPlan, everything),
-    ...unknownReplacements(options.replace ?? [], stored),
+    ...checkReplaceAddresses(options.replace ?? [], stored),
   ];
   if (hasErrors(refusals)) return { refusals };
   const shared = keepSharedObjects({ ...fullPlan, changes }, log);
@@ -153,7 +153,7 @@ function checkAndNarrowPlan(
 }
 
 const findIneffectiveSettings = (configuration: Configuration): readonly Diagnostic[] =>
-  [...configurationsOf(configuration)].flatMap((one) =>
+  [...walkConfigurations(configuration)].flatMap((one) =>
     findSettingsIgnoredByExternalEngines(one.configuration),
   );
 

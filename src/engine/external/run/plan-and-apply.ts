@@ -11,7 +11,7 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { schemaMarks } from "../../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue } from "../../../values/value.ts";
 import { hasUndeclaredSecrets } from "../../apply/apply-context.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import type { EventSink } from "../../event.ts";
 import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
@@ -196,7 +196,7 @@ export function convertEnginePlan(
   json: Json,
   metadata: PlanMetadata,
   log: ProviderLog,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
 ): Plan {
   const plan = buildPlan(json, {
     configured: loaded,

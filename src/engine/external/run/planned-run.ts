@@ -5,7 +5,7 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withLateReads } from "../../apply/late-reads.ts";
 import { withPendingHandlers } from "../../apply/pending-handlers.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { Event } from "../../event.ts";
 import type { Plan } from "../../plan.ts";
 import type { Run } from "../../run.ts";
@@ -24,7 +24,7 @@ export function createSinglePassRun(
   options: ExternalRunOptions,
   file: string,
   plan: Plan,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
 ): Run {
   return {
     plan,

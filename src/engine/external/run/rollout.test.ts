@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Circuit, Configuration } from "../../../compiler/model.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseExpression } from "../../../lang/hcl/parse/parse.ts";
-import { inventoryOf } from "../../evaluate/hosts/inventory.ts";
+import { getInventory } from "../../evaluate/hosts/inventory.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
 import { loadKnownConfiguration } from "../plan/known-configuration.ts";
 import { fakeChange, fakePlan } from "../testing/changes.ts";
@@ -61,7 +61,7 @@ const configured = (...circuits: readonly Circuit[]): Configuration => ({ ...res
 const stages = (plan: ReturnType<typeof fakePlan>, ...circuits: readonly Circuit[]) => {
   const configuration = configured(...circuits);
   const { loaded, scope } = loadKnownConfiguration(configuration, []);
-  return splitIntoStages(plan, { configured: loaded, scope, inventory: inventoryOf(loaded) });
+  return splitIntoStages(plan, { configured: loaded, scope, inventory: getInventory(loaded) });
 };
 /** Formats each stage as `CIRCUIT BATCH: MEMBER@HOST ...`. */
 const formatStages = (all: readonly Stage[]) =>

@@ -9,12 +9,12 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { displayName } from "../../../values/step-name.ts";
-import { readFleet, rolloutsOf } from "../../evaluate/hosts/fleet.ts";
+import { evaluateHostSchedule, toPlanRollouts } from "../../evaluate/hosts/fleet.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
 import { Problems } from "../../evaluate/problems.ts";
-import { concerned } from "../../plan/instance-reporter.ts";
+import { instanceLocation } from "../../plan/instance-reporter.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 
 /** A part of a plan that is applied with a single invocation of the engine. */
@@ -33,7 +33,7 @@ export interface Stage {
 }
 
 export interface RolloutSource {
-  readonly configured: Pick<Loaded, "circuits" | "resources">;
+  readonly configured: Pick<LoadedConfiguration, "circuits" | "resources">;
   readonly inventory: Inventory;
   /** Creates the scope for evaluating the rollout settings in a module. */
   scope(report: Report, module?: ModuleInstance): Scope;
@@ -58,7 +58,7 @@ export function splitIntoStages(
     );
     const hosts = (of: readonly PlannedChange[]) => [...new Set(of.map(({ host }) => host!))];
     const changing = hosts(circuitChanges.filter(isChanging));
-    const fleet = readFleet(
+    const fleet = evaluateHostSchedule(
       circuit,
       { planned: hosts(circuitChanges), changing, inventory: source.inventory },
       scope,
@@ -95,7 +95,7 @@ export function splitIntoStages(
   return {
     stages: [...stages, last],
     problems: problems.all,
-    ...rolloutsOf(batchedCircuits.map(({ fleet }) => fleet)),
+    ...toPlanRollouts(batchedCircuits.map(({ fleet }) => fleet)),
   };
 }
 
@@ -179,14 +179,14 @@ export function checkAgainstApprovedPlan(
         "rollout-blocked-by-failure",
         "Rollout blocked by an earlier failure",
         `${displayName(change)} failed in an earlier batch, and the next batch would retry it because it depends on it. Fix the failure, then apply again.`,
-        concerned(change),
+        instanceLocation(change),
       );
     if (actions.get(address) === decision.action) continue;
     return errorDiagnostic(
       "rollout-plan-changed",
       "Plan changed during the rollout",
       `${displayName(change)} would now be ${actionParticiples[decision.action]}, but the approved plan did not include this action. The hosts in this batch and in later batches were not changed. Create a new plan and apply it.`,
-      concerned(change),
+      instanceLocation(change),
     );
   }
   return undefined;
@@ -210,7 +210,7 @@ export function checkBatchHosts(batch: Plan, { circuit, changes }: Stage): Diagn
       "rollout-order-unsupported",
       "External engine cannot preserve the rollout order",
       `This batch would also apply ${displayName(early)}, which is on a host outside the batch. The hosts in this batch and in later batches were not changed. Apply that host first with -limit=${early.host}.`,
-      concerned(early),
+      instanceLocation(early),
     )
   );
 }

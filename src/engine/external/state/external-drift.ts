@@ -10,10 +10,10 @@ import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
 import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { buildDriftPlan } from "../../detect-drift.ts";
-import type { Loaded } from "../../evaluate/load.ts";
-import type { Subject } from "../../evaluate/resources/subject.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
-import type { Refreshed } from "../../plan/stored/refresh.ts";
+import type { RefreshedInstance } from "../../plan/stored/refresh.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
 import type { SelectionNames } from "../../select/names.ts";
 import { readState } from "../../state/read-state.ts";
@@ -147,7 +147,7 @@ async function readStoredInstances(
  */
 function selectStoredInstances(
   stored: readonly EngineStateInstance[],
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   targets: Targets | undefined,
 ) {
   const now = createMoveResolver(stored, loaded);
@@ -159,12 +159,12 @@ function selectStoredInstances(
   const addresses = new Set(stored.map(addressOf));
   return {
     meant: stored.filter((one) => isChosen(addressOf(one))),
-    isMissing: (_: string, { address }: Subject) => !addresses.has(address) && isChosen(address),
+    isMissing: (_: string, { address }: InstanceSubject) => !addresses.has(address) && isChosen(address),
   };
 }
 
 interface RefreshContext {
-  readonly loaded: Loaded;
+  readonly loaded: LoadedConfiguration;
   readonly subjects: SubjectResolver;
   readonly log: ProviderLog;
   readonly reads: ReadonlyMap<string, Value>;
@@ -173,13 +173,13 @@ interface RefreshContext {
 function groupRefreshedInstances(
   instances: readonly EngineStateInstance[],
   context: RefreshContext,
-): ReadonlyMap<string, ReadonlyMap<InstanceKey, Refreshed>> {
-  const all = new Map<string, Map<InstanceKey, Refreshed>>();
+): ReadonlyMap<string, ReadonlyMap<InstanceKey, RefreshedInstance>> {
+  const all = new Map<string, Map<InstanceKey, RefreshedInstance>>();
   for (const instance of instances) {
     if (instance.deposed !== undefined) continue;
     const refreshed = buildRefreshedInstance(instance, context);
     if (refreshed === undefined) continue;
-    const resource = all.get(instance.resource) ?? new Map<InstanceKey, Refreshed>();
+    const resource = all.get(instance.resource) ?? new Map<InstanceKey, RefreshedInstance>();
     all.set(instance.resource, resource.set(instance.key, refreshed));
   }
   return all;
@@ -188,7 +188,7 @@ function groupRefreshedInstances(
 function buildRefreshedInstance(
   { type: typeName, resource, name, key, ...stored }: EngineStateInstance,
   { loaded, subjects, log, reads }: RefreshContext,
-): Refreshed | undefined {
+): RefreshedInstance | undefined {
   const type = loaded.types.get(typeName);
   const before = type && upgradeState(typeName, type.schema, stored.schemaVersion, stored.attributes).value;
   if (type === undefined || before === undefined) return undefined;

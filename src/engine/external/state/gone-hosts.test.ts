@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import type { Circuit } from "../../../compiler/model.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
 import { fakeChange, fakePlan } from "../testing/changes.ts";
 import { handleGoneHosts } from "./gone-hosts.ts";
 
 const loaded = (onHostGone: Circuit["onHostGone"]) =>
-  ({ circuits: new Map([["web", { circuit: { onHostGone } }]]) }) as unknown as Loaded;
+  ({ circuits: new Map([["web", { circuit: { onHostGone } }]]) }) as unknown as LoadedConfiguration;
 
 /** Builds the deletion of an instance whose host was removed from the circuit and is unreachable. */
 const removedHostDeletion = (

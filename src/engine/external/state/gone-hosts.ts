@@ -4,8 +4,8 @@
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
-import type { Loaded } from "../../evaluate/load.ts";
-import { aboutGoneHost, forgetsGoneHosts, goesWithItsHost } from "../../plan/stored/deletes.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import { forgetsGoneHosts, goneHostWarning, isChangeOnGoneHost } from "../../plan/stored/deletes.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 
@@ -13,14 +13,18 @@ import type { ProviderLog } from "../provider/provider-log.ts";
  * Adds one warning to the plan for each removed host that is unreachable. If the circuit is set to forget such hosts,
  * the attached provider is instructed to remove their objects from the state only.
  */
-export function handleGoneHosts(plan: Plan, loaded: Pick<Loaded, "circuits">, log: ProviderLog): Plan {
+export function handleGoneHosts(
+  plan: Plan,
+  loaded: Pick<LoadedConfiguration, "circuits">,
+  log: ProviderLog,
+): Plan {
   if (plan.mode !== "normal") return plan;
   const reported = new Map<string, Diagnostic>();
   const changes = plan.changes.map((change): PlannedChange => {
     const { host, unread, decision } = change;
-    if (decision.keeps !== undefined || !goesWithItsHost({ host, unread, decision })) return change;
+    if (decision.keeps !== undefined || !isChangeOnGoneHost({ host, unread, decision })) return change;
     const forgets = forgetsGoneHosts(loaded, change);
-    reported.set(`${change.circuit} ${host}`, aboutGoneHost(change, forgets));
+    reported.set(`${change.circuit} ${host}`, goneHostWarning(change, forgets));
     if (!forgets) return change;
     log.keep(change.type, unmarkDeep(change.before).value, "host_gone");
     return { ...change, decision: { ...decision, keeps: "host_gone" } };

@@ -4,19 +4,22 @@
  */
 import { type Provider, parseCircuitImportId } from "../../../core/index.ts";
 import { resourceNameOf } from "../../../values/address.ts";
-import type { Loaded } from "../../evaluate/load.ts";
-import { configuredLogins, type Logins } from "../../plan/logins.ts";
-import { fromElsewhere, type ImportTarget, importLogin } from "../../plan/stored/imports.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import { createLoginLookup, type LoginLookup } from "../../plan/logins.ts";
+import { checkImportHost, type ImportTarget, importLogin } from "../../plan/stored/imports.ts";
 
 /** The objects to import and the configured logins of their hosts. */
 export interface ImportSource {
   readonly targets: readonly ImportTarget[];
-  readonly logins: Logins;
+  readonly logins: LoginLookup;
 }
 
-export const createImportSource = (targets: readonly ImportTarget[], loaded: Loaded): ImportSource => ({
+export const createImportSource = (
+  targets: readonly ImportTarget[],
+  loaded: LoadedConfiguration,
+): ImportSource => ({
   targets,
-  logins: configuredLogins(loaded),
+  logins: createLoginLookup(loaded),
 });
 
 /**
@@ -36,10 +39,10 @@ export function withImportLogins(provider: Provider, source: () => ImportSource)
       const login =
         target !== undefined
           ? importLogin(target, logins)
-          : named && logins.ofHost(named.circuit, named.host);
+          : named && logins.forHost(named.circuit, named.host);
       const response = await provider.importResource(type, id, login);
       const [first] = response.imported;
-      const otherHostWarning = target && first && fromElsewhere(target, logins, first);
+      const otherHostWarning = target && first && checkImportHost(target, logins, first);
       return otherHostWarning === undefined
         ? response
         : { ...response, diagnostics: [...response.diagnostics, otherHostWarning] };

@@ -15,13 +15,13 @@ import { valuesEqual } from "../../../values/equal.ts";
 import { at } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { Problems } from "../../evaluate/problems.ts";
-import { subjectOf } from "../../evaluate/resources/subject.ts";
-import { configuredLogins } from "../../plan/logins.ts";
-import { loginKey, sharedValues } from "../../plan/objects/shared-values.ts";
-import { leftBehind, movedFrom } from "../../plan/stored/moved-host.ts";
-import { followCounts, followMoves, movesOf } from "../../plan/stored/moves.ts";
+import { getInstanceSubject } from "../../evaluate/resources/subject.ts";
+import { createLoginLookup } from "../../plan/logins.ts";
+import { createValueInterner, loginKey } from "../../plan/objects/shared-values.ts";
+import { hostAddressChangedWarning, previousEndpoint } from "../../plan/stored/moved-host.ts";
+import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "../../plan/stored/moves.ts";
 import { emptyStateFile, State } from "../../state/state.ts";
 import type { EngineStateInstance } from "./state-instances.ts";
 
@@ -54,19 +54,22 @@ export type StoredLoginResolver = (address: StoredAddress, object: Value) => Sto
  * @param isDestroy whether the plan is in destroy mode. If so, objects on a host whose address has changed keep their stored
  *   login.
  */
-export function createStoredLoginResolver(loaded: Loaded, isDestroy: boolean): StoredLoginResolver {
-  const logins = configuredLogins(loaded);
-  const share = sharedValues();
+export function createStoredLoginResolver(
+  loaded: LoadedConfiguration,
+  isDestroy: boolean,
+): StoredLoginResolver {
+  const logins = createLoginLookup(loaded);
+  const share = createValueInterner();
   return ({ resource, key }, object) => {
-    const subject = subjectOf(loaded.resources.get(resource)?.resource, resource, key);
-    const configured = logins.of(resource, key) ?? logins.besides(subject, object);
+    const subject = getInstanceSubject(loaded.resources.get(resource)?.resource, resource, key);
+    const configured = logins.forInstance(resource, key) ?? logins.forRemovedInstance(subject, object);
     const storedLogin = getPath(object, at("ssh"));
     if (configured === undefined || (storedLogin !== undefined && valuesEqual(configured, storedLogin)))
       return undefined;
-    const from = movedFrom(object, configured);
+    const from = previousEndpoint(object, configured);
     if (isDestroy && from !== undefined) return undefined;
     const login = share(loginKey(subject.host), configured);
-    const moved = leftBehind({ subject, login, movedFrom: from });
+    const moved = hostAddressChangedWarning({ subject, login, movedFrom: from });
     return moved === undefined ? { login } : { login, moved };
   };
 }
@@ -77,7 +80,7 @@ export function createStoredLoginResolver(loaded: Loaded, isDestroy: boolean): S
  */
 export function createMoveResolver(
   stored: readonly EngineStateInstance[],
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
 ): (address: StoredAddress) => StoredAddress {
   const state = new State(emptyStateFile);
   for (const { resource, key, type, name, ...one } of stored)
@@ -87,9 +90,9 @@ export function createMoveResolver(
       { ...one, key, tainted: false, dependencies: [], createBeforeDestroy: false },
       resourceNameOf(resource).module,
     );
-  const blocks = movesOf(loaded.configuration);
+  const blocks = collectMovedBlocks(loaded.configuration);
   // Errors in the blocks are discarded here because the engine reports them.
-  const { moves } = followCounts(followMoves(state, blocks, new Problems()), loaded);
+  const { moves } = applyCountMoves(applyMovedBlocks(state, blocks, new Problems()), loaded);
   const currentAddresses = new Map(
     [...moves.values()].map(({ from, to }) => [
       instanceAddress(from.resource, from.key),
@@ -106,7 +109,7 @@ export type ReadLoginResolver = (
 
 /** Creates the login resolver for reads, which applies `moved` blocks before it looks up the configured login. */
 export const createReadLoginResolver =
-  (loaded: Loaded, isDestroy: boolean): ReadLoginResolver =>
+  (loaded: LoadedConfiguration, isDestroy: boolean): ReadLoginResolver =>
   (stored) => {
     const logins = createStoredLoginResolver(loaded, isDestroy);
     const currentAddresses = createMoveResolver(stored, loaded);

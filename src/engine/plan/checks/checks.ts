@@ -3,31 +3,34 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { inModule } from "../../../values/address.ts";
 import { isUnknown } from "../../../values/value.ts";
-import type { Loaded } from "../../evaluate/load.ts";
-import type { World } from "../../evaluate/names/world.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import type { ScopeFactory } from "../../evaluate/names/world.ts";
 import type { CheckResult } from "../../state/check-results.ts";
-import { type ConditionWords, resultOf, unmet } from "./conditions.ts";
+import { type ConditionTitles, findUnmetConditions, toCheckResult } from "./conditions.ts";
 
 /** The result of a `check` block, with a warning for each assertion that failed or is still unknown. */
-export interface MadeCheck extends CheckResult {
+export interface EvaluatedCheck extends CheckResult {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-const assertionWords: ConditionWords = {
+const assertionTitles: ConditionTitles = {
   failed: { code: "check-assertion-failed", summary: "Check block assertion failed" },
   unclear: { code: "invalid-condition-result", summary: "Invalid check assertion result" },
   later: { code: "condition-deferred", summary: "Check assertion deferred until apply" },
 };
 
 /** Evaluates the `check` blocks of all modules. */
-export const makeChecks = (world: World, { modules }: Pick<Loaded, "modules">): readonly MadeCheck[] =>
+export const evaluateCheckBlocks = (
+  world: ScopeFactory,
+  { modules }: Pick<LoadedConfiguration, "modules">,
+): readonly EvaluatedCheck[] =>
   modules.flatMap((module) => {
     const scope = world.scope({}, undefined, module);
-    return module.configuration.checks.map(({ name, assertions }): MadeCheck => {
+    return module.configuration.checks.map(({ name, assertions }): EvaluatedCheck => {
       const address = inModule(module.address, `check.${name}`);
-      const found = unmet(assertions, scope, assertionWords);
+      const found = findUnmetConditions(assertions, scope, assertionTitles);
       return {
-        ...resultOf("check", address, found),
+        ...toCheckResult("check", address, found),
         // Evaluation errors in a check are also downgraded to warnings.
         diagnostics: found.map(({ diagnostic }) => ({
           // The source range identifies a check in the root module, but a child module can have several instances.
@@ -43,7 +46,10 @@ export const makeChecks = (world: World, { modules }: Pick<Loaded, "modules">): 
  * Returns the check results for all variables with validation rules. Each result is "pass" or "unknown", because a
  * failed rule would already have stopped the plan.
  */
-export const metConditions = (world: World, { modules }: Pick<Loaded, "modules">): readonly CheckResult[] =>
+export const variableCheckResults = (
+  world: ScopeFactory,
+  { modules }: Pick<LoadedConfiguration, "modules">,
+): readonly CheckResult[] =>
   modules.flatMap((module) => {
     const scope = world.scope({}, undefined, module);
     return [...module.configuration.variables.values()].flatMap(({ name, validations }) => {

@@ -18,58 +18,68 @@ import { isUnknown } from "../../../values/value.ts";
 import { type CheckResult, worst } from "../../state/check-results.ts";
 
 /** A condition that failed, could not be evaluated or is still unknown. */
-export interface Unmet {
+export interface UnmetCondition {
   readonly status: Exclude<CheckResult["status"], "pass">;
   /** The diagnostic for the condition. Its severity is "error" regardless of the status. */
   readonly diagnostic: Diagnostic;
 }
 
 /** The diagnostic codes and summaries for failed, invalid and deferred conditions. */
-export interface ConditionWords {
+export interface ConditionTitles {
   readonly failed: DiagnosticTitle;
   readonly unclear: DiagnosticTitle;
   readonly later: DiagnosticTitle;
 }
 
 /** Evaluates conditions and returns those that did not pass, including those whose result is unknown. */
-export const unmet = (
+export const findUnmetConditions = (
   conditions: readonly Condition[],
   scope: Scope,
-  words: ConditionWords,
-): readonly Unmet[] => conditions.flatMap((condition) => unmetOne(condition, scope, words) ?? []);
+  titles: ConditionTitles,
+): readonly UnmetCondition[] =>
+  conditions.flatMap((condition) => evaluateCondition(condition, scope, titles) ?? []);
 
-function unmetOne({ condition, message }: Condition, scope: Scope, words: ConditionWords): Unmet | undefined {
+function evaluateCondition(
+  { condition, message }: Condition,
+  scope: Scope,
+  titles: ConditionTitles,
+): UnmetCondition | undefined {
   const range = condition;
   const { value, diagnostics } = evaluate(condition, scope);
   const [problem] = diagnostics.filter(({ severity }) => severity === "error");
   if (problem !== undefined) return { status: "error", diagnostic: problem };
-  const answer = convert(value, boolType);
-  if (isConversionError(answer) || answer.value.data === null) {
+  const result = convert(value, boolType);
+  if (isConversionError(result) || result.value.data === null) {
     const detail = "The condition must evaluate to true or false.";
     return {
       status: "error",
-      diagnostic: errorDiagnostic(words.unclear.code, words.unclear.summary, detail, { range }),
+      diagnostic: errorDiagnostic(titles.unclear.code, titles.unclear.summary, detail, { range }),
     };
   }
-  if (isUnknown(answer.value)) {
+  if (isUnknown(result.value)) {
     const detail =
       "The condition depends on values that are not known yet. It will be checked when this plan is applied.";
     return {
       status: "unknown",
-      diagnostic: errorDiagnostic(words.later.code, words.later.summary, detail, { range }),
+      diagnostic: errorDiagnostic(titles.later.code, titles.later.summary, detail, { range }),
     };
   }
-  if (answer.value.data === true) return undefined;
+  if (result.value.data === true) return undefined;
   return {
     status: "fail",
-    diagnostic: errorDiagnostic(words.failed.code, words.failed.summary, textOf(message, scope), { range }),
+    diagnostic: errorDiagnostic(
+      titles.failed.code,
+      titles.failed.summary,
+      evaluateErrorMessage(message, scope),
+      { range },
+    ),
   };
 }
 
 /**
  * Evaluates a condition's `error_message`. Returns a generic message if the result is sensitive, unknown or invalid.
  */
-function textOf(message: Condition["message"], scope: Scope): string {
+function evaluateErrorMessage(message: Condition["message"], scope: Scope): string {
   const { value, diagnostics } = evaluate(message, scope);
   const text = convert(value, stringType);
   const isShown = !hasErrors(diagnostics) && !isConversionError(text) && !containsHidden(text.value);
@@ -79,7 +89,11 @@ function textOf(message: Condition["message"], scope: Scope): string {
 }
 
 /** Combines the unmet conditions of one object into the check result that is stored in the state. */
-export function resultOf(kind: CheckResult["kind"], address: string, found: readonly Unmet[]): CheckResult {
+export function toCheckResult(
+  kind: CheckResult["kind"],
+  address: string,
+  found: readonly UnmetCondition[],
+): CheckResult {
   const messages = found.flatMap((each) => (each.status === "fail" ? [each.diagnostic.detail] : []));
   return { kind, address, status: worst(found), messages };
 }

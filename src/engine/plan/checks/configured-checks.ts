@@ -3,11 +3,11 @@
  * evaluate.
  */
 import { inModule } from "../../../values/address.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { Checkable, CheckResult } from "../../state/check-results.ts";
 
 /** Returns every check block, variable, output and resource that has conditions, once per module instance. */
-export function configuredConditions({ modules, resources }: Loaded): readonly Checkable[] {
+export function listCheckables({ modules, resources }: LoadedConfiguration): readonly Checkable[] {
   const named = modules.flatMap(({ address, configuration: { checks, variables, outputs } }) => {
     const at = (kind: CheckResult["kind"], text: string): Checkable => ({
       kind,
@@ -23,19 +23,19 @@ export function configuredConditions({ modules, resources }: Loaded): readonly C
       ),
     ];
   });
-  const ofResources = [...resources.values()].flatMap(({ resource, lifecycle }): readonly Checkable[] =>
+  const resourceChecks = [...resources.values()].flatMap(({ resource, lifecycle }): readonly Checkable[] =>
     resource.mode === "data" || lifecycle.preconditions.length + lifecycle.postconditions.length === 0
       ? []
       : [{ kind: "resource", address: resource.address }],
   );
-  return [...named, ...ofResources];
+  return [...named, ...resourceChecks];
 }
 
 /**
  * Returns the check results of a destroy plan. As in OpenTofu, no condition is evaluated, and the preconditions of root
  * module outputs are recorded as unknown.
  */
-export const endingConditions = ({ modules }: Loaded): readonly CheckResult[] =>
+export const destroyCheckResults = ({ modules }: LoadedConfiguration): readonly CheckResult[] =>
   modules
     .filter(({ caller }) => caller === undefined)
     .flatMap(({ configuration }) =>

@@ -5,26 +5,31 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Value } from "../../../values/value.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
-import type { Self } from "../../evaluate/names/self.ts";
-import type { World } from "../../evaluate/names/world.ts";
+import type { InstanceBindings } from "../../evaluate/names/self.ts";
+import type { ScopeFactory } from "../../evaluate/names/world.ts";
 import type { CheckResult } from "../../state/check-results.ts";
-import { type ConditionWords, resultOf, type Unmet, unmet } from "./conditions.ts";
+import {
+  type ConditionTitles,
+  findUnmetConditions,
+  toCheckResult,
+  type UnmetCondition,
+} from "./conditions.ts";
 
-const wordsFor = (what: string): ConditionWords => ({
-  failed: { code: "condition-failed", summary: `Resource ${what} failed` },
-  unclear: { code: "invalid-condition-result", summary: `Invalid ${what} result` },
-  later: { code: "condition-deferred", summary: `Resource ${what} deferred until apply` },
+const conditionTitles = (blockType: string): ConditionTitles => ({
+  failed: { code: "condition-failed", summary: `Resource ${blockType} failed` },
+  unclear: { code: "invalid-condition-result", summary: `Invalid ${blockType} result` },
+  later: { code: "condition-deferred", summary: `Resource ${blockType} deferred until apply` },
 });
 
-const preconditionWords = wordsFor("precondition");
-const postconditionWords = wordsFor("postcondition");
+const preconditionTitles = conditionTitles("precondition");
+const postconditionTitles = conditionTitles("postcondition");
 
 /** Returns an error for each precondition of an instance that fails. */
 export const failedPreconditions = (
   loaded: LoadedResource,
-  self: Self,
-  world: World,
-): readonly Diagnostic[] => problemsIn(unmetPreconditions(loaded, self, world));
+  self: InstanceBindings,
+  world: ScopeFactory,
+): readonly Diagnostic[] => conditionErrors(unmetPreconditions(loaded, self, world));
 
 /**
  * Returns an error for each postcondition that fails for the current or planned object of an instance.
@@ -33,10 +38,10 @@ export const failedPreconditions = (
  */
 export const failedPostconditions = (
   loaded: LoadedResource,
-  self: Self,
+  self: InstanceBindings,
   object: Value,
-  world: World,
-): readonly Diagnostic[] => problemsIn(unmetPostconditions(loaded, self, object, world));
+  world: ScopeFactory,
+): readonly Diagnostic[] => conditionErrors(unmetPostconditions(loaded, self, object, world));
 
 /**
  * Evaluates all conditions of an instance and returns the check result to store in the state, or undefined if the
@@ -44,47 +49,51 @@ export const failedPostconditions = (
  */
 export function conditionResult(
   loaded: LoadedResource,
-  self: Self,
+  self: InstanceBindings,
   { address, object }: { readonly address: string; readonly object: Value },
-  world: World,
+  world: ScopeFactory,
 ): (CheckResult & { readonly diagnostics: readonly Diagnostic[] }) | undefined {
   const found = [
     ...unmetPreconditions(loaded, self, world),
     ...unmetPostconditions(loaded, self, object, world),
   ];
-  const result = plannedResult(loaded, address, found);
-  return result && { ...result, diagnostics: problemsIn(found) };
+  const result = plannedCheckResult(loaded, address, found);
+  return result && { ...result, diagnostics: conditionErrors(found) };
 }
 
 /**
  * Builds the check result that a plan records for an instance, or returns undefined if the resource has no conditions.
  */
-export const plannedResult = (
+export const plannedCheckResult = (
   { lifecycle: { preconditions, postconditions } }: LoadedResource,
   address: string,
-  found: readonly Unmet[],
+  found: readonly UnmetCondition[],
 ): CheckResult | undefined =>
-  preconditions.length + postconditions.length === 0 ? undefined : resultOf("resource", address, found);
+  preconditions.length + postconditions.length === 0 ? undefined : toCheckResult("resource", address, found);
 
 export const unmetPreconditions = (
   { lifecycle, module }: LoadedResource,
-  self: Self,
-  world: World,
-): readonly Unmet[] =>
+  self: InstanceBindings,
+  world: ScopeFactory,
+): readonly UnmetCondition[] =>
   lifecycle.preconditions.length === 0
     ? []
-    : unmet(lifecycle.preconditions, world.scope(self, [], module), preconditionWords);
+    : findUnmetConditions(lifecycle.preconditions, world.scope(self, [], module), preconditionTitles);
 
 export const unmetPostconditions = (
   { lifecycle, module }: LoadedResource,
-  self: Self,
+  self: InstanceBindings,
   object: Value,
-  world: World,
-): readonly Unmet[] =>
+  world: ScopeFactory,
+): readonly UnmetCondition[] =>
   lifecycle.postconditions.length === 0
     ? []
-    : unmet(lifecycle.postconditions, world.scope({ ...self, object }, [], module), postconditionWords);
+    : findUnmetConditions(
+        lifecycle.postconditions,
+        world.scope({ ...self, object }, [], module),
+        postconditionTitles,
+      );
 
 /** Returns the errors of the conditions that have definitely failed, omitting those whose result is still unknown. */
-export const problemsIn = (found: readonly Unmet[]): readonly Diagnostic[] =>
+export const conditionErrors = (found: readonly UnmetCondition[]): readonly Diagnostic[] =>
   found.flatMap(({ status, diagnostic }) => (status === "unknown" ? [] : [diagnostic]));

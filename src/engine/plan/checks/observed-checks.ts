@@ -5,78 +5,90 @@
 import { isNull } from "../../../values/value.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
 import { PhaseValues } from "../../evaluate/names/phase-values.ts";
-import { createWorld, type World } from "../../evaluate/names/world.ts";
+import { createScopeFactory, type ScopeFactory } from "../../evaluate/names/world.ts";
 import type { Problems } from "../../evaluate/problems.ts";
-import { expandResource, keysOf, selfOf } from "../../evaluate/resources/expansion.ts";
-import { subjectOf } from "../../evaluate/resources/subject.ts";
+import { expandResource, getInstanceBindings, listInstanceKeys } from "../../evaluate/resources/expansion.ts";
+import { getInstanceSubject } from "../../evaluate/resources/subject.ts";
 import type { CheckResult } from "../../state/check-results.ts";
 import { markedObject } from "../planned-instance.ts";
-import type { DecideOptions } from "../planning.ts";
+import type { PlanningOptions } from "../planning.ts";
 import type { RefreshedInstances } from "../stored/refresh.ts";
-import { makeChecks, metConditions } from "./checks.ts";
-import { plannedResult, problemsIn, unmetPostconditions, unmetPreconditions } from "./instance-conditions.ts";
-import { outputConditions } from "./output-conditions.ts";
+import { evaluateCheckBlocks, variableCheckResults } from "./checks.ts";
+import {
+  conditionErrors,
+  plannedCheckResult,
+  unmetPostconditions,
+  unmetPreconditions,
+} from "./instance-conditions.ts";
+import { evaluateOutputConditions } from "./output-conditions.ts";
 
-type Observing = Pick<DecideOptions, "loaded" | "selection"> & { readonly refreshed: RefreshedInstances };
+type RefreshCheckOptions = Pick<PlanningOptions, "loaded" | "selection"> & {
+  readonly refreshed: RefreshedInstances;
+};
 
 /** Evaluates the selected checks and conditions against the refreshed objects and returns their results. */
-export function observedChecks(observing: Observing, problems: Problems): readonly CheckResult[] {
-  const { loaded, selection } = observing;
+export function evaluateRefreshChecks(
+  options: RefreshCheckOptions,
+  problems: Problems,
+): readonly CheckResult[] {
+  const { loaded, selection } = options;
   const values = new PhaseValues();
   const warn = (problem: Parameters<Problems["report"]>[0]) =>
     problems.report({ ...problem, severity: "warning" });
-  const world = createWorld(loaded.surroundings, values, warn);
+  const world = createScopeFactory(loaded.surroundings, values, warn);
   const instances = [...loaded.resources.values()].flatMap((resource) =>
-    observedInstances(resource, observing, values, world),
+    registerObservedInstances(resource, options, values, world),
   );
   const found = [
-    ...instances.flatMap((instance) => instanceResult(instance, world)),
-    ...(selection.isPartial ? [] : [...makeChecks(world, loaded), ...outputConditions(world, loaded)]),
+    ...instances.flatMap((instance) => checkInstance(instance, world)),
+    ...(selection.isPartial
+      ? []
+      : [...evaluateCheckBlocks(world, loaded), ...evaluateOutputConditions(world, loaded)]),
   ];
   for (const { diagnostics } of found) for (const problem of diagnostics) warn(problem);
-  return [...found, ...metConditions(world, loaded)];
+  return [...found, ...variableCheckResults(world, loaded)];
 }
 
-type Observed = ReturnType<typeof observedInstances>[number];
+type ObservedInstance = ReturnType<typeof registerObservedInstances>[number];
 
 /**
  * Makes the refreshed objects of a resource available to expressions, and returns its selected instances. Returns an
  * empty list if the resource cannot be expanded.
  */
-function observedInstances(
+function registerObservedInstances(
   loaded: LoadedResource,
-  { refreshed, selection }: Observing,
+  { refreshed, selection }: RefreshCheckOptions,
   values: PhaseValues,
-  world: World,
+  world: ScopeFactory,
 ) {
   const { resource, type, module } = loaded;
   const { address } = resource;
   const { expansion } = expandResource(resource, world.scope({}, undefined, module));
   if (expansion === undefined) return [];
   values.declare(address, expansion, type.objectType);
-  return keysOf(expansion).flatMap((key) => {
+  return listInstanceKeys(expansion).flatMap((key) => {
     const stored = refreshed.get(address)?.get(key);
-    const isThere = stored !== undefined && !isNull(stored.object);
-    const object = isThere ? markedObject(type, stored.object, stored.marks) : undefined;
+    const exists = stored !== undefined && !isNull(stored.object);
+    const object = exists ? markedObject(type, stored.object, stored.marks) : undefined;
     if (object !== undefined) values.set(address, key, object);
-    const subject = stored?.subject ?? subjectOf(resource, address, key, expansion);
+    const subject = stored?.subject ?? getInstanceSubject(resource, address, key, expansion);
     return selection.includes(address, subject)
-      ? [{ loaded, self: selfOf(expansion, key), subject, object }]
+      ? [{ loaded, self: getInstanceBindings(expansion, key), subject, object }]
       : [];
   });
 }
 
-function instanceResult({ loaded, self, subject, object }: Observed, world: World) {
+function checkInstance({ loaded, self, subject, object }: ObservedInstance, world: ScopeFactory) {
   const { address } = subject;
   const unmet = [
     ...unmetPreconditions(loaded, self, world),
     ...(object === undefined ? [] : unmetPostconditions(loaded, self, object, world)),
   ];
-  const result = plannedResult(loaded, address, unmet);
+  const result = plannedCheckResult(loaded, address, unmet);
   if (result === undefined) return [];
   // Postconditions cannot be evaluated for a missing object, so their result is unknown.
-  const isOpen =
+  const isUndetermined =
     object === undefined && loaded.lifecycle.postconditions.length > 0 && result.status === "pass";
-  const diagnostics = problemsIn(unmet).map((problem) => ({ address, ...problem }));
-  return [{ ...result, ...(isOpen ? { status: "unknown" as const } : {}), diagnostics }];
+  const diagnostics = conditionErrors(unmet).map((problem) => ({ address, ...problem }));
+  return [{ ...result, ...(isUndetermined ? { status: "unknown" as const } : {}), diagnostics }];
 }

@@ -12,7 +12,7 @@ import type { PlannedInstance } from "../planned-instance.ts";
  * Returns a warning for each address that a circuit lists under several host names. Steps that use `run_on` are
  * ignored.
  */
-export function namesOfOneHost(instances: readonly PlannedInstance[]): readonly Diagnostic[] {
+export function findDuplicateHosts(instances: readonly PlannedInstance[]): readonly Diagnostic[] {
   const endpoints = new Map<
     string,
     { readonly endpoint: string; readonly circuit: string; readonly names: Set<string> }
@@ -28,10 +28,10 @@ export function namesOfOneHost(instances: readonly PlannedInstance[]): readonly 
     found.names.add(host);
     endpoints.set(key, found);
   }
-  return [...endpoints.values()].filter(({ names }) => names.size > 1).map(twice);
+  return [...endpoints.values()].filter(({ names }) => names.size > 1).map(duplicateHostWarning);
 }
 
-function twice({
+function duplicateHostWarning({
   endpoint,
   circuit,
   names,

@@ -3,7 +3,7 @@ import { kinds } from "../../../resources/index.ts";
 import { fromPlain, type PlainObject } from "../../../values/plain.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
-import { sharedObjects } from "./shared-objects.ts";
+import { findSharedObjects } from "./shared-objects.ts";
 
 function planned(kind: string, address: string, settings: PlainObject): PlannedInstance {
   const { schema } = kinds.get(`conn3x_${kind}`)!;
@@ -24,8 +24,10 @@ const file = (address: string, content: string, more: PlainObject = {}) =>
   planned("file", address, { id: "/a", path: "/a", content, ...more });
 
 test("keeps a removed line only if another step manages the same line of the file", () => {
-  expect(sharedObjects([line("old", "10.0.0.2 db")], [line("other", "10.0.0.3 cache")])).toEqual(new Map());
-  expect(sharedObjects([line("old", "10.0.0.2 db")], [line("new", "10.0.0.2 db")])).toEqual(
+  expect(findSharedObjects([line("old", "10.0.0.2 db")], [line("other", "10.0.0.3 cache")])).toEqual(
+    new Map(),
+  );
+  expect(findSharedObjects([line("old", "10.0.0.2 db")], [line("new", "10.0.0.2 db")])).toEqual(
     new Map([["old", { holder: "new", keeps: "shared" }]]),
   );
 });
@@ -36,9 +38,9 @@ test("treats hosts behind different bastions as different machines unless their 
     return { ...one, subject: { ...one.subject, host } };
   };
   const ending = [behind("old", "gate1", "web1")];
-  expect(sharedObjects(ending, [behind("new", "gate2", "web2")]).size).toBe(0);
-  expect(sharedObjects(ending, [behind("new", "gate1", "web2")]).size).toBe(1);
-  expect(sharedObjects(ending, [behind("new", "gate2", "web1")]).size).toBe(1);
+  expect(findSharedObjects(ending, [behind("new", "gate2", "web2")]).size).toBe(0);
+  expect(findSharedObjects(ending, [behind("new", "gate1", "web2")]).size).toBe(1);
+  expect(findSharedObjects(ending, [behind("new", "gate2", "web1")]).size).toBe(1);
 });
 
 test.each<[kind: string, settings: PlainObject, path: string]>([
@@ -51,7 +53,7 @@ test.each<[kind: string, settings: PlainObject, path: string]>([
 ])("keeps the file of a %s step %j that becomes a file step, and the reverse", (kind, settings, path) => {
   const named = planned(kind, "named", { id: "ops", ...settings });
   const plain = file("plain", "x", { id: path, path });
-  expect(sharedObjects([named], [plain]).get("named")).toEqual({ holder: "plain", keeps: "shared" });
-  expect(sharedObjects([plain], [named]).get("plain")).toEqual({ holder: "named", keeps: "shared" });
-  expect(sharedObjects([named], [file("other", "x")]).size).toBe(0);
+  expect(findSharedObjects([named], [plain]).get("named")).toEqual({ holder: "plain", keeps: "shared" });
+  expect(findSharedObjects([plain], [named]).get("plain")).toEqual({ holder: "named", keeps: "shared" });
+  expect(findSharedObjects([named], [file("other", "x")]).size).toBe(0);
 });

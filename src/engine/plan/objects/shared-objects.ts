@@ -13,7 +13,7 @@ import { objectName, type PlannedInstance } from "../planned-instance.ts";
  * @param unselected the configured objects of instances that a partial run does not plan
  * @returns the instance that still manages each object and the reason to keep the object, indexed by {@link objectName}
  */
-export function sharedObjects(
+export function findSharedObjects(
   ending: readonly PlannedInstance[],
   staying: readonly PlannedInstance[],
   unselected: readonly ManagedObject[] = [],
@@ -23,21 +23,21 @@ export function sharedObjects(
     ending.map((instance) => {
       const { object, realNames } = instance.existing!;
       return {
-        ...managedObject(instance, realNames),
+        ...toManagedObject(instance, realNames),
         planned: object,
-        isDeletedLast: endsAfterwards(instance),
+        isDeletedLast: isDeletedAfterReplacement(instance),
       };
     }),
-    [...staying.map((one) => managedObject(one, one.realNames ?? one.existing?.realNames)), ...unselected],
+    [...staying.map((one) => toManagedObject(one, one.realNames ?? one.existing?.realNames)), ...unselected],
   );
   return new Map(retentions.flatMap((one, i) => (one ? [[objectName(ending[i]!), one] as const] : [])));
 }
 
-const managedObject = (
+const toManagedObject = (
   { type, planned, subject: { address, host } }: PlannedInstance,
   realNames: PlannedInstance["realNames"],
 ) => ({ type, planned, address, host, ...(realNames && { realNames }) });
 
 /** Checks whether an object is deleted only after its replacement has been created. */
-const endsAfterwards = ({ deposed, decision }: PlannedInstance): boolean =>
+const isDeletedAfterReplacement = ({ deposed, decision }: PlannedInstance): boolean =>
   deposed !== undefined || decision.createFirst === true;

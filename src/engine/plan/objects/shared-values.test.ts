@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { stringType } from "../../../values/type.ts";
 import { boolValue, nullValue, objectValue, stringValue, type Value } from "../../../values/value.ts";
 import { isEntries } from "../../../values/walk.ts";
-import { sharedValues, withSharedLogin } from "./shared-values.ts";
+import { createValueInterner, internLogin } from "./shared-values.ts";
 
 const login = (user: string): Value => objectValue({ user: stringValue(user), agent: nullValue(stringType) });
 const object = (path: string, user: string): Value =>
@@ -10,13 +10,13 @@ const object = (path: string, user: string): Value =>
 const ssh = ({ data }: Value): Value | undefined => (isEntries(data) ? data.get("ssh") : undefined);
 
 test("reuses one value for equal logins of a host and leaves different logins unchanged", () => {
-  const share = sharedValues();
-  const first = withSharedLogin(object("/a", "root"), "web1", share);
-  const second = withSharedLogin(object("/b", "root"), "web1", share);
+  const share = createValueInterner();
+  const first = internLogin(object("/a", "root"), "web1", share);
+  const second = internLogin(object("/b", "root"), "web1", share);
   expect(second).toEqual(object("/b", "root"));
   expect(ssh(second)).toBe(ssh(first));
-  expect(ssh(withSharedLogin(object("/c", "deploy"), "web1", share))).toEqual(login("deploy"));
-  expect(ssh(withSharedLogin(object("/d", "deploy"), "web2", share))).not.toBe(ssh(first));
+  expect(ssh(internLogin(object("/c", "deploy"), "web1", share))).toEqual(login("deploy"));
+  expect(ssh(internLogin(object("/d", "deploy"), "web2", share))).not.toBe(ssh(first));
 });
 
 test("reuses the same object for typed nulls and booleans", () => {

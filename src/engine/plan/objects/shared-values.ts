@@ -12,14 +12,14 @@ import { isEntries } from "../../../values/walk.ts";
  *
  * @param key groups values that are likely to be equal
  */
-export type Share = (endpoint: string, value: Value) => Value;
+export type ValueInterner = (key: string, value: Value) => Value;
 
-export function sharedValues(): Share {
-  const met = new Map<string, Value>();
-  return (endpoint, value) => {
-    const last = met.get(endpoint);
+export function createValueInterner(): ValueInterner {
+  const lastByKey = new Map<string, Value>();
+  return (key, value) => {
+    const last = lastByKey.get(key);
     if (last !== undefined && valuesEqual(last, value)) return last;
-    met.set(endpoint, value);
+    lastByKey.set(key, value);
     return value;
   };
 }
@@ -28,7 +28,7 @@ export function sharedValues(): Share {
 export const loginKey = (host: string | undefined): string => `ssh ${host ?? ""}`;
 
 /** Returns the object with its `ssh` block replaced by the interned copy. */
-export function withSharedLogin(object: Value, host: string | undefined, share: Share): Value {
+export function internLogin(object: Value, host: string | undefined, share: ValueInterner): Value {
   const own = isEntries(object.data) ? object.data.get("ssh") : undefined;
   if (own === undefined || !isEntries(object.data)) return object;
   const shared = share(loginKey(host), own);

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { staysOnHost } from "./stays-on-host.ts";
+import { retainedObjectWarnings } from "./stays-on-host.ts";
 
 const pair = (address: string, holder: string) => ({ address, holder });
-const texts = (...staying: Parameters<typeof staysOnHost>[0]) =>
-  staysOnHost(staying).map(({ summary, detail, address }) => `${address}: ${summary}: ${detail}`);
+const warningTexts = (...staying: Parameters<typeof retainedObjectWarnings>[0]) =>
+  retainedObjectWarnings(staying).map(({ summary, detail, address }) => `${address}: ${summary}: ${detail}`);
 
 test("reports all objects of a renamed host in one warning that suggests a moved block", () => {
-  const found = texts(
+  const found = warningTexts(
     pair('conn3x_file.web__a["web1"]', 'conn3x_file.web__a["www1"]'),
     pair('conn3x_package.web__b["web1/x"]', 'conn3x_package.web__b["www1/x"]'),
     pair('module.m["k"].conn3x_file.web__a["web1"]', 'module.m["k"].conn3x_file.web__a["www1"]'),
@@ -18,7 +18,7 @@ test("reports all objects of a renamed host in one warning that suggests a moved
 });
 
 test("uses bracket syntax for a name that is not an identifier", () => {
-  const [found] = texts(pair('conn3x_file.web__a["a.b"]', 'conn3x_file.web__a["c"]'));
+  const [found] = warningTexts(pair('conn3x_file.web__a["a.b"]', 'conn3x_file.web__a["c"]'));
   expect(found).toContain('from = host["a.b"] and to = host.c');
 });
 
@@ -42,7 +42,7 @@ test.each([
   ],
   ["does not suggest a moved block for a resource outside any circuit", "conn3x_file.plain", undefined],
 ])("%s", (_, holder, advice) => {
-  const [found] = texts(pair('conn3x_file.web__old["web1"]', holder));
+  const [found] = warningTexts(pair('conn3x_file.web__old["web1"]', holder));
   if (advice === undefined) expect(found).not.toContain("moved block");
   else expect(found).toContain(advice);
 });
@@ -51,11 +51,11 @@ test.each([
   ["step", "web", "conn3x_file.web__NAME"],
   ["module", "web", 'module.web__NAME["k"].conn3x_file.role__a'],
   ["module", "module.web__outer.role", "module.web__outer.module.role__NAME.conn3x_file.inner__a"],
-])("reports a renamed %s in circuit %s with one warning for all hosts", (what, circuit, resource) => {
+])("reports a renamed %s in circuit %s with one warning for all hosts", (noun, circuit, resource) => {
   const on = (host: string, name: string) => `${resource.replace("NAME", name)}["${host}"]`;
-  const found = texts(...["a", "b"].map((host) => pair(on(host, "old"), on(host, "new"))));
+  const found = warningTexts(...["a", "b"].map((host) => pair(on(host, "old"), on(host, "new"))));
   expect(found).toEqual([
-    expect.stringContaining(`In circuit ${circuit}, 2 instances of ${what} old are being removed`),
+    expect.stringContaining(`In circuit ${circuit}, 2 instances of ${noun} old are being removed`),
   ]);
-  expect(found[0]).toContain(`from = ${what}.old and to = ${what}.new`);
+  expect(found[0]).toContain(`from = ${noun}.old and to = ${noun}.new`);
 });

@@ -11,13 +11,13 @@ import { groupBy } from "../../../values/group-by.ts";
 import { displayName } from "../../../values/step-name.ts";
 import { isIdentifier } from "../../../values/strings.ts";
 import { subjectFromAddress } from "../../evaluate/resources/subject.ts";
-import { concerned } from "../instance-reporter.ts";
+import { instanceLocation } from "../instance-reporter.ts";
 
 /**
  * An object that stays on its host, with the addresses of the instance that releases it and the instance that still
  * manages it.
  */
-export interface StayingObject {
+export interface RetainedObject {
   readonly address: string;
   readonly holder: string;
   readonly keeps?: KeptBecause;
@@ -29,34 +29,34 @@ export interface StayingObject {
  * Returns a warning for each retained object. Objects of a host, step or module that appears to have been renamed share
  * one warning.
  */
-export function staysOnHost(staying: readonly StayingObject[]): readonly Diagnostic[] {
-  const directories = staying.filter(({ keeps }) => keeps === "managed_contents");
+export function retainedObjectWarnings(retained: readonly RetainedObject[]): readonly Diagnostic[] {
+  const directories = retained.filter(({ keeps }) => keeps === "managed_contents");
   // Alternative steps with opposite conditions are intended, so `when` causes no warning.
-  const same = staying.filter(({ keeps, action }) => keeps !== "managed_contents" && action !== "update");
-  return [...sameObjectWarnings(same), ...directories.map(keptForContents)];
+  const same = retained.filter(({ keeps, action }) => keeps !== "managed_contents" && action !== "update");
+  return [...sameObjectWarnings(same), ...directories.map(retainedDirectoryWarning)];
 }
 
-const nameAt = (address: string): string => displayName(subjectFromAddress(address));
+const displayNameFromAddress = (address: string): string => displayName(subjectFromAddress(address));
 
-const locationAt = (address: string) => concerned(subjectFromAddress(address));
+const locationFromAddress = (address: string) => instanceLocation(subjectFromAddress(address));
 
-const keptForContents = ({ address, holder }: StayingObject): Diagnostic =>
+const retainedDirectoryWarning = ({ address, holder }: RetainedObject): Diagnostic =>
   warningDiagnostic(
     "directory-not-deleted",
     "Directory will not be deleted",
-    `The directory of ${nameAt(address)} stays on the host with all of its contents, because ${nameAt(holder)} manages a path in it. To delete the directory, remove both steps in the same run.`,
-    locationAt(address),
+    `The directory of ${displayNameFromAddress(address)} stays on the host with all of its contents, because ${displayNameFromAddress(holder)} manages a path in it. To delete the directory, remove both steps in the same run.`,
+    locationFromAddress(address),
   );
 
-function sameObjectWarnings(staying: readonly StayingObject[]): readonly Diagnostic[] {
-  const renamed = groupBy(staying, (object) => {
-    const rename = renameOf(object);
+function sameObjectWarnings(retained: readonly RetainedObject[]): readonly Diagnostic[] {
+  const renamed = groupBy(retained, (object) => {
+    const rename = detectRename(object);
     return rename === undefined ? "" : JSON.stringify(rename);
   });
   return [...renamed].flatMap(([rename, objects]) =>
     rename === "" || objects.length === 1
-      ? objects.map(staysFor)
-      : [staysForRenamed(JSON.parse(rename) as Rename, objects)],
+      ? objects.map(retainedObjectWarning)
+      : [renameWarning(JSON.parse(rename) as Rename, objects)],
   );
 }
 
@@ -68,45 +68,45 @@ interface Rename {
   readonly to: string;
 }
 
-function staysFor({ address, holder }: StayingObject): Diagnostic {
-  const rename = renameOf({ address, holder });
+function retainedObjectWarning({ address, holder }: RetainedObject): Diagnostic {
+  const rename = detectRename({ address, holder });
   const detail =
     address === holder
-      ? `The old object of ${nameAt(address)} and its replacement, ${nameAt(holder)}, are the same object on the host. It will be updated and will not be deleted afterwards.`
-      : `${nameAt(address)} is being removed, but ${nameAt(holder)} manages the same object on the same host. The old instance is removed from the state only, and the object stays on the host.${rename === undefined ? "" : advice(rename)}`;
+      ? `The old object of ${displayNameFromAddress(address)} and its replacement, ${displayNameFromAddress(holder)}, are the same object on the host. It will be updated and will not be deleted afterwards.`
+      : `${displayNameFromAddress(address)} is being removed, but ${displayNameFromAddress(holder)} manages the same object on the same host. The old instance is removed from the state only, and the object stays on the host.${rename === undefined ? "" : movedBlockHint(rename)}`;
   return warningDiagnostic(
     "object-not-deleted",
     "Object will not be deleted from the host",
     detail,
-    locationAt(address),
+    locationFromAddress(address),
   );
 }
 
-function staysForRenamed(rename: Rename, objects: readonly StayingObject[]): Diagnostic {
+function renameWarning(rename: Rename, objects: readonly RetainedObject[]): Diagnostic {
   const { what, circuit, from, to } = rename;
   return warningDiagnostic(
     "object-not-deleted",
     "Objects will not be deleted from the host",
-    `In circuit ${circuit}, ${objects.length} instances of ${what} ${from} are being removed, but ${what} ${to} manages the same objects. The old instances are removed from the state only, and the objects stay on the host.${advice(rename)}`,
-    locationAt(objects[0]!.address),
+    `In circuit ${circuit}, ${objects.length} instances of ${what} ${from} are being removed, but ${what} ${to} manages the same objects. The old instances are removed from the state only, and the objects stay on the host.${movedBlockHint(rename)}`,
+    locationFromAddress(objects[0]!.address),
   );
 }
 
 /** Returns the hint to add a `moved` block, which preserves the state across a rename. */
-const advice = ({ what, from, to }: Rename): string =>
-  ` If you renamed ${what} ${from} to ${to}, keep its state by adding a moved block to the circuit with from = ${named(what, from)} and to = ${named(what, to)}. Otherwise the objects are treated as adopted, and by default they stay on the host when you remove them from the configuration later.`;
+const movedBlockHint = ({ what, from, to }: Rename): string =>
+  ` If you renamed ${what} ${from} to ${to}, keep its state by adding a moved block to the circuit with from = ${formatReference(what, from)} and to = ${formatReference(what, to)}. Otherwise the objects are treated as adopted, and by default they stay on the host when you remove them from the configuration later.`;
 
-const named = (what: string, name: string): string =>
+const formatReference = (what: string, name: string): string =>
   isIdentifier(name) ? `${what}.${name}` : `${what}[${JSON.stringify(name)}]`;
 
 /**
  * Detects a rename, which is a pair of addresses that differ only in the name of one host, step or module in a circuit.
  * Addresses are compared because the state has no other record of the old instance's identity.
  */
-function renameOf({ address, holder }: StayingObject): Rename | undefined {
+function detectRename({ address, holder }: RetainedObject): Rename | undefined {
   const [old, now] = [parseAddress(address), parseAddress(holder)];
   if (old === undefined || now === undefined || old.modules.length !== now.modules.length) return undefined;
-  const [before, after] = [namesIn(old), namesIn(now)];
+  const [before, after] = [splitNamedParts(old), splitNamedParts(now)];
   const [at, ...more] = [...before.keys()].filter((i) => before[i]!.name !== after[i]!.name);
   if (at === undefined || more.length > 0) return undefined;
   if (before.some(({ rest }, i) => rest !== after[i]!.rest)) return undefined;
@@ -125,7 +125,7 @@ interface NamedPart extends Pick<Rename, "what" | "circuit"> {
 }
 
 /** Splits an address into its renameable parts: the modules (outermost first), the step and the host. */
-function namesIn({ modules, type, name, key }: InstanceAddress): readonly NamedPart[] {
+function splitNamedParts({ modules, type, name, key }: InstanceAddress): readonly NamedPart[] {
   const member = (what: Rename["what"], compiled: string, rest: unknown): NamedPart => {
     const { circuit = compiled, member: own } = splitResourceName(compiled) ?? {};
     return { what, circuit, name: own, rest: JSON.stringify([circuit, rest]) };

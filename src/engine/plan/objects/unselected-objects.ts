@@ -5,12 +5,12 @@
 import { configuredWithId, type ManagedObject, removalDeletesData } from "../../../core/index.ts";
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
-import { configuredObject } from "../plan-instance.ts";
+import { evaluateInstanceConfig } from "../plan-instance.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
-import type { Planning } from "../planning.ts";
+import type { PlanningState } from "../planning.ts";
 
 /** Registers the unselected stored instances with the provider, so that no selected step deletes their keys. */
-export function recordUnselected({ selection, refreshed, provider }: Planning): void {
+export function recordUnselected({ selection, refreshed, provider }: PlanningState): void {
   if (!selection.isPartial) return;
   for (const [resource, instances] of refreshed) {
     for (const { subject, type, object, private: priorPrivate } of instances.values()) {
@@ -26,8 +26,8 @@ export function recordUnselected({ selection, refreshed, provider }: Planning): 
  *
  * @param ending the instances whose stored objects the plan removes
  */
-export function unselectedObjects(
-  { mode, selection, refreshed, unapplied, planned, world }: Planning,
+export function findUnselectedObjects(
+  { mode, selection, refreshed, unapplied, planned, world }: PlanningState,
   ending: readonly PlannedInstance[],
 ): readonly ManagedObject[] {
   if (!selection.isPartial) return [];
@@ -46,7 +46,7 @@ export function unselectedObjects(
     const { type } = instance.loaded;
     if (!types.has(type.name)) return [];
     // The errors of an instance are reported by the run that selects it.
-    const configured = configuredObject(instance, world, [], (diagnostics) => !hasErrors(diagnostics));
+    const configured = evaluateInstanceConfig(instance, world, [], (diagnostics) => !hasErrors(diagnostics));
     const object = configured && configuredWithId(type.name, configured.config);
     const { address, host } = instance.subject;
     return object === undefined ? [] : [{ type, planned: object, address, host }];

@@ -5,9 +5,9 @@
 import { findRevertedSettings } from "../../../core/index.ts";
 import { topName } from "../../../revision/comparison.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
-import { withStored } from "../ignored-changes.ts";
+import { applyIgnoreChanges } from "../ignored-changes.ts";
 import { type ConfiguredInstance, configuredInstances } from "./configured-instances.ts";
 
 /**
@@ -17,21 +17,21 @@ import { type ConfiguredInstance, configuredInstances } from "./configured-insta
  * @param plan a refresh-only plan, in which `before` is the expected object and `after` is the actual object. Plans of
  *   other modes are returned unchanged.
  */
-export async function withConfiguredDrift(plan: Plan, loaded: Loaded): Promise<Plan> {
+export async function withConfiguredDrift(plan: Plan, loaded: LoadedConfiguration): Promise<Plan> {
   if (plan.mode !== "refresh-only" || !plan.changes.some(hasDrift)) return plan;
   const instances = configuredInstances(plan, loaded);
   const changes: PlannedChange[] = [];
   // The changes are processed sequentially because each of them may open local files.
   for (const change of plan.changes) {
     const configured = hasDrift(change) ? instances.get(change.address) : undefined;
-    changes.push(configured === undefined ? change : await narrowed(change, configured));
+    changes.push(configured === undefined ? change : await filterDrift(change, configured));
   }
   return { ...plan, changes };
 }
 
 const hasDrift = ({ decision }: PlannedChange): boolean => decision.drift.length > 0;
 
-async function narrowed(
+async function filterDrift(
   change: PlannedChange,
   { resource: { lifecycle, type }, evaluate }: ConfiguredInstance,
 ): Promise<PlannedChange> {
@@ -39,7 +39,7 @@ async function narrowed(
   if (written === undefined) return change;
   const prior = unmarkDeep(change.after).value;
   const { ignoreChanges } = lifecycle;
-  const config = withStored(type.schema, unmarkDeep(written).value, prior, ignoreChanges);
+  const config = applyIgnoreChanges(type.schema, unmarkDeep(written).value, prior, ignoreChanges);
   const names = await findRevertedSettings(
     change.type,
     { config, prior, lastApplied: unmarkDeep(change.before).value },

@@ -1,15 +1,15 @@
 /** @module Collects `removed` blocks and matches them against instances. */
 import type { Configuration, Removed } from "../../../compiler/index.ts";
 import { parseAddress } from "../../../values/address.ts";
-import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
+import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
 /** A `removed` block, with the names of the module calls that lead to its module. */
 export type DeclaredRemoval = Removed & { readonly path: readonly string[] };
 
 /** Returns the `removed` blocks of a configuration and of all its child modules. */
-export const removalsOf = (configuration: Configuration): readonly DeclaredRemoval[] =>
-  [...configurationsOf(configuration)].flatMap(({ configuration: { removed }, path }) =>
+export const collectRemovedBlocks = (configuration: Configuration): readonly DeclaredRemoval[] =>
+  [...walkConfigurations(configuration)].flatMap(({ configuration: { removed }, path }) =>
     removed.map((block) => ({ ...block, path })),
   );
 
@@ -17,18 +17,18 @@ export const removalsOf = (configuration: Configuration): readonly DeclaredRemov
  * Checks whether a `removed` block applies to an instance. A module or resource address without a key covers all of its
  * instances.
  */
-export function isRemoved(
+export function matchesRemovedBlock(
   { path, from: { modules, resource } }: DeclaredRemoval,
   { resource: address, key }: Pick<PlannedInstance, "resource" | "key">,
 ): boolean {
   const own = parseAddress(address);
   if (own === undefined) return false;
   const steps = [...path.map((name) => ({ name, key: undefined })), ...modules];
-  const leadsThere = steps.every(
+  const isInModule = steps.every(
     (step, at) =>
       step.name === own.modules[at]?.name && (step.key === undefined || step.key === own.modules[at]?.key),
   );
-  if (!leadsThere) return false;
+  if (!isInModule) return false;
   if (resource === undefined) return true;
   if (steps.length !== own.modules.length) return false;
   if (resource.type !== own.type || resource.name !== own.name) return false;

@@ -4,16 +4,16 @@ import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { KeptBecause, Reason } from "../../../revision/decision.ts";
 import { isNull } from "../../../values/value.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { Problems } from "../../evaluate/problems.ts";
-import type { Subject } from "../../evaluate/resources/subject.ts";
+import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
 import type { PlannedChange } from "../../plan.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
-import type { Planning } from "../planning.ts";
-import { type DeclaredRemoval, isRemoved, removalsOf } from "./declared-removals.ts";
-import { destroyOrder } from "./destroy-order.ts";
+import type { PlanningState } from "../planning.ts";
+import { collectRemovedBlocks, type DeclaredRemoval, matchesRemovedBlock } from "./declared-removals.ts";
+import { sortForDestroy } from "./destroy-order.ts";
 import { planDelete } from "./plan-delete.ts";
-import type { Refreshed } from "./refresh.ts";
+import type { RefreshedInstance } from "./refresh.ts";
 import { instanceRemovalReason } from "./removal-reason.ts";
 
 /**
@@ -21,45 +21,49 @@ import { instanceRemovalReason } from "./removal-reason.ts";
  * destroy order.
  */
 export async function planDeletes(
-  planning: Planning,
+  planning: PlanningState,
   problems: Problems,
 ): Promise<readonly PlannedInstance[]> {
   const { loaded, mode, refreshed, provider } = planning;
-  const ending: Refreshed[] = [];
+  const toDelete: RefreshedInstance[] = [];
   // Objects from an interrupted create are also managed by Conn3x, so they are deleted like any other object.
   for (const [address, instances] of [...refreshed, ...planning.begun]) {
     const kept = new Set(planning.planned.get(address)?.map(({ key }) => key));
     for (const [key, instance] of instances) {
       const { subject } = instance;
-      const isOver = !kept.has(key) && !isNull(instance.object);
-      if (isOver && planning.selection.includes(address, subject)) ending.push(instance);
+      const isObsolete = !kept.has(key) && !isNull(instance.object);
+      if (isObsolete && planning.selection.includes(address, subject)) toDelete.push(instance);
     }
   }
   for (const instance of planning.deposed) {
-    const isThere = !isNull(instance.object);
-    if (isThere && planning.selection.includes(instance.resource, instance.subject)) ending.push(instance);
+    const exists = !isNull(instance.object);
+    if (exists && planning.selection.includes(instance.resource, instance.subject)) toDelete.push(instance);
   }
-  const removed = removalsOf(loaded.configuration);
+  const removed = collectRemovedBlocks(loaded.configuration);
   const deletes = await Promise.all(
-    ending.map((instance) =>
+    toDelete.map((instance) =>
       planDelete(
         instance,
         loaded.resources.get(instance.resource),
-        reasonOf(planning, instance, mode),
+        deleteReason(planning, instance, mode),
         provider,
         problems,
-        removed.some((block) => !block.destroy && isRemoved(block, instance)),
+        removed.some((block) => !block.destroy && matchesRemovedBlock(block, instance)),
       ),
     ),
   );
   const planned = deletes.filter((instance) => instance !== undefined);
-  return destroyOrder(
-    planned.map((instance) => withLeftBehind(planning, removed, instance, problems)),
+  return sortForDestroy(
+    planned.map((instance) => forgetIfRequested(planning, removed, instance, problems)),
     loaded,
   );
 }
 
-function reasonOf(planning: Planning, instance: Refreshed, mode: Planning["mode"]): Reason {
+function deleteReason(
+  planning: PlanningState,
+  instance: RefreshedInstance,
+  mode: PlanningState["mode"],
+): Reason {
   if (instance.stored.deposed !== undefined) return { kind: "deposed" };
   return mode === "destroy" ? { kind: "destroy" } : removalReason(planning, instance);
 }
@@ -68,7 +72,7 @@ function reasonOf(planning: Planning, instance: Refreshed, mode: Planning["mode"
  * Determines whether an instance is deleted because its host left the circuit, or because the step or its key was
  * removed.
  */
-function removalReason({ loaded, planned }: Planning, { resource, subject }: Refreshed): Reason {
+function removalReason({ loaded, planned }: PlanningState, { resource, subject }: RefreshedInstance): Reason {
   if (!loaded.resources.has(resource)) return { kind: "removed" };
   const hostStays = planned.get(resource)?.some((other) => other.subject.host === subject.host) ?? false;
   return instanceRemovalReason(loaded, subject, hostStays);
@@ -78,22 +82,22 @@ function removalReason({ loaded, planned }: Planning, { resource, subject }: Ref
  * Turns a deletion into a removal from the state only, if a `removed` block requests that, or if the removed host is
  * unreachable and the circuit sets `on_host_gone = "forget"`.
  */
-function withLeftBehind(
-  planning: Planning,
+function forgetIfRequested(
+  planning: PlanningState,
   removed: readonly DeclaredRemoval[],
   instance: PlannedInstance,
   problems: Problems,
 ): PlannedInstance {
   const { loaded } = planning;
-  const block = removed.find((one) => isRemoved(one, instance));
-  if (block !== undefined) return block.destroy ? instance : kept(instance, "forgotten");
+  const block = removed.find((one) => matchesRemovedBlock(one, instance));
+  if (block !== undefined) return block.destroy ? instance : withKeptObject(instance, "forgotten");
   if (!planning.refresh || !isOnGoneHost(instance)) return instance;
   const forgets = forgetsGoneHosts(loaded, instance.subject);
-  problems.report(aboutGoneHost(instance.subject, forgets));
-  return forgets ? kept(instance, "host_gone") : instance;
+  problems.report(goneHostWarning(instance.subject, forgets));
+  return forgets ? withKeptObject(instance, "host_gone") : instance;
 }
 
-const kept = (instance: PlannedInstance, keeps: KeptBecause): PlannedInstance => ({
+const withKeptObject = (instance: PlannedInstance, keeps: KeptBecause): PlannedInstance => ({
   ...instance,
   decision: { ...instance.decision, keeps },
 });
@@ -102,10 +106,10 @@ const kept = (instance: PlannedInstance, keeps: KeptBecause): PlannedInstance =>
  * Checks whether an instance is being deleted from a host that was removed from the configuration and is unreachable.
  */
 export const isOnGoneHost = ({ subject, existing, decision }: PlannedInstance): boolean =>
-  goesWithItsHost({ host: subject.host, unread: existing?.unread, decision });
+  isChangeOnGoneHost({ host: subject.host, unread: existing?.unread, decision });
 
 /** Performs the check of {@link isOnGoneHost} on a planned change. */
-export const goesWithItsHost = ({
+export const isChangeOnGoneHost = ({
   host,
   unread,
   decision: { action, reasons },
@@ -116,22 +120,24 @@ export const goesWithItsHost = ({
   reasons.some(({ kind }) => kind === "host_removed" || kind === "removed");
 
 /** Checks whether the instance's circuit sets `on_host_gone = "forget"`. */
-export const forgetsGoneHosts = ({ circuits }: Pick<Loaded, "circuits">, { circuit }: Subject): boolean =>
-  circuit !== undefined && circuits.get(circuit)?.circuit.onHostGone === "forget";
+export const forgetsGoneHosts = (
+  { circuits }: Pick<LoadedConfiguration, "circuits">,
+  { circuit }: InstanceSubject,
+): boolean => circuit !== undefined && circuits.get(circuit)?.circuit.onHostGone === "forget";
 
 /**
  * Returns the warning for a removed host that is unreachable.
  *
  * @param forgets the result of {@link forgetsGoneHosts}
  */
-export const aboutGoneHost = (subject: Subject, forgets: boolean): Diagnostic =>
-  forgets ? hostForgotten(subject) : hostGone(subject);
+export const goneHostWarning = (subject: InstanceSubject, forgets: boolean): Diagnostic =>
+  forgets ? forgottenHostWarning(subject) : unreachableHostWarning(subject);
 
 /** Returns the sentences that explain how to deal with a removed host that is unreachable. */
-export const goneHostAdvice = ({ host, circuit }: Subject): string =>
+export const goneHostAdvice = ({ host, circuit }: InstanceSubject): string =>
   `Make ${host} reachable for one more apply. If the host no longer exists, remove its objects from the state with conn3x state rm, with a removed block that sets destroy = false, or with on_host_gone = "forget" in circuit ${circuit}.`;
 
-const hostGone = (subject: Subject): Diagnostic =>
+const unreachableHostWarning = (subject: InstanceSubject): Diagnostic =>
   warningDiagnostic(
     "removed-host-unreachable",
     "Removed host is unreachable",
@@ -139,7 +145,7 @@ const hostGone = (subject: Subject): Diagnostic =>
     { host: subject.host! },
   );
 
-const hostForgotten = (subject: Subject): Diagnostic =>
+const forgottenHostWarning = (subject: InstanceSubject): Diagnostic =>
   warningDiagnostic(
     "host-forgotten",
     "Unreachable host will be removed from the state",
@@ -152,9 +158,9 @@ const hostForgotten = (subject: Subject): Diagnostic =>
  * without `hosts` is a valid circuit module, so deleting that line by mistake would otherwise destroy all of its
  * objects.
  */
-export const lostHosts = (
+export const checkMissingHosts = (
   { circuits }: Pick<Configuration, "circuits">,
-  instances: readonly Pick<Subject, "circuit">[],
+  instances: readonly Pick<InstanceSubject, "circuit">[],
 ): readonly Diagnostic[] =>
   circuits
     .filter(({ name, isCalled }) => isCalled && instances.some(({ circuit }) => circuit === name))

@@ -1,29 +1,29 @@
 /** @module Orders deletions in the reverse of the creation order. */
 
 import { groupBy } from "../../../values/group-by.ts";
-import type { Loaded } from "../../evaluate/load.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { type Dependencies, sortTopologically } from "../../graph/order.ts";
 import { storedDependencies } from "../../state/stored-dependencies.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
 /** Sorts instances for deletion, so that dependents come before their dependencies. */
-export function destroyOrder(
+export function sortForDestroy(
   instances: readonly PlannedInstance[],
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
 ): readonly PlannedInstance[] {
   const byResource = groupByResource(instances);
-  return destroyedResources(byResource, loaded).flatMap((resource) => byResource.get(resource)!);
+  return resourceDestroyOrder(byResource, loaded).flatMap((resource) => byResource.get(resource)!);
 }
 
 /** Maps each resource with planned deletions to the resources whose instances must be deleted first. */
 export function destroyDependencies(
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
 ): Dependencies {
-  const order = destroyedResources(byResource, loaded);
+  const order = resourceDestroyOrder(byResource, loaded);
   const position = new Map(order.map((resource, i) => [resource, i]));
   const before = new Map<string, string[]>(order.map((resource) => [resource, []]));
-  for (const [resource, dependencies] of whatCameBefore(byResource, loaded)) {
+  for (const [resource, dependencies] of creationDependencies(byResource, loaded)) {
     for (const dependency of dependencies) {
       // If the state and the configuration conflict, only the dependencies that agree with the computed order are kept.
       if ((position.get(dependency) ?? -1) > position.get(resource)!) before.get(dependency)!.push(resource);
@@ -36,24 +36,24 @@ export const groupByResource = (
   instances: readonly PlannedInstance[],
 ): ReadonlyMap<string, readonly PlannedInstance[]> => groupBy(instances, ({ resource }) => resource);
 
-const destroyedResources = (
+const resourceDestroyOrder = (
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
-  loaded: Loaded,
-): readonly string[] => [...sortTopologically(whatCameBefore(byResource, loaded)).names].reverse();
+  loaded: LoadedConfiguration,
+): readonly string[] => [...sortTopologically(creationDependencies(byResource, loaded)).names].reverse();
 
 /**
  * Returns the creation dependencies between the given resources, merged from the state and the current configuration.
  */
-function whatCameBefore(
+function creationDependencies(
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
 ): Dependencies {
   const dependencies = new Map<string, readonly string[]>();
-  const meant = storedDependencies(byResource.keys());
+  const resolveStored = storedDependencies(byResource.keys());
   for (const [resource, instances] of byResource) {
     const all = new Set(loaded.resources.get(resource)?.allAfter);
     const stored = new Set(instances.flatMap(({ existing }) => existing?.stored.dependencies ?? []));
-    for (const name of [...stored].flatMap((dependency) => meant(resource, dependency))) {
+    for (const name of [...stored].flatMap((dependency) => resolveStored(resource, dependency))) {
       // A stored dependency is dropped if the configuration has since reversed it (as when a step now waits for a
       // handler), because keeping both would form a cycle.
       if (!all.has(name) && !loaded.resources.get(name)?.allAfter.includes(resource)) all.add(name);

@@ -29,15 +29,15 @@ import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../../values/walk.ts";
-import type { Loaded, LoadedResource } from "../../evaluate/load.ts";
-import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
-import { createWorld } from "../../evaluate/names/world.ts";
+import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load.ts";
+import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
+import { createScopeFactory } from "../../evaluate/names/world.ts";
 import type { Problems } from "../../evaluate/problems.ts";
-import { expand, keysOf, selfOf } from "../../evaluate/resources/expansion.ts";
-import { nothingKnown } from "../../evaluate/resources/resource-values.ts";
+import { expand, getInstanceBindings, listInstanceKeys } from "../../evaluate/resources/expansion.ts";
+import { unknownResources } from "../../evaluate/resources/resource-values.ts";
 import { State, type StateInstance } from "../../state/state.ts";
 import { storedInstance } from "../../state/stored-object.ts";
-import { configuredLogins, type Logins } from "../logins.ts";
+import { createLoginLookup, type LoginLookup } from "../logins.ts";
 
 /** An existing object to import, and the instance that will manage it. */
 export interface ImportTarget {
@@ -62,51 +62,58 @@ export interface StateWithImports {
  * Evaluates the root module's `import` blocks and reports invalid ones. If `unknown` is "passed", imports with unknown
  * keys or IDs are skipped instead of reported.
  */
-export function importTargets(
-  loaded: Loaded,
+export function evaluateImportTargets(
+  loaded: LoadedConfiguration,
   problems: Problems,
   unknown: "error" | "passed" = "error",
 ): readonly ImportTarget[] {
-  for (const { configuration, path } of configurationsOf(loaded.configuration))
-    if (path.length > 0) for (const block of configuration.imports) problems.report(inModules(block));
+  for (const { configuration, path } of walkConfigurations(loaded.configuration))
+    if (path.length > 0)
+      for (const block of configuration.imports) problems.report(importInModuleError(block));
   const { imports } = loaded.configuration;
   if (imports.length === 0) return [];
-  const world = createWorld(loaded.surroundings, nothingKnown, (problem) => problems.report(problem));
+  const world = createScopeFactory(loaded.surroundings, unknownResources, (problem) =>
+    problems.report(problem),
+  );
   const found = new Map<string, ImportTarget>();
   for (const block of imports) {
-    if (unknown === "passed" && isOpen(block, world.scope({}))) continue;
+    if (unknown === "passed" && hasUnknownKeys(block, world.scope({}))) continue;
     const { expansion, diagnostics } = expand(block.forEach, undefined, world.scope({}));
     problems.reportAll(diagnostics);
-    for (const key of expansion === undefined ? [] : keysOf(expansion)) {
-      const scope = world.scope(selfOf(expansion!, key));
+    for (const key of expansion === undefined ? [] : listInstanceKeys(expansion)) {
+      const scope = world.scope(getInstanceBindings(expansion!, key));
       if (unknown === "passed" && isUnknown(evaluate(block.id, scope).value)) continue;
-      const target = targetOf(block, scope, problems);
+      const target = evaluateImportTarget(block, scope, problems);
       if (target === undefined) continue;
       const address = instanceAddress(target.resource, target.key);
       const other = found.get(address);
       if (other === undefined) found.set(address, target);
-      else problems.report(twice(address, block.range));
+      else problems.report(duplicateImportError(address, block.range));
     }
   }
   return [...found.values()];
 }
 
 /** Validates `import` blocks without reading the state or contacting any host. */
-export function checkImports(loaded: Loaded, problems: Problems): void {
-  const targets = importTargets(loaded, problems, "passed");
+export function checkImports(loaded: LoadedConfiguration, problems: Problems): void {
+  const targets = evaluateImportTargets(loaded, problems, "passed");
   // A target may appear to be missing only because its declaration failed to compile.
   if (hasErrors(loaded.configuration.diagnostics)) return;
   for (const target of targets)
-    if (!loaded.resources.has(target.resource)) problems.report(notConfigured(target));
+    if (!loaded.resources.has(target.resource)) problems.report(importNotConfiguredError(target));
 }
 
 /** Checks whether the `for_each` of an `import` block is not fully known. */
-function isOpen({ forEach }: Import, scope: Scope): boolean {
+function hasUnknownKeys({ forEach }: Import, scope: Scope): boolean {
   const value = forEach && evaluate(forEach, scope).value;
   return value !== undefined && !isWhollyKnown(value);
 }
 
-function targetOf({ to, id, range }: Import, scope: Scope, problems: Problems): ImportTarget | undefined {
+function evaluateImportTarget(
+  { to, id, range }: Import,
+  scope: Scope,
+  problems: Problems,
+): ImportTarget | undefined {
   const address = parseAddress(to, (expression) => {
     const { value, diagnostics } = evaluate(expression, scope);
     problems.reportAll(diagnostics);
@@ -115,26 +122,26 @@ function targetOf({ to, id, range }: Import, scope: Scope, problems: Problems): 
     return data instanceof BigFloat && data.isInteger ? data.toNumber() : undefined;
   });
   if (address?.resource === undefined) {
-    problems.report(notAnInstance(to));
+    problems.report(invalidAddressError(to));
     return undefined;
   }
   const { value, diagnostics } = evaluate(id, scope);
   if (!problems.reportAll(diagnostics)) return undefined;
-  const wrong = containsHidden(value)
+  const errorDetail = containsHidden(value)
     ? `The import ID cannot be ${containsMark(value, "sensitive") ? "sensitive" : "ephemeral"}, because it is shown in the plan.`
     : isUnknown(value)
       ? "The import ID depends on values that are known only after apply. Apply the resources that it depends on first."
       : typeof value.data !== "string" || value.data === ""
         ? "The import ID must be a non-empty string."
         : undefined;
-  if (wrong !== undefined) {
-    problems.report(errorDiagnostic("invalid-import-id", "Invalid import ID", wrong, { range: id }));
+  if (errorDetail !== undefined) {
+    problems.report(errorDiagnostic("invalid-import-id", "Invalid import ID", errorDetail, { range: id }));
     return undefined;
   }
-  return { ...instanceAt(address, address.resource), id: value.data as string, range };
+  return { ...toInstanceRef(address, address.resource), id: value.data as string, range };
 }
 
-const instanceAt = ({ modules }: Address, { key, ...name }: NonNullable<Address["resource"]>) => ({
+const toInstanceRef = ({ modules }: Address, { key, ...name }: NonNullable<Address["resource"]>) => ({
   resource: resourceAddress({ module: moduleText({ modules }), type: name.type, name: name.name }),
   key,
 });
@@ -143,38 +150,38 @@ const instanceAt = ({ modules }: Address, { key, ...name }: NonNullable<Address[
  * Imports the targets into a copy of the state. Targets that are already in the state were imported by an earlier run
  * and are skipped.
  */
-export async function takeInImports(
+export async function importIntoState(
   state: State,
   targets: readonly ImportTarget[],
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   provider: Provider,
   problems: Problems,
 ): Promise<StateWithImports> {
   const missing = targets.filter(({ resource, key }) => state.get(resource, key) === undefined);
   if (missing.length === 0) return { state, imports: new Map() };
-  const logins = configuredLogins(loaded);
+  const logins = createLoginLookup(loaded);
   const found = await Promise.all(
     missing.map(async (target) => ({
       target,
-      instance: await imported(target, loaded, logins, provider, problems),
+      instance: await importObject(target, loaded, logins, provider, problems),
     })),
   );
-  const taking = new State(state.toFile({ serial: 0, lineage: "" }));
+  const workingState = new State(state.toFile({ serial: 0, lineage: "" }));
   const imports = new Map<string, ImportTarget>();
   for (const { target, instance } of found) {
     if (instance === undefined) continue;
     const { module, type, name } = resourceNameOf(target.resource);
-    taking.put(type, name, instance, module);
+    workingState.put(type, name, instance, module);
     imports.set(instanceAddress(target.resource, target.key), target);
   }
-  return { state: taking, imports };
+  return { state: workingState, imports };
 }
 
 /** Imports one object through the provider. Returns the instance to store, or undefined if errors were reported. */
-export async function imported(
+export async function importObject(
   target: ImportTarget,
-  loaded: Loaded,
-  logins: Logins,
+  loaded: LoadedConfiguration,
+  logins: LoginLookup,
   provider: Provider,
   problems: Problems,
 ): Promise<StateInstance | undefined> {
@@ -183,52 +190,56 @@ export async function imported(
   const location = range === undefined ? { address } : { address, range };
   const configured = loaded.resources.get(resource);
   if (configured === undefined) {
-    problems.report(notConfigured(target));
+    problems.report(importNotConfiguredError(target));
     return undefined;
   }
-  const answer = await provider.importResource(configured.type.name, id, importLogin(target, logins));
-  problems.reportAll(answer.diagnostics.map((diagnostic) => ({ ...location, ...diagnostic })));
-  const [first] = answer.imported;
-  if (hasErrors(answer.diagnostics) || first === undefined) return undefined;
-  const elsewhere = fromElsewhere(target, logins, first);
-  if (elsewhere !== undefined) problems.report({ ...elsewhere, ...location });
-  return asStored(first, key, configured);
+  const response = await provider.importResource(configured.type.name, id, importLogin(target, logins));
+  problems.reportAll(response.diagnostics.map((diagnostic) => ({ ...location, ...diagnostic })));
+  const [first] = response.imported;
+  if (hasErrors(response.diagnostics) || first === undefined) return undefined;
+  const mismatch = checkImportHost(target, logins, first);
+  if (mismatch !== undefined) problems.report({ ...mismatch, ...location });
+  return toStateInstance(first, key, configured);
 }
 
 /**
  * Returns the configured login for the host that an import ID names, or the target instance's login if the ID names no
  * host.
  */
-export function importLogin({ resource, key, id }: ImportTarget, logins: Logins): Value | undefined {
-  const own = logins.of(resource, key);
+export function importLogin({ resource, key, id }: ImportTarget, logins: LoginLookup): Value | undefined {
+  const own = logins.forInstance(resource, key);
   const named = parseCircuitImportId(id);
   if (named === undefined) return own;
-  const host = logins.ofHost(named.circuit, named.host);
+  const host = logins.forHost(named.circuit, named.host);
   // The target's own login is preferred, because its step may log in as a different user than the circuit's first step.
   return own !== undefined && host !== undefined && getEndpoint(own) === getEndpoint(host) ? own : host;
 }
 
 /** Returns a warning if the imported object is on a different host than the target instance is configured for. */
-export function fromElsewhere(
+export function checkImportHost(
   { resource, key }: ImportTarget,
-  logins: Logins,
+  logins: LoginLookup,
   { state }: ImportedInstance,
 ): Diagnostic | undefined {
-  const login = logins.of(resource, key);
+  const login = logins.forInstance(resource, key);
   const from = getPath(state, at("ssh", "address"))?.data;
   const to = login && getPath(login, at("address"))?.data;
   if (to === undefined || from === to) return undefined;
-  return anotherHost(instanceAddress(resource, key), maskIfSecret(String(from)), maskIfSecret(String(to)));
+  return hostMismatchWarning(
+    instanceAddress(resource, key),
+    maskIfSecret(String(from)),
+    maskIfSecret(String(to)),
+  );
 }
 
-const anotherHost = (address: string, from: string, to: string): Diagnostic =>
+const hostMismatchWarning = (address: string, from: string, to: string): Diagnostic =>
   warningDiagnostic(
     "import-host-mismatch",
     "Object imported from a different host",
     `The import ID of ${address} refers to ${from}, but the configuration connects to ${to}. The next plan will create the object on ${to} and stop managing the object on ${from}.`,
   );
 
-function asStored(
+function toStateInstance(
   { state, private: secret }: ImportedInstance,
   key: InstanceKey,
   { type, dependencies, createBeforeDestroy }: LoadedResource,
@@ -250,7 +261,7 @@ function asStored(
  * Returns the error for an import target that is not in the configuration. Such an object would be deleted immediately
  * after the import.
  */
-export function notConfigured({ resource, key, range }: ImportTarget): Diagnostic {
+export function importNotConfiguredError({ resource, key, range }: ImportTarget): Diagnostic {
   const address = instanceAddress(resource, key);
   return errorDiagnostic(
     "import-target-not-configured",
@@ -260,7 +271,7 @@ export function notConfigured({ resource, key, range }: ImportTarget): Diagnosti
   );
 }
 
-const inModules = ({ range }: Import): Diagnostic =>
+const importInModuleError = ({ range }: Import): Diagnostic =>
   errorDiagnostic(
     "import-block-in-module",
     "Import block not allowed in a child module",
@@ -268,7 +279,7 @@ const inModules = ({ range }: Import): Diagnostic =>
     { range },
   );
 
-const twice = (address: string, range: SourceRange): Diagnostic =>
+const duplicateImportError = (address: string, range: SourceRange): Diagnostic =>
   errorDiagnostic(
     "duplicate-import",
     "Duplicate import block",
@@ -276,7 +287,7 @@ const twice = (address: string, range: SourceRange): Diagnostic =>
     { range },
   );
 
-const notAnInstance = (range: SourceRange): Diagnostic =>
+const invalidAddressError = (range: SourceRange): Diagnostic =>
   errorDiagnostic(
     "invalid-resource-address",
     "Invalid resource address",

@@ -8,21 +8,21 @@ import { skips } from "../../../revision/skip.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
 import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
 import { nullValue } from "../../../values/value.ts";
-import type { Loaded, LoadedResource } from "../../evaluate/load.ts";
-import type { Subject } from "../../evaluate/resources/subject.ts";
+import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load.ts";
+import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { markedObject } from "../planned-instance.ts";
 import { type ConfiguredInstance, configuredInstances } from "./configured-instances.ts";
 
 /** Checks whether a configured instance is selected but is not in the state, even after `moved` blocks are applied. */
-export type IsMissing = (resource: string, subject: Subject) => boolean;
+export type IsMissing = (resource: string, subject: InstanceSubject) => boolean;
 
 /**
  * Adds an entry with the reason `create` and no action for each missing instance, in step order. No host is contacted.
  *
  * @param plan a refresh-only plan
  */
-export function withMissing(plan: Plan, loaded: Loaded, isMissing: IsMissing): Plan {
+export function addMissingInstances(plan: Plan, loaded: LoadedConfiguration, isMissing: IsMissing): Plan {
   const instances = configuredInstances(plan, loaded);
   const missing = [...instances.values()]
     .filter(({ resource, subject }) => hasObjects(resource) && isMissing(resource.resource.address, subject))

@@ -6,17 +6,17 @@ import { at } from "../../../values/path.ts";
 import { secretParts } from "../../../values/secrets/secret-registry.ts";
 import type { Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import type { Subject } from "../../evaluate/resources/subject.ts";
+import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
 
 /** Returns the endpoint of a stored object if it differs from the configured endpoint, and undefined otherwise. */
-export function movedFrom(stored: Value, configured: Value | undefined): Endpoint | undefined {
+export function previousEndpoint(stored: Value, configured: Value | undefined): Endpoint | undefined {
   const [old, now] = [getEndpoint(getPath(stored, at("ssh"))), getEndpoint(configured)];
   return old !== undefined && now !== undefined && old !== now ? old : undefined;
 }
 
 /** An instance whose host may have a different address now than when the instance was created. */
-interface MovedInstance {
-  readonly subject: Subject;
+interface RelocatedInstance {
+  readonly subject: InstanceSubject;
   /** The configured `ssh` block. */
   readonly login: Value | undefined;
   readonly movedFrom: Endpoint | undefined;
@@ -26,7 +26,11 @@ interface MovedInstance {
  * Returns a warning that the object at the host's old address is no longer managed. Returns undefined for a handler, or
  * if the address has not changed.
  */
-export function leftBehind({ subject, login, movedFrom }: MovedInstance): Diagnostic | undefined {
+export function hostAddressChangedWarning({
+  subject,
+  login,
+  movedFrom,
+}: RelocatedInstance): Diagnostic | undefined {
   if (movedFrom === undefined || subject.role === "handler") return undefined;
   const { host } = subject;
   const now = getEndpoint(login) ?? "";

@@ -16,8 +16,8 @@ import {
   resourceNameOf,
   storedHostKey,
 } from "../../../values/address.ts";
-import type { Loaded } from "../../evaluate/load.ts";
-import { configurationsOf } from "../../evaluate/modules/module-tree.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import type { Problems } from "../../evaluate/problems.ts";
 import { State, type StateResource } from "../../state/state.ts";
 
@@ -43,8 +43,8 @@ export interface DeclaredMove extends Moved {
 }
 
 /** Returns the `moved` blocks of a configuration and of all its child modules. */
-export const movesOf = (configuration: Configuration): readonly DeclaredMove[] =>
-  [...configurationsOf(configuration)].flatMap(({ configuration: { moved }, path }) =>
+export const collectMovedBlocks = (configuration: Configuration): readonly DeclaredMove[] =>
+  [...walkConfigurations(configuration)].flatMap(({ configuration: { moved }, path }) =>
     moved.map((block) => ({ ...block, path })),
   );
 
@@ -52,76 +52,87 @@ export const movesOf = (configuration: Configuration): readonly DeclaredMove[] =
  * Applies `moved` blocks to a copy of the state. The blocks are applied repeatedly, so that a chain of moves reaches
  * its final address.
  */
-export function followMoves(state: State, moved: readonly DeclaredMove[], problems: Problems): MovedState {
-  let moving: State | undefined;
+export function applyMovedBlocks(
+  state: State,
+  moved: readonly DeclaredMove[],
+  problems: Problems,
+): MovedState {
+  let workingState: State | undefined;
   const moves = new Map<string, MovedInstance>();
   const report = (problem: Diagnostic) => problems.report(problem);
   for (let round = 0; round < moved.length; round++) {
     let changed = false;
     for (const block of moved) {
-      for (const step of stepsOf(block, moving ?? state, report)) {
-        moving ??= new State(state.toFile({ serial: 0, lineage: "" }));
-        carryOut(moving, moves, step);
+      for (const step of findBlockMoves(block, workingState ?? state, report)) {
+        workingState ??= new State(state.toFile({ serial: 0, lineage: "" }));
+        moveInstance(workingState, moves, step);
         changed = true;
       }
     }
     if (!changed) break;
   }
-  return { state: moving ?? state, moves };
+  return { state: workingState ?? state, moves };
 }
 
 /**
  * Applies only the selected moves, plus any moves that are needed to free their target addresses. All other instances
  * keep their stored address.
  */
-export function onlyMoves(state: State, moves: Moves, isMeant: (move: MovedInstance) => boolean): MovedState {
+export function applySelectedMoves(
+  state: State,
+  moves: Moves,
+  isSelected: (move: MovedInstance) => boolean,
+): MovedState {
   const byOrigin = new Map(
     [...moves].map(([to, move]) => [instanceAddress(move.from.resource, move.from.key), { to, move }]),
   );
-  const meant = new Map([...moves].filter(([, move]) => isMeant(move)));
-  for (const to of meant.keys()) {
-    const inTheWay = byOrigin.get(to);
-    if (inTheWay !== undefined) meant.set(inTheWay.to, inTheWay.move);
+  const selected = new Map([...moves].filter(([, move]) => isSelected(move)));
+  for (const to of selected.keys()) {
+    const blocking = byOrigin.get(to);
+    if (blocking !== undefined) selected.set(blocking.to, blocking.move);
   }
-  if (meant.size === 0) return { state, moves: meant };
-  const moving = new State(state.toFile({ serial: 0, lineage: "" }));
-  for (const { from } of meant.values()) moving.remove(from.resource, from.key);
-  for (const { from, to } of meant.values())
-    moving.put(to.type, to.name, { ...state.get(from.resource, from.key)!, key: to.key }, to.module);
-  return { state: moving, moves: meant };
+  if (selected.size === 0) return { state, moves: selected };
+  const workingState = new State(state.toFile({ serial: 0, lineage: "" }));
+  for (const { from } of selected.values()) workingState.remove(from.resource, from.key);
+  for (const { from, to } of selected.values())
+    workingState.put(to.type, to.name, { ...state.get(from.resource, from.key)!, key: to.key }, to.module);
+  return { state: workingState, moves: selected };
 }
 
 /**
  * Applies the implicit moves that result from adding or removing `count` on a resource or module. As in OpenTofu, the
  * single instance and the instance with index 0 are treated as the same object.
  */
-export function followCounts(
+export function applyCountMoves(
   { state, moves }: MovedState,
-  { resources }: Pick<Loaded, "resources">,
+  { resources }: Pick<LoadedConfiguration, "resources">,
 ): MovedState {
-  let moving: State | undefined;
+  let workingState: State | undefined;
   const now = new Map(moves);
   for (const [address, { resource }] of resources) {
-    for (const from of [address, ...withOtherCounts(address)]) {
+    for (const from of [address, ...countAddressVariants(address)]) {
       if (from !== address && resources.has(from)) continue;
-      for (const key of keysOf((moving ?? state).resources.get(from))) {
-        const there = keyByCount(resource, key);
-        const stays = from === address && there === key;
-        if (stays || (moving ?? state).objects(address, there).length > 0) continue;
-        moving ??= new State(state.toFile({ serial: 0, lineage: "" }));
-        const to = { ...resourceNameOf(address), key: there };
-        carryOut(moving, now, { from: { resource: from, key }, to });
+      for (const key of storedKeys((workingState ?? state).resources.get(from))) {
+        const destination = adjustKeyForCount(resource, key);
+        const stays = from === address && destination === key;
+        if (stays || (workingState ?? state).objects(address, destination).length > 0) continue;
+        workingState ??= new State(state.toFile({ serial: 0, lineage: "" }));
+        const to = { ...resourceNameOf(address), key: destination };
+        moveInstance(workingState, now, { from: { resource: from, key }, to });
       }
     }
   }
-  return { state: moving ?? state, moves: now };
+  return { state: workingState ?? state, moves: now };
 }
 
 /**
  * Converts a stored key to match the resource's current `count`: no key becomes 0 if `count` is set, and 0 becomes no
  * key if it is not.
  */
-function keyByCount({ forEach, count }: Pick<Resource, "forEach" | "count">, key: InstanceKey): InstanceKey {
+function adjustKeyForCount(
+  { forEach, count }: Pick<Resource, "forEach" | "count">,
+  key: InstanceKey,
+): InstanceKey {
   if (forEach !== undefined) return key;
   if (count !== undefined) return key ?? 0;
   return key === 0 ? undefined : key;
@@ -130,7 +141,7 @@ function keyByCount({ forEach, count }: Pick<Resource, "forEach" | "count">, key
 /**
  * Returns the variants of an address in which one module is switched between the forms `module.a` and `module.a[0]`.
  */
-function withOtherCounts(address: string): readonly string[] {
+function countAddressVariants(address: string): readonly string[] {
   if (!address.startsWith("module.")) return [];
   const parsed = parseAddress(address);
   return (parsed?.modules ?? []).flatMap(({ name, key }, at) => {
@@ -144,31 +155,34 @@ function withOtherCounts(address: string): readonly string[] {
  * Returns the instance keys of a stored resource, including keys that have only deposed objects. As in OpenTofu,
  * deposed objects are moved too.
  */
-const keysOf = (resource: StateResource | undefined): ReadonlySet<InstanceKey> =>
+const storedKeys = (resource: StateResource | undefined): ReadonlySet<InstanceKey> =>
   new Set([
     ...(resource?.instances.keys() ?? []),
     ...[...(resource?.deposed?.values() ?? [])].map(({ key }) => key),
   ]);
 
 /** Returns the moves that one block causes in the state, and reports moves whose target address is occupied. */
-function stepsOf(block: DeclaredMove, state: State, report: Report): readonly MovedInstance[] {
+function findBlockMoves(block: DeclaredMove, state: State, report: Report): readonly MovedInstance[] {
   const { from, to, range } = block;
   if (from.resource?.type !== to.resource?.type) {
-    report(notAlike(from, to, range));
+    report(moveMismatchError(from, to, range));
     return [];
   }
   const steps: MovedInstance[] = [];
   for (const [resource, stored] of state.resources) {
     const address = parseAddress(resource);
-    if (address === undefined || !mayBeMeant(block, address)) continue;
-    for (const key of keysOf(stored)) {
+    if (address === undefined || !canMatchResource(block, address)) continue;
+    for (const key of storedKeys(stored)) {
       const now = newAddress(block, { ...address, key });
       if (now === undefined) continue;
       const target = resourceNameOf(formatAddress({ ...now, key: undefined }));
-      const there = resourceAddress(target);
-      if (state.objects(there, now.key).length === 0)
+      const destination = resourceAddress(target);
+      if (state.objects(destination, now.key).length === 0)
         steps.push({ from: { resource, key }, to: { ...target, key: now.key } });
-      else report(blocked(instanceAddress(resource, key), instanceAddress(there, now.key), range));
+      else
+        report(
+          blockedMoveWarning(instanceAddress(resource, key), instanceAddress(destination, now.key), range),
+        );
     }
   }
   return steps;
@@ -177,12 +191,12 @@ function stepsOf(block: DeclaredMove, state: State, report: Report): readonly Mo
 /**
  * Checks whether a block could apply to a resource. This cheap test avoids examining each of the resource's instances.
  */
-const mayBeMeant = ({ from: { resource } }: DeclaredMove, { type, name }: InstanceAddress): boolean =>
+const canMatchResource = ({ from: { resource } }: DeclaredMove, { type, name }: InstanceAddress): boolean =>
   resource === undefined || (resource.type === type && resource.name === name);
 
 /** Checks whether an address matches the `from` of a `moved` block. */
 export const isMovedFrom = (block: DeclaredMove, address: InstanceAddress): boolean =>
-  mayBeMeant(block, address) && newAddress(block, address) !== undefined;
+  canMatchResource(block, address) && newAddress(block, address) !== undefined;
 
 /** Checks whether an address matches the `to` of a `moved` block. */
 export const isMovedTo = ({ from, to, hosts, ...block }: DeclaredMove, address: InstanceAddress): boolean =>
@@ -206,8 +220,8 @@ function newAddress(
   if (path.some((name, at) => outside[at]?.name !== name)) return undefined;
   if (from.resource !== undefined && to.resource !== undefined) {
     const { resource } = from;
-    if (inside.length !== from.modules.length || !samePath(from.modules, inside)) return undefined;
-    if (hosts !== undefined) return onRenamedHost(address, hosts);
+    if (inside.length !== from.modules.length || !startsWithModules(from.modules, inside)) return undefined;
+    if (hosts !== undefined) return renameHostInKey(address, hosts);
     // If neither address has a key, the resource moves with all of its instances.
     const whole = resource.key === undefined && to.resource.key === undefined;
     if (!whole && resource.key !== address.key) return undefined;
@@ -221,8 +235,8 @@ function newAddress(
   const [call, target] = [from.modules.at(-1)!, to.modules.at(-1)!];
   const before = from.modules.slice(0, -1);
   const own = inside[before.length];
-  if (own?.name !== call.name || !samePath(before, inside)) return undefined;
-  if (hosts !== undefined) return onRenamedHost(address, hosts);
+  if (own?.name !== call.name || !startsWithModules(before, inside)) return undefined;
+  if (hosts !== undefined) return renameHostInKey(address, hosts);
   const whole = call.key === undefined && target.key === undefined;
   if (!whole && own.key !== call.key) return undefined;
   const moved = { name: target.name, key: whole ? own.key : target.key };
@@ -236,7 +250,7 @@ function newAddress(
  * Renames the host in an instance key, or returns undefined if the instance is on another host. This is needed for
  * steps and modules with their own `for_each`, whose old keys are recorded only in the state.
  */
-function onRenamedHost(
+function renameHostInKey(
   address: InstanceAddress,
   { from, to }: NonNullable<Moved["hosts"]>,
 ): InstanceAddress | undefined {
@@ -246,10 +260,10 @@ function onRenamedHost(
 }
 
 /** Checks whether a module path starts with the given steps. */
-const samePath = (steps: readonly ModuleStep[], path: readonly ModuleStep[]): boolean =>
+const startsWithModules = (steps: readonly ModuleStep[], path: readonly ModuleStep[]): boolean =>
   steps.every(({ name, key }, at) => path[at]?.name === name && path[at]?.key === key);
 
-function carryOut(state: State, moves: Map<string, MovedInstance>, { from, to }: MovedInstance): void {
+function moveInstance(state: State, moves: Map<string, MovedInstance>, { from, to }: MovedInstance): void {
   for (const object of state.objects(from.resource, from.key)) {
     state.remove(from.resource, from.key, object.deposed);
     state.put(to.type, to.name, { ...object, key: to.key }, to.module);
@@ -260,7 +274,7 @@ function carryOut(state: State, moves: Map<string, MovedInstance>, { from, to }:
   moves.set(instanceAddress(resourceAddress(to), to.key), { from: origin, to });
 }
 
-function notAlike(from: Address, to: Address, range: Moved["range"]): Diagnostic {
+function moveMismatchError(from: Address, to: Address, range: Moved["range"]): Diagnostic {
   if (from.resource === undefined || to.resource === undefined) {
     const detail =
       "One address refers to a module and the other to a resource. Both addresses must refer to modules, to resources or to resource instances.";
@@ -280,7 +294,7 @@ function notAlike(from: Address, to: Address, range: Moved["range"]): Diagnostic
   );
 }
 
-const blocked = (from: string, to: string, range: Moved["range"]): Diagnostic =>
+const blockedMoveWarning = (from: string, to: string, range: Moved["range"]): Diagnostic =>
   warningDiagnostic(
     "instance-move-blocked",
     "Cannot move instance",

@@ -7,11 +7,11 @@ import { displayName } from "../../../values/step-name.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
 import type { Problems } from "../../evaluate/problems.ts";
-import type { Subject } from "../../evaluate/resources/subject.ts";
+import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
 import { withoutSecrets } from "../../evaluate/without-secrets.ts";
-import { reporter } from "../instance-reporter.ts";
+import { createInstanceReporter } from "../instance-reporter.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
-import type { Refreshed } from "./refresh.ts";
+import type { RefreshedInstance } from "./refresh.ts";
 
 /**
  * Plans the deletion of an instance or of one of its deposed objects. Returns undefined if errors were reported.
@@ -19,7 +19,7 @@ import type { Refreshed } from "./refresh.ts";
  * @param forgets whether to leave the object on the host, regardless of the instance's own settings
  */
 export async function planDelete(
-  refreshed: Refreshed,
+  refreshed: RefreshedInstance,
   loaded: LoadedResource | undefined,
   reason: Reason,
   provider: Provider,
@@ -27,18 +27,18 @@ export async function planDelete(
   forgets = false,
 ): Promise<PlannedInstance | undefined> {
   const { subject, resource, key, type, object } = refreshed;
-  const nothing = nullValue(object.type);
+  const nullObject = nullValue(object.type);
   const body = loaded?.resource.body;
-  const report = reporter(problems, subject, body, loaded?.resource.range);
+  const report = createInstanceReporter(problems, subject, body, loaded?.resource.range);
   // `prevent_destroy` does not apply to a deposed object, because its deletion was approved when it was replaced.
   if (loaded?.lifecycle.preventDestroy && refreshed.stored.deposed === undefined) {
-    report([destroyPrevented(subject, "destroyed")]);
+    report([destroyPreventedError(subject, "destroyed")]);
     return undefined;
   }
   const response = await provider.planResource({
     type: type.name,
     prior: object,
-    config: nothing,
+    config: nullObject,
     priorPrivate: refreshed.private,
     ...(refreshed.login === undefined ? {} : { login: refreshed.login }),
     forgets,
@@ -55,8 +55,8 @@ export async function planDelete(
     priorPrivate: refreshed.private,
     unsettled: false,
     self: {},
-    config: nothing,
-    planned: nothing,
+    config: nullObject,
+    planned: nullObject,
     plannedPrivate: response.private,
     marks: [],
     decision: { ...response.decision, action: "delete", reasons: [reason] },
@@ -69,9 +69,9 @@ export async function planDelete(
  *
  * @param outcome the word for the change in the message: "destroyed" or "replaced"
  */
-export const destroyPrevented = (subject: Subject, what: string): Diagnostic =>
+export const destroyPreventedError = (subject: InstanceSubject, outcome: string): Diagnostic =>
   errorDiagnostic(
     "destroy-prevented",
     "Instance cannot be destroyed",
-    `${displayName(subject)} would be ${what}, but its lifecycle block sets prevent_destroy. No changes were made. To allow this change, remove prevent_destroy.`,
+    `${displayName(subject)} would be ${outcome}, but its lifecycle block sets prevent_destroy. No changes were made. To allow this change, remove prevent_destroy.`,
   );

@@ -1,17 +1,17 @@
 /** @module Builds a refresh-only plan, which updates the state from the hosts without changing them. */
 import { differences } from "../../../revision/compare.ts";
 import { isNull } from "../../../values/value.ts";
-import type { Loaded } from "../../evaluate/load.ts";
-import { storedVariables } from "../../evaluate/variables/ephemeral.ts";
+import type { LoadedConfiguration } from "../../evaluate/load.ts";
+import { storableVariables } from "../../evaluate/variables/ephemeral.ts";
 import type { Plan } from "../../plan.ts";
-import { type PlannedInstance, plannedChange } from "../planned-instance.ts";
-import { goneFrom } from "../verdict.ts";
-import { type Refreshed, type RefreshedInstances, stateChanged } from "./refresh.ts";
+import { type PlannedInstance, toPlannedChange } from "../planned-instance.ts";
+import { goneReason } from "../verdict.ts";
+import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./refresh.ts";
 
 /** Builds a plan without actions that shows every difference between the hosts and the state as drift. */
 export function refreshOnlyPlan(
   refreshed: RefreshedInstances,
-  loaded: Loaded,
+  loaded: LoadedConfiguration,
   diagnostics: Plan["diagnostics"],
 ): Plan {
   // The changes are listed in step order instead of state order.
@@ -19,16 +19,16 @@ export function refreshOnlyPlan(
   const all = [...resources].flatMap((address) => [...(refreshed.get(address)?.values() ?? [])]);
   return {
     mode: "refresh-only",
-    changes: all.map((instance) => plannedChange(observed(instance, loaded), undefined, instance)),
+    changes: all.map((instance) => toPlannedChange(toDriftInstance(instance, loaded), undefined, instance)),
     outputs: [],
     diagnostics,
-    stateChanged: stateChanged(refreshed),
-    variables: storedVariables(loaded),
+    stateChanged: hasStateChanged(refreshed),
+    variables: storableVariables(loaded),
     planTime: loaded.planTime,
   };
 }
 
-function observed(instance: Refreshed, loaded: Loaded): PlannedInstance {
+function toDriftInstance(instance: RefreshedInstance, loaded: LoadedConfiguration): PlannedInstance {
   const { subject, resource, key, type, before, object } = instance;
   const gone = isNull(object);
   const drift = gone ? [] : differences(before, object);
@@ -49,7 +49,7 @@ function observed(instance: Refreshed, loaded: Loaded): PlannedInstance {
     accesses: [],
     decision: {
       action: "none",
-      reasons: gone ? [goneFrom(instance.rebuilt)] : drift.length > 0 ? [{ kind: "drift" }] : [],
+      reasons: gone ? [goneReason(instance.rebuilt)] : drift.length > 0 ? [{ kind: "drift" }] : [],
       edits: [],
       drift,
       requiresReplace: [],

@@ -15,25 +15,25 @@ import { memoize } from "../../../values/memoize.ts";
 import { formatPath } from "../../../values/path.ts";
 import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
 import { isNull, type Value } from "../../../values/value.ts";
-import type { Loaded, LoadedResource, LoadedType } from "../../evaluate/load.ts";
+import type { LoadedConfiguration, LoadedResource, LoadedType } from "../../evaluate/load.ts";
 import type { Problems } from "../../evaluate/problems.ts";
-import { type Subject, subjectOf } from "../../evaluate/resources/subject.ts";
+import { getInstanceSubject, type InstanceSubject } from "../../evaluate/resources/subject.ts";
 import { withoutSecrets } from "../../evaluate/without-secrets.ts";
 import { type EventSink, now } from "../../event.ts";
 import { getEventId } from "../../event-id.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateInstance, StateResource } from "../../state/state.ts";
 import { storedInstance } from "../../state/stored-object.ts";
-import { type HostWindow, hostWindow } from "../host-window.ts";
-import { concerned } from "../instance-reporter.ts";
-import type { Logins } from "../logins.ts";
-import { loginKey, type Share, sharedValues, withSharedLogin } from "../objects/shared-values.ts";
+import { createHostLimiter, type HostLimiter } from "../host-window.ts";
+import { instanceLocation } from "../instance-reporter.ts";
+import type { LoginLookup } from "../logins.ts";
+import { createValueInterner, internLogin, loginKey, type ValueInterner } from "../objects/shared-values.ts";
 import type { Imports } from "./imports.ts";
-import { movedFrom } from "./moved-host.ts";
+import { previousEndpoint } from "./moved-host.ts";
 
 /** A stored instance together with the result of reading it from its host. */
-export interface Refreshed {
-  readonly subject: Subject;
+export interface RefreshedInstance {
+  readonly subject: InstanceSubject;
   /** The address of the instance's resource. */
   readonly resource: string;
   readonly key: InstanceKey;
@@ -69,16 +69,16 @@ export interface Refreshed {
   readonly changed: boolean;
 }
 
-export type RefreshedInstances = ReadonlyMap<string, ReadonlyMap<InstanceKey, Refreshed>>;
+export type RefreshedInstances = ReadonlyMap<string, ReadonlyMap<InstanceKey, RefreshedInstance>>;
 
 export interface RefreshOptions {
-  readonly loaded: Loaded;
+  readonly loaded: LoadedConfiguration;
   readonly provider: Provider;
   /** The stored resources to refresh, indexed by address. */
   readonly resources: ReadonlyMap<string, StateResource>;
   /** Checks whether an instance should be read from its host. All other instances keep their stored objects (C12). */
-  readonly reads: (resource: string, subject: Subject) => boolean;
-  readonly logins: Logins;
+  readonly reads: (resource: string, subject: InstanceSubject) => boolean;
+  readonly logins: LoginLookup;
   /** The instances that this run imports, which are not in any saved state yet. */
   readonly imports?: Imports;
   /**
@@ -88,40 +88,43 @@ export interface RefreshOptions {
   readonly ends?: boolean;
   readonly events: EventSink;
   /** The host concurrency limiter. Refreshes that share it send their queries for a host together. */
-  readonly window?: HostWindow;
+  readonly window?: HostLimiter;
   /** The login interner. Sharing it with the planner lets refreshed and planned objects use the same login values. */
-  readonly share?: Share;
+  readonly share?: ValueInterner;
 }
 
 /** Refreshes all stored instances and returns them indexed by resource address and instance key. */
 export async function refresh(options: RefreshOptions, problems: Problems): Promise<RefreshedInstances> {
-  const refreshed = new Map<string, Map<InstanceKey, Refreshed>>();
+  const refreshed = new Map<string, Map<InstanceKey, RefreshedInstance>>();
   for (const instance of await refreshEach(options, ({ instances }) => instances.values(), problems)) {
-    const resource = refreshed.get(instance.resource) ?? new Map<InstanceKey, Refreshed>();
+    const resource = refreshed.get(instance.resource) ?? new Map<InstanceKey, RefreshedInstance>();
     refreshed.set(instance.resource, resource.set(instance.key, instance));
   }
   return refreshed;
 }
 
 /** Refreshes the deposed objects that are still waiting to be deleted. */
-export const refreshDeposed = (options: RefreshOptions, problems: Problems): Promise<readonly Refreshed[]> =>
+export const refreshDeposed = (
+  options: RefreshOptions,
+  problems: Problems,
+): Promise<readonly RefreshedInstance[]> =>
   refreshEach(options, ({ deposed }) => deposed?.values() ?? [], problems);
 
 async function refreshEach(
   options: RefreshOptions,
   objectsOf: (resource: StateResource) => Iterable<StateInstance>,
   problems: Problems,
-): Promise<readonly Refreshed[]> {
-  const { window = hostWindow(), share = sharedValues() } = options;
-  const reads: Promise<Refreshed | undefined>[] = [];
+): Promise<readonly RefreshedInstance[]> {
+  const { window = createHostLimiter(), share = createValueInterner() } = options;
+  const reads: Promise<RefreshedInstance | undefined>[] = [];
   for (const [address, resource] of options.resources) {
     const type = options.loaded.types.get(resource.type);
     if (type === undefined) {
-      problems.report(unknownType(address));
+      problems.report(unknownTypeError(address));
       continue;
     }
     for (const stored of objectsOf(resource)) {
-      const unread = unreadInstance(options, address, type, stored, share, problems);
+      const unread = loadStoredInstance(options, address, type, stored, share, problems);
       if (unread === undefined) continue;
       reads.push(
         unread.importing !== undefined || options.reads(address, unread.subject)
@@ -133,23 +136,23 @@ async function refreshEach(
   return (await Promise.all(reads)).filter((instance) => instance !== undefined);
 }
 
-function unreadInstance(
+function loadStoredInstance(
   { loaded, provider, logins, imports, ends = false }: RefreshOptions,
   address: string,
   type: LoadedType,
   stored: StateInstance,
-  share: Share,
+  share: ValueInterner,
   problems: Problems,
-): Refreshed | undefined {
-  const subject = subjectOf(loaded.resources.get(address)?.resource, address, stored.key);
+): RefreshedInstance | undefined {
+  const subject = getInstanceSubject(loaded.resources.get(address)?.resource, address, stored.key);
   const upgraded = provider.upgradeState(type.name, stored.schemaVersion, stored.attributes);
   problems.reportAll(upgraded.diagnostics.map((diagnostic) => ({ address: subject.address, ...diagnostic })));
   if (upgraded.value === undefined) return undefined;
-  const object = withSharedLogin(upgraded.value, subject.host, share);
-  const login = logins.of(address, stored.key) ?? logins.besides(subject, object);
+  const object = internLogin(upgraded.value, subject.host, share);
+  const login = logins.forInstance(address, stored.key) ?? logins.forRemovedInstance(subject, object);
   const configured = login && share(loginKey(subject.host), login);
-  const from = movedFrom(object, configured);
-  const leaves = ends && from !== undefined;
+  const from = previousEndpoint(object, configured);
+  const usesOldAddress = ends && from !== undefined;
   return {
     subject,
     resource: address,
@@ -160,14 +163,14 @@ function unreadInstance(
     object,
     private: stored.private,
     marks: storedMarks(sensitiveIn(type, object), stored.sensitivePaths),
-    login: leaves ? undefined : configured,
-    movedFrom: leaves ? undefined : from,
+    login: usesOldAddress ? undefined : configured,
+    movedFrom: usesOldAddress ? undefined : from,
     unread: subject.role !== "handler",
     importing: imports?.get(subject.address)?.id,
     changed:
       imports?.has(subject.address) === true ||
       stored.schemaVersion !== type.schema.version ||
-      isStoredOtherwise(stored, loaded.resources.get(address)),
+      hasStaleOrdering(stored, loaded.resources.get(address)),
   };
 }
 
@@ -175,27 +178,29 @@ function unreadInstance(
  * Checks whether the stored dependencies or `create_before_destroy` differ from the configuration. The stored values
  * must be kept current because they determine the destroy order.
  */
-const isStoredOtherwise = (stored: StateInstance, configured: LoadedResource | undefined): boolean =>
+const hasStaleOrdering = (stored: StateInstance, configured: LoadedResource | undefined): boolean =>
   configured !== undefined &&
   (stored.createBeforeDestroy !== configured.createBeforeDestroy ||
     !isDeepStrictEqual(stored.dependencies, configured.dependencies));
 
-const pathsOf = memoize((marks: readonly MarkedPath[]) => marks.map(({ path }) => formatPath(path)));
+const formatMarkedPaths = memoize((marks: readonly MarkedPath[]) =>
+  marks.map(({ path }) => formatPath(path)),
+);
 
 /** Merges the sensitive paths recorded in the state with those that the schema defines. */
 function storedMarks(sensitive: readonly MarkedPath[], text: string): readonly MarkedPath[] {
   const stored = readSensitivePaths(text);
   if (stored.length === 0) return sensitive;
-  const reported = pathsOf(sensitive);
-  if (pathsOf(stored).every((path) => reported.includes(path))) return sensitive;
+  const reported = formatMarkedPaths(sensitive);
+  if (formatMarkedPaths(stored).every((path) => reported.includes(path))) return sensitive;
   return [...stored.filter(({ path }) => !reported.includes(formatPath(path))), ...sensitive];
 }
 
 async function readInstance(
   { provider, events }: RefreshOptions,
-  unread: Refreshed,
+  unread: RefreshedInstance,
   problems: Problems,
-): Promise<Refreshed | undefined> {
+): Promise<RefreshedInstance | undefined> {
   const { subject, type, before, login } = unread;
   const id = getEventId(type, before, unread.marks);
   events({ kind: "refresh_start", subject, id, at: now() });
@@ -210,10 +215,10 @@ async function readInstance(
   events({ kind: "refresh_complete", subject, id: isNull(response.state) ? undefined : id, at: now() });
   // If the host's address has changed, a different machine is expected, and a separate warning covers that case.
   if (response.rebuilt !== true || unread.movedFrom === undefined)
-    problems.reportAll(reported.map((diagnostic) => onHost(diagnostic, subject)));
+    problems.reportAll(reported.map((diagnostic) => attributeToHost(diagnostic, subject)));
   if (hasErrors(response.diagnostics)) return undefined;
   if (unread.importing !== undefined && isNull(response.state)) {
-    problems.report(nothingThere(subject, unread.importing));
+    problems.report(importNotFoundError(subject, unread.importing));
     return undefined;
   }
   const same = valuesEqual(response.state, before);
@@ -240,15 +245,15 @@ async function readInstance(
  * Attributes a diagnostic to the host instead of the instance, unless it concerns an attribute. An unreachable host is
  * then reported only once (C12).
  */
-function onHost(diagnostic: Diagnostic, subject: Subject): Diagnostic {
-  const { host, ...instance } = concerned(subject);
+function attributeToHost(diagnostic: Diagnostic, subject: InstanceSubject): Diagnostic {
+  const { host, ...instance } = instanceLocation(subject);
   if (diagnostic.attribute !== undefined || host === undefined) return { ...instance, ...diagnostic };
   return { host, ...diagnostic };
 }
 
 const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
 
-const nothingThere = ({ address }: Subject, id: string): Diagnostic =>
+const importNotFoundError = ({ address }: InstanceSubject, id: string): Diagnostic =>
   errorDiagnostic(
     "import-object-not-found",
     "Cannot import non-existent object",
@@ -258,7 +263,7 @@ const nothingThere = ({ address }: Subject, id: string): Diagnostic =>
     },
   );
 
-const unknownType = (address: string): Diagnostic => ({
+const unknownTypeError = (address: string): Diagnostic => ({
   severity: "error",
   code: "unknown-resource-type-in-state",
   summary: "Unknown resource type in state",
@@ -267,7 +272,7 @@ const unknownType = (address: string): Diagnostic => ({
 });
 
 /** Checks whether any refreshed object differs from its stored version. */
-export function stateChanged(refreshed: RefreshedInstances): boolean {
+export function hasStateChanged(refreshed: RefreshedInstances): boolean {
   for (const instances of refreshed.values()) {
     for (const { before, object } of instances.values())
       if (before !== object && differences(before, object).length > 0) return true;
@@ -280,9 +285,9 @@ export function stateChanged(refreshed: RefreshedInstances): boolean {
  *
  * @param refreshed the result for an object that exists
  */
-export const storedRefreshed = (
-  { resource, type, object, stored, marks, private: secret }: Refreshed,
-  { resources }: Loaded,
+export const refreshedToStateInstance = (
+  { resource, type, object, stored, marks, private: secret }: RefreshedInstance,
+  { resources }: LoadedConfiguration,
 ): StateInstance =>
   storedInstance({
     ...stored,

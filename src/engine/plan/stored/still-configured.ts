@@ -10,28 +10,28 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { type InstanceAddress, parseAddress } from "../../../values/address.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
-import type { Planning } from "../planning.ts";
-import { isRemoved, removalsOf } from "./declared-removals.ts";
-import { type DeclaredMove, isMovedFrom, isMovedTo, movesOf } from "./moves.ts";
+import type { PlanningState } from "../planning.ts";
+import { collectRemovedBlocks, matchesRemovedBlock } from "./declared-removals.ts";
+import { collectMovedBlocks, type DeclaredMove, isMovedFrom, isMovedTo } from "./moves.ts";
 
 /**
  * Returns one error for each `moved` or `removed` block that refers to a configured instance. The error names only the
  * first match, because a block in a circuit covers many instances.
  */
-export function stillConfigured({ loaded, planned }: Planning): readonly Diagnostic[] {
-  const moves = movesOf(loaded.configuration);
-  const removals = removalsOf(loaded.configuration);
+export function checkStillConfigured({ loaded, planned }: PlanningState): readonly Diagnostic[] {
+  const moves = collectMovedBlocks(loaded.configuration);
+  const removals = collectRemovedBlocks(loaded.configuration);
   if (moves.length === 0 && removals.length === 0) return [];
   const instances = [...planned.values()].flat();
   const moved = moves.length === 0 ? [] : instances.map(withAddress);
   const found = [
     ...moves.flatMap((block) => {
-      const first = moved.find(({ address }) => isGivenAway(block, moves, address))?.instance;
-      return first === undefined ? [] : stillThere(movedWords, first, block.range);
+      const first = moved.find(({ address }) => isMovedAway(block, moves, address))?.instance;
+      return first === undefined ? [] : stillDeclaredError(movedMessage, first, block.range);
     }),
     ...removals.flatMap((block) => {
-      const first = instances.find((one) => isRemoved(block, one));
-      return first === undefined ? [] : stillThere(removedWords, first, block.range);
+      const first = instances.find((one) => matchesRemovedBlock(block, one));
+      return first === undefined ? [] : stillDeclaredError(removedMessage, first, block.range);
     }),
   ];
   return [...new Map(found.reverse().map((one) => [one.range, one])).values()].reverse();
@@ -41,7 +41,7 @@ export function stillConfigured({ loaded, planned }: Planning): readonly Diagnos
  * Checks whether a block moves an address away and no other block moves an object to it. Unlike OpenTofu and Terraform,
  * this allows another moved object to reuse the address.
  */
-const isGivenAway = (
+const isMovedAway = (
   block: DeclaredMove,
   moves: readonly DeclaredMove[],
   address: InstanceAddress,
@@ -53,19 +53,19 @@ const withAddress = (instance: PlannedInstance) => ({
   address: { ...parseAddress(instance.resource)!, key: instance.key },
 });
 
-const movedWords = {
+const movedMessage = {
   code: "moved-object-still-declared",
   summary: "Moved object is still in the configuration",
   meaning: "the moved block declares that it has a new address",
 };
-const removedWords = {
+const removedMessage = {
   code: "removed-object-still-declared",
   summary: "Removed object is still in the configuration",
   meaning: "the removed block declares that it was removed",
 };
 
-function stillThere(
-  { code, summary, meaning }: typeof movedWords,
+function stillDeclaredError(
+  { code, summary, meaning }: typeof movedMessage,
   { subject, loaded }: PlannedInstance,
   range: SourceRange,
 ): Diagnostic {
