@@ -17,7 +17,7 @@ import { unwrapTypeCalls } from "./console-type.ts";
 import { type LoadedType, loadForEvaluation } from "./evaluate/load.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { PhaseValues } from "./evaluate/names/phase-values.ts";
-import { createScopeFactory } from "./evaluate/names/world.ts";
+import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { Problems } from "./evaluate/problems.ts";
 import type { Expansion } from "./evaluate/resources/expansion.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";

@@ -17,7 +17,7 @@ import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import { createLoginLookup } from "./plan/logins.ts";
 import { withConfiguredDrift } from "./plan/stored/configured-drift.ts";
-import { addMissingInstances, type IsMissing } from "./plan/stored/missing.ts";
+import { addMissingInstances, type IsMissing } from "./plan/stored/missing-instances.ts";
 import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "./plan/stored/moves.ts";
 import { type RefreshedInstance, type RefreshedInstances, refresh } from "./plan/stored/refresh.ts";
 import { refreshOnlyPlan } from "./plan/stored/refresh-only.ts";

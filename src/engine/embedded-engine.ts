@@ -24,12 +24,12 @@ import type {
   UnlockResult,
   ValidateRequest,
 } from "./engine.ts";
+import { walkConfigurations } from "./evaluate/modules/module-tree.ts";
 import {
   checkUnsupportedBlocks,
   findUnsupportedBlocks,
   type UnsupportedBlock,
-} from "./evaluate/foreign-blocks.ts";
-import { walkConfigurations } from "./evaluate/modules/module-tree.ts";
+} from "./evaluate/unsupported-blocks.ts";
 import { withoutReads } from "./event.ts";
 import { skipUnreachableHosts } from "./hosts.ts";
 import { importInstance } from "./import-instance.ts";

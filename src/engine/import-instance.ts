@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { formatAddress, instanceAddress, parseAddress, resourceNameOf } from "../values/address.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
-import { createScopeFactory } from "./evaluate/names/world.ts";
+import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { Problems } from "./evaluate/problems.ts";
 import { expandResource, hasKey } from "./evaluate/resources/expansion.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";

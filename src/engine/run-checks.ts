@@ -4,7 +4,7 @@ import { buildTaskGroups } from "./apply/task-groups.ts";
 import type { LoadedConfiguration } from "./evaluate/load.ts";
 import type { Problems } from "./evaluate/problems.ts";
 import { sortTopologically } from "./graph/order.ts";
-import type { PlanningResult } from "./plan/decided.ts";
+import type { PlanningResult } from "./plan/planning-result.ts";
 import type { StateFile } from "./state/state.ts";
 
 /**

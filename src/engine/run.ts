@@ -8,9 +8,9 @@ import { createFunctions } from "./evaluate/names/functions.ts";
 import { Problems } from "./evaluate/problems.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { getInstanceSubject } from "./evaluate/resources/subject.ts";
-import { buildPlan } from "./plan/decide.ts";
-import type { PlanningResult } from "./plan/decided.ts";
-import type { PlanningOptions } from "./plan/planning.ts";
+import { buildPlan } from "./plan/build-plan.ts";
+import type { PlanningResult } from "./plan/planning-result.ts";
+import type { PlanningOptions } from "./plan/planning-state.ts";
 import { evaluateImportTargets, importIntoState, type StateWithImports } from "./plan/stored/imports.ts";
 import {
   applyCountMoves,

@@ -13,7 +13,7 @@ import { textsOf } from "../values/secrets/secret-registry.ts";
 import { nullValue, type Value } from "../values/value.ts";
 import { getPath } from "../values/walk.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
-import { createScopeFactory } from "./evaluate/names/world.ts";
+import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { Problems } from "./evaluate/problems.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";

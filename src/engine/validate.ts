@@ -12,17 +12,17 @@ import { isWhollyKnown } from "../values/walk.ts";
 import { evaluateRetryPolicy } from "./apply/retry-policy.ts";
 import { namingHosts } from "./evaluate/failing-hosts.ts";
 import { checkCircuitHosts, findUsableHosts, type UsableHosts } from "./evaluate/hosts/circuit-hosts.ts";
-import { checkRollout } from "./evaluate/hosts/fleet.ts";
+import { checkRollout } from "./evaluate/hosts/host-schedule.ts";
 import { getInventory } from "./evaluate/hosts/inventory.ts";
 import { checkRunOnHost } from "./evaluate/hosts/run-on.ts";
 import { type LoadedConfiguration, type LoadedResource, loadForEvaluation } from "./evaluate/load.ts";
 import type { ModuleInstance } from "./evaluate/modules/module-instance.ts";
+import type { EvaluationContext } from "./evaluate/names/evaluation-context.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
+import { type InstanceBindings, unknownBindings } from "./evaluate/names/instance-bindings.ts";
 import { PhaseValues } from "./evaluate/names/phase-values.ts";
-import { type InstanceBindings, unknownBindings } from "./evaluate/names/self.ts";
-import type { EvaluationContext } from "./evaluate/names/surroundings.ts";
+import { createScopeFactory, type ScopeFactory } from "./evaluate/names/scope-factory.ts";
 import { createUnknownNameResolver } from "./evaluate/names/unknown-names.ts";
-import { createScopeFactory, type ScopeFactory } from "./evaluate/names/world.ts";
 import { Problems } from "./evaluate/problems.ts";
 import {
   type Expansion,
@@ -33,11 +33,11 @@ import {
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import type { ResourceAccess } from "./evaluate/resources/resource-values.ts";
 import { getInstanceSubject, type InstanceSubject } from "./evaluate/resources/subject.ts";
-import { checkRootVariables } from "./evaluate/variables/given-values.ts";
+import { checkRootVariables } from "./evaluate/variables/early-validation.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { withoutSecrets } from "./evaluate/without-secrets.ts";
 import { createInstanceReporter } from "./plan/instance-reporter.ts";
-import { createValueInterner, internLogin, type ValueInterner } from "./plan/objects/shared-values.ts";
+import { createValueInterner, internLogin, type ValueInterner } from "./plan/objects/value-interner.ts";
 import { evaluateNamedValues, evaluateOutputs } from "./plan/outputs.ts";
 import { type ConfiguredObject, evaluateInstanceConfig } from "./plan/plan-instance.ts";
 import { checkImports } from "./plan/stored/imports.ts";

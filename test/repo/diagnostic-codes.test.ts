@@ -56,7 +56,7 @@ const allowedMatches: Readonly<Record<string, string>> = {
   "src/engine/external/program/stderr-parser.ts": "It splits the engine's summaries into lines.",
   "src/engine/external/program/engine-commands.ts": "It drops a warning of the engine, which has no code.",
   "src/engine/external/run/json-output-parser.ts": "It drops messages of the engine, which have no codes.",
-  "src/engine/plan/left-out.ts": "It uses the summary as a key to remove duplicates.",
+  "src/engine/plan/unapplied-instances.ts": "It uses the summary as a key to remove duplicates.",
   "src/host/ssh/auth/offer.ts": "It removes duplicates from a list of notes.",
   "src/resources/access/firewall_rule/check.ts":
     "It adds a full stop unless the reason ends with a question mark.",

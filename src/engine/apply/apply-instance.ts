@@ -12,7 +12,7 @@ import { at } from "../../values/path.ts";
 import { displayName } from "../../values/step-name.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/walk.ts";
-import type { InstanceBindings } from "../evaluate/names/self.ts";
+import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import { expandResource, getInstanceBindings } from "../evaluate/resources/expansion.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
 import { failedPostconditions, failedPreconditions } from "../plan/checks/instance-conditions.ts";

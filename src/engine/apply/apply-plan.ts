@@ -11,22 +11,22 @@ import { valuesEqual } from "../../values/equal.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
-import type { HostSchedule } from "../evaluate/hosts/fleet.ts";
+import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
 import { PhaseValues } from "../evaluate/names/phase-values.ts";
-import { createScopeFactory } from "../evaluate/names/world.ts";
+import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { Problems } from "../evaluate/problems.ts";
 import { evaluateCheckBlocks, variableCheckResults } from "../plan/checks/checks.ts";
 import { listCheckables } from "../plan/checks/configured-checks.ts";
 import { conditionResult } from "../plan/checks/instance-conditions.ts";
 import { evaluateOutputConditions } from "../plan/checks/output-conditions.ts";
-import type { PlanningResult } from "../plan/decided.ts";
-import { setUnappliedValue } from "../plan/left-out.ts";
 import { evaluateOutputs } from "../plan/outputs.ts";
 import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
+import type { PlanningResult } from "../plan/planning-result.ts";
 import { readData } from "../plan/read-data.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import { refreshedToStateInstance } from "../plan/stored/refresh.ts";
+import { setUnappliedValue } from "../plan/unapplied-instances.ts";
 import {
   type CheckResult,
   type ConfiguredCheck,

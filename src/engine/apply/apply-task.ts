@@ -1,6 +1,6 @@
 /** @module The tasks of an apply, and the input from which they are ordered. */
 import type { StepBatchCalls } from "../../core/index.ts";
-import type { HostSchedule } from "../evaluate/hosts/fleet.ts";
+import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../evaluate/load.ts";
 import type { PlannedInstance, PlannedRead } from "../plan/planned-instance.ts";
 import type { TaskGroup } from "./schedule.ts";

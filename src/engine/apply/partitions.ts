@@ -3,7 +3,7 @@
  * partition holds one host batch, one host, or all instances.
  */
 
-import type { HostSchedule } from "../evaluate/hosts/fleet.ts";
+import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 /** A subset of a resource's instances that start together. */

@@ -13,7 +13,7 @@ import { displayName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
-import { createHostLimiter } from "../plan/host-window.ts";
+import { createHostLimiter } from "../plan/host-limiter.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 /** An instance that failed the preflight check, with the errors to report. */

@@ -5,9 +5,9 @@ import type { Expression } from "../../lang/hcl/tree.ts";
 import type { BigFloat } from "../../values/big-float.ts";
 import type { Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import { invalidDurationError, parseDurationValue } from "../evaluate/hosts/fleet.ts";
-import type { InstanceBindings } from "../evaluate/names/self.ts";
-import type { ScopeFactory } from "../evaluate/names/world.ts";
+import { invalidDurationError, parseDurationValue } from "../evaluate/hosts/host-schedule.ts";
+import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
+import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
 export interface RetryPolicy {

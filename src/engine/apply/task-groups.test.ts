@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { HostSchedule } from "../evaluate/hosts/fleet.ts";
+import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { TaskGraphInput } from "./apply-task.ts";

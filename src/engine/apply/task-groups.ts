@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from "../../values/group-by.ts";
-import type { HostSchedule } from "../evaluate/hosts/fleet.ts";
+import type { HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";

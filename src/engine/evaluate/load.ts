@@ -16,9 +16,8 @@ import { compareText } from "../../values/set-order.ts";
 import type { Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
 import { computeTransitiveClosure, sortTopologically } from "../graph/order.ts";
-import { checkUnsupportedBlocks } from "./foreign-blocks.ts";
 import { checkCircuitHosts } from "./hosts/circuit-hosts.ts";
-import { withDirectLookups } from "./hosts/host-instances.ts";
+import { withDirectLookups } from "./hosts/direct-lookups.ts";
 import { withCallSettings } from "./modules/call-settings.ts";
 import { expandCall } from "./modules/expand-call.ts";
 import {
@@ -28,14 +27,15 @@ import {
   moduleInstances,
 } from "./modules/module-instance.ts";
 import { walkConfigurations } from "./modules/module-tree.ts";
+import type { EvaluationContext } from "./names/evaluation-context.ts";
 import { buildReferenceIndex, type ReferenceIndex } from "./names/reference-index.ts";
-import type { EvaluationContext } from "./names/surroundings.ts";
 import { Problems } from "./problems.ts";
 import { type BodyDecoder, createBodyDecoder } from "./resources/body-decoder.ts";
 import { type Lifecycle, readLifecycle } from "./resources/lifecycle.ts";
 import { findResourceReferences, type ResourceReferences } from "./resources/resource-references.ts";
 import { qualifyResource } from "./resources/subject.ts";
-import { checkFixedInputs, checkRootVariables } from "./variables/given-values.ts";
+import { checkUnsupportedBlocks } from "./unsupported-blocks.ts";
+import { checkFixedInputs, checkRootVariables } from "./variables/early-validation.ts";
 import type { VariableInput } from "./variables/input-value.ts";
 import { loadVariables, readVariableConstraint } from "./variables/variables.ts";
 

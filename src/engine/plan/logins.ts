@@ -11,7 +11,7 @@ import { markedStrings, registerSensitiveSettings } from "../../values/secrets/s
 import { objectValue, type Value } from "../../values/value.ts";
 import { getPath, isEntries, isWhollyKnown } from "../../values/walk.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
-import { createScopeFactory } from "../evaluate/names/world.ts";
+import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import {
   type Expansion,
   expandResource,

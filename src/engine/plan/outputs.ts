@@ -6,7 +6,7 @@ import { containsMark, withMark } from "../../values/marks.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyFinite, isWhollyKnown } from "../../values/walk.ts";
 import type { LoadedConfiguration } from "../evaluate/load.ts";
-import type { ScopeFactory } from "../evaluate/names/world.ts";
+import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import { ephemeralOutputError } from "../evaluate/variables/ephemeral.ts";
 import type { OutputChange } from "../plan.ts";

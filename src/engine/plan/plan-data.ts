@@ -9,7 +9,7 @@ import type { Problems } from "../evaluate/problems.ts";
 import { createInstanceReporter } from "./instance-reporter.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
-import type { PlanningState } from "./planning.ts";
+import type { PlanningState } from "./planning-state.ts";
 import { readData } from "./read-data.ts";
 
 /**

@@ -18,8 +18,8 @@ import { pack } from "../../values/packed.ts";
 import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { LoadedResource, LoadedType } from "../evaluate/load.ts";
-import type { InstanceBindings } from "../evaluate/names/self.ts";
-import type { ScopeFactory } from "../evaluate/names/world.ts";
+import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
+import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import type { ResourceAccess } from "../evaluate/resources/resource-values.ts";
 import type { InstanceSubject } from "../evaluate/resources/subject.ts";
@@ -30,14 +30,14 @@ import {
   unmetPostconditions,
   unmetPreconditions,
 } from "./checks/instance-conditions.ts";
+import { chooseAction, forcedReplacement } from "./choose-action.ts";
 import { applyIgnoreChanges } from "./ignored-changes.ts";
 import { createInstanceReporter, instanceLocation } from "./instance-reporter.ts";
-import { internLogin, type ValueInterner } from "./objects/shared-values.ts";
+import { internLogin, type ValueInterner } from "./objects/value-interner.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
 import { hostAddressChangedWarning } from "./stored/moved-host.ts";
 import { destroyPreventedError } from "./stored/plan-delete.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
-import { chooseAction, forcedReplacement } from "./verdict.ts";
 
 /** The evaluated configuration of one instance. */
 export interface ConfiguredObject {

@@ -7,18 +7,18 @@ import { type InstanceKey, instanceAddress } from "../../values/address.ts";
 import { at } from "../../values/path.ts";
 import { getPath } from "../../values/walk.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
-import type { InstanceBindings } from "../evaluate/names/self.ts";
+import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import { expandResource, getInstanceBindings, listInstanceKeys } from "../evaluate/resources/expansion.ts";
 import { getInstanceSubject } from "../evaluate/resources/subject.ts";
-import { toPlanPart } from "./decided.ts";
-import { setUnappliedValue } from "./left-out.ts";
 import { planData } from "./plan-data.ts";
 import { type InstanceToPlan, planInstance, planUnselectedInstance } from "./plan-instance.ts";
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
-import type { PlanningState } from "./planning.ts";
+import { toPlanPart } from "./planning-result.ts";
+import type { PlanningState } from "./planning-state.ts";
 import { changingDependencies } from "./reasons.ts";
-import { evaluateReplaceTriggers } from "./triggered.ts";
+import { evaluateReplaceTriggers } from "./triggered-replacement.ts";
+import { setUnappliedValue } from "./unapplied-instances.ts";
 
 /**
  * Plans all resources concurrently. Each resource starts as soon as the resources that it refers to are planned.

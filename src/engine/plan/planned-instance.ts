@@ -10,7 +10,7 @@ import { withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 import type { LoadedResource, LoadedType } from "../evaluate/load.ts";
-import type { InstanceBindings } from "../evaluate/names/self.ts";
+import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ResourceAccess } from "../evaluate/resources/resource-values.ts";
 import type { InstanceSubject } from "../evaluate/resources/subject.ts";
 import type { PlannedChange } from "../plan.ts";

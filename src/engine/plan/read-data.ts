@@ -4,7 +4,7 @@ import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
 import type { Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
-import type { ScopeFactory } from "../evaluate/names/world.ts";
+import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { withoutSecrets } from "../evaluate/without-secrets.ts";
 import { failedPostconditions, failedPreconditions } from "./checks/instance-conditions.ts";
 import { evaluateInstanceConfig, type InstanceToPlan } from "./plan-instance.ts";

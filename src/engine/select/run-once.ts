@@ -13,7 +13,7 @@ import { isEntries } from "../../values/walk.ts";
 import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
-import { createScopeFactory, type ScopeFactory } from "../evaluate/names/world.ts";
+import { createScopeFactory, type ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { expandResource, listInstanceKeys } from "../evaluate/resources/expansion.ts";
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
 import { circuitNames, getInstanceSubject } from "../evaluate/resources/subject.ts";

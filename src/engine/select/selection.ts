@@ -6,7 +6,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
 import { getInventory, type Inventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../evaluate/load.ts";
-import { createScopeFactory } from "../evaluate/names/world.ts";
+import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { expandResource, listInstanceKeys } from "../evaluate/resources/expansion.ts";
 import { unknownResources } from "../evaluate/resources/resource-values.ts";
 import { getInstanceSubject, type InstanceSubject } from "../evaluate/resources/subject.ts";

@@ -3,8 +3,9 @@
  * kind may start in the meantime, so that several services are monitored concurrently. All other dependent work waits
  * for the result.
  */
-import type { PlanningResult } from "../../plan/decided.ts";
+
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
+import type { PlanningResult } from "../../plan/planning-result.ts";
 import type { ApplyTask } from "../apply-task.ts";
 
 export interface ServiceWatches {

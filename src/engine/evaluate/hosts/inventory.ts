@@ -5,7 +5,7 @@ import { containsHidden } from "../../../values/marks.ts";
 import type { Value } from "../../../values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../../../values/walk.ts";
 import type { LoadedConfiguration } from "../load.ts";
-import { createScopeFactory } from "../names/world.ts";
+import { createScopeFactory } from "../names/scope-factory.ts";
 import { unknownResources } from "../resources/resource-values.ts";
 import { circuitNames } from "../resources/subject.ts";
 

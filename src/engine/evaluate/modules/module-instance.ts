@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { Configuration, ModuleCall } from "../../../compiler/index.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type InstanceKey, inModule, withKey } from "../../../values/address.ts";
-import { type InstanceBindings, unknownBindings } from "../names/self.ts";
+import { type InstanceBindings, unknownBindings } from "../names/instance-bindings.ts";
 import type { Problems } from "../problems.ts";
 import { type Expansion, getInstanceBindings, listInstanceKeys } from "../resources/expansion.ts";
 

@@ -6,16 +6,16 @@ import { containsMark, withMark } from "../../../values/marks.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
-import { toDirectLookups } from "../hosts/host-instances.ts";
+import { toDirectLookups } from "../hosts/direct-lookups.ts";
 import { evaluateInModule, type ValueResolver } from "../names/named-values.ts";
+import { undeclaredReferenceError, unknownInstanceError } from "../names/reference-errors.ts";
 import { qualifiedValueName } from "../names/reference-index.ts";
 import { instanceKeyFromStep } from "../names/traversal.ts";
-import { undeclaredReferenceError, unknownInstanceError } from "../names/unresolved.ts";
 import { hasKey } from "../resources/expansion.ts";
 import type { ResourceAccess } from "../resources/resource-values.ts";
 import { ephemeralOutputError } from "../variables/ephemeral.ts";
+import { evaluateMapEntry } from "./map-entry.ts";
 import type { ModuleInstance } from "./module-instance.ts";
-import { evaluateMapEntry } from "./one-entry.ts";
 
 /** Resolves a `module.NAME` reference, including the instance key and output name if they follow it. */
 export function resolveModule(

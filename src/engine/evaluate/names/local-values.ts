@@ -4,8 +4,8 @@ import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { ResourceAccess } from "../resources/resource-values.ts";
 import { evaluateInModule, type ValueResolver } from "./named-values.ts";
+import { undeclaredReferenceError } from "./reference-errors.ts";
 import { cachedReferences, qualifiedValueName } from "./reference-index.ts";
-import { undeclaredReferenceError } from "./unresolved.ts";
 
 /** Resolves `local.NAME` in a module, and records the resources that the value depends on in `accesses`. */
 export function resolveLocal(

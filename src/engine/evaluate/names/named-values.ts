@@ -12,8 +12,8 @@ import type { Value } from "../../../values/value.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { ResourceAccess, ResourceValues } from "../resources/resource-values.ts";
-import type { InstanceBindings } from "./self.ts";
-import type { CachedValue, EvaluationContext } from "./surroundings.ts";
+import type { CachedValue, EvaluationContext } from "./evaluation-context.ts";
+import type { InstanceBindings } from "./instance-bindings.ts";
 
 /** Evaluates named values and caches them for one phase. */
 export interface ValueResolver {

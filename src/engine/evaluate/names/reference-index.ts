@@ -10,7 +10,7 @@ import type { Expression } from "../../../lang/hcl/tree.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { sortTopologically } from "../../graph/order.ts";
-import { isDirectLookupRoot } from "../hosts/host-instances.ts";
+import { isDirectLookupRoot } from "../hosts/direct-lookups.ts";
 import {
   type CalledModule,
   listCallers,

@@ -21,7 +21,7 @@ import {
   type Value,
 } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
-import type { InstanceBindings } from "../names/self.ts";
+import type { InstanceBindings } from "../names/instance-bindings.ts";
 import { ephemeralValueError } from "../variables/ephemeral.ts";
 
 /** The set of instances that results from a block's `count` or `for_each`. */

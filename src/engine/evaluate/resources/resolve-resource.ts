@@ -3,8 +3,8 @@ import type { Resolution } from "../../../lang/eval/scope.ts";
 import { inModule } from "../../../values/address.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
+import { undeclaredReferenceError, unknownInstanceError } from "../names/reference-errors.ts";
 import { instanceKeyFromStep } from "../names/traversal.ts";
-import { undeclaredReferenceError, unknownInstanceError } from "../names/unresolved.ts";
 import type { ResourceAccess, ResourceValues } from "./resource-values.ts";
 
 /** Resolves a reference to a whole resource or to one of its instances, and records the access in `accesses`. */

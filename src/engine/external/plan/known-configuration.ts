@@ -9,7 +9,7 @@ import type { Scope } from "../../../lang/eval/scope.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "../../evaluate/load.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
 import { createFunctions } from "../../evaluate/names/functions.ts";
-import { createScopeFactory } from "../../evaluate/names/world.ts";
+import { createScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import { unknownResources } from "../../evaluate/resources/resource-values.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";

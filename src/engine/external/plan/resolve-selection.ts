@@ -5,7 +5,7 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
-import { checkMissedNotifications } from "../../plan/left-out.ts";
+import { checkMissedNotifications } from "../../plan/unapplied-instances.ts";
 import type { Plan } from "../../plan.ts";
 import { isSelective, type SelectionNames } from "../../select/names.ts";
 import type { EngineSession } from "../program/session.ts";

@@ -11,7 +11,7 @@ import {
 } from "../../../core/index.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
-import { type RetainedObject, retainedObjectWarnings } from "../../plan/objects/stays-on-host.ts";
+import { type RetainedObject, retainedObjectWarnings } from "../../plan/objects/retained-object-warnings.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 

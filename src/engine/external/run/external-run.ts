@@ -9,7 +9,7 @@ import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { Problems } from "../../evaluate/problems.ts";
-import { checkReplaceAddresses } from "../../plan/decide.ts";
+import { checkReplaceAddresses } from "../../plan/build-plan.ts";
 import { withConfiguredDrift } from "../../plan/stored/configured-drift.ts";
 import { checkMissingHosts } from "../../plan/stored/deletes.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";

@@ -9,7 +9,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { displayName } from "../../../values/step-name.ts";
-import { evaluateHostSchedule, toPlanRollouts } from "../../evaluate/hosts/fleet.ts";
+import { evaluateHostSchedule, toPlanRollouts } from "../../evaluate/hosts/host-schedule.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";

@@ -19,7 +19,7 @@ import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import { getInstanceSubject } from "../../evaluate/resources/subject.ts";
 import { createLoginLookup } from "../../plan/logins.ts";
-import { createValueInterner, loginKey } from "../../plan/objects/shared-values.ts";
+import { createValueInterner, loginKey } from "../../plan/objects/value-interner.ts";
 import { hostAddressChangedWarning, previousEndpoint } from "../../plan/stored/moved-host.ts";
 import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "../../plan/stored/moves.ts";
 import { emptyStateFile, State } from "../../state/state.ts";

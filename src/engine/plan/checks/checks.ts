@@ -4,7 +4,7 @@ import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { inModule } from "../../../values/address.ts";
 import { isUnknown } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import type { ScopeFactory } from "../../evaluate/names/world.ts";
+import type { ScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import type { CheckResult } from "../../state/check-results.ts";
 import { type ConditionTitles, findUnmetConditions, toCheckResult } from "./conditions.ts";
 

@@ -5,8 +5,8 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Value } from "../../../values/value.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
-import type { InstanceBindings } from "../../evaluate/names/self.ts";
-import type { ScopeFactory } from "../../evaluate/names/world.ts";
+import type { InstanceBindings } from "../../evaluate/names/instance-bindings.ts";
+import type { ScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import type { CheckResult } from "../../state/check-results.ts";
 import {
   type ConditionTitles,

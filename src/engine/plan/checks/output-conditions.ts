@@ -2,7 +2,7 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { inModule } from "../../../values/address.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
-import type { ScopeFactory } from "../../evaluate/names/world.ts";
+import type { ScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import type { CheckResult } from "../../state/check-results.ts";
 import { type ConditionTitles, findUnmetConditions, toCheckResult } from "./conditions.ts";
 

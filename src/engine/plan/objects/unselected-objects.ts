@@ -7,7 +7,7 @@ import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
 import { evaluateInstanceConfig } from "../plan-instance.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
-import type { PlanningState } from "../planning.ts";
+import type { PlanningState } from "../planning-state.ts";
 
 /** Registers the unselected stored instances with the provider, so that no selected step deletes their keys. */
 export function recordUnselected({ selection, refreshed, provider }: PlanningState): void {

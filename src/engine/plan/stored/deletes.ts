@@ -9,7 +9,7 @@ import type { Problems } from "../../evaluate/problems.ts";
 import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
 import type { PlannedChange } from "../../plan.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
-import type { PlanningState } from "../planning.ts";
+import type { PlanningState } from "../planning-state.ts";
 import { collectRemovedBlocks, type DeclaredRemoval, matchesRemovedBlock } from "./declared-removals.ts";
 import { sortForDestroy } from "./destroy-order.ts";
 import { planDelete } from "./plan-delete.ts";

@@ -31,7 +31,7 @@ import { isUnknown, type Value } from "../../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../../values/walk.ts";
 import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
-import { createScopeFactory } from "../../evaluate/names/world.ts";
+import { createScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import type { Problems } from "../../evaluate/problems.ts";
 import { expand, getInstanceBindings, listInstanceKeys } from "../../evaluate/resources/expansion.ts";
 import { unknownResources } from "../../evaluate/resources/resource-values.ts";

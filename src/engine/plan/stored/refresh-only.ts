@@ -4,8 +4,8 @@ import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { storableVariables } from "../../evaluate/variables/ephemeral.ts";
 import type { Plan } from "../../plan.ts";
+import { goneReason } from "../choose-action.ts";
 import { type PlannedInstance, toPlannedChange } from "../planned-instance.ts";
-import { goneReason } from "../verdict.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./refresh.ts";
 
 /** Builds a plan without actions that shows every difference between the hosts and the state as drift. */

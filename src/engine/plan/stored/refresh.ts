@@ -24,10 +24,10 @@ import { getEventId } from "../../event-id.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateInstance, StateResource } from "../../state/state.ts";
 import { storedInstance } from "../../state/stored-object.ts";
-import { createHostLimiter, type HostLimiter } from "../host-window.ts";
+import { createHostLimiter, type HostLimiter } from "../host-limiter.ts";
 import { instanceLocation } from "../instance-reporter.ts";
 import type { LoginLookup } from "../logins.ts";
-import { createValueInterner, internLogin, loginKey, type ValueInterner } from "../objects/shared-values.ts";
+import { createValueInterner, internLogin, loginKey, type ValueInterner } from "../objects/value-interner.ts";
 import type { Imports } from "./imports.ts";
 import { previousEndpoint } from "./moved-host.ts";
 

@@ -10,7 +10,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { type InstanceAddress, parseAddress } from "../../../values/address.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
-import type { PlanningState } from "../planning.ts";
+import type { PlanningState } from "../planning-state.ts";
 import { collectRemovedBlocks, matchesRemovedBlock } from "./declared-removals.ts";
 import { collectMovedBlocks, type DeclaredMove, isMovedFrom, isMovedTo } from "./moves.ts";
 

@@ -4,20 +4,20 @@ import type { Provider } from "../../core/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { LoadedConfiguration } from "../evaluate/load.ts";
 import type { PhaseValues } from "../evaluate/names/phase-values.ts";
-import type { ScopeFactory } from "../evaluate/names/world.ts";
+import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { Expansion } from "../evaluate/resources/expansion.ts";
 import type { EventSink } from "../event.ts";
 import type { Plan, PlanPart } from "../plan.ts";
 import type { Selection } from "../select/selection.ts";
 import type { State, StateResource } from "../state/state.ts";
-import type { HostLimiter } from "./host-window.ts";
-import type { UnappliedInstances } from "./left-out.ts";
-import type { ValueInterner } from "./objects/shared-values.ts";
+import type { HostLimiter } from "./host-limiter.ts";
+import type { ValueInterner } from "./objects/value-interner.ts";
 import type { ConfiguredObject } from "./plan-instance.ts";
 import type { PlannedInstance, PlannedRead } from "./planned-instance.ts";
 import type { Imports } from "./stored/imports.ts";
 import type { Moves } from "./stored/moves.ts";
 import type { RefreshedInstance, RefreshedInstances } from "./stored/refresh.ts";
+import type { UnappliedInstances } from "./unapplied-instances.ts";
 
 /** The inputs for creating a plan. */
 export interface PlanningOptions {

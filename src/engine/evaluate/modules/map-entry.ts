@@ -10,7 +10,7 @@ import { createInnerScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { PathStep } from "../../../values/path.ts";
 import { stringValue, type Value } from "../../../values/value.ts";
-import { toDirectLookups } from "../hosts/host-instances.ts";
+import { toDirectLookups } from "../hosts/direct-lookups.ts";
 import type { ResourceAccess } from "../resources/resource-values.ts";
 
 /**

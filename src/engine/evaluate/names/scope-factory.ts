@@ -4,24 +4,24 @@
  */
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import { isDirectLookupRoot, resolveDirectLookup } from "../hosts/host-instances.ts";
+import { isDirectLookupRoot, resolveDirectLookup } from "../hosts/direct-lookups.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { resolveModule } from "../modules/module-outputs.ts";
 import { resolveData, resolveResource } from "../resources/resolve-resource.ts";
 import type { ResourceAccess, ResourceValues } from "../resources/resource-values.ts";
 import { resolveVariable } from "../variables/variable-values.ts";
-import { resolveLocal } from "./local-values.ts";
-import { createValueResolver } from "./named-values.ts";
 import {
   circuitOnlyError,
   circuitOnlyRoots,
   reservedRoots,
   resolveBuiltinName,
   rootNames,
-} from "./own-names.ts";
-import type { InstanceBindings } from "./self.ts";
-import type { EvaluationContext } from "./surroundings.ts";
-import { incompleteReferenceError } from "./unresolved.ts";
+} from "./builtin-names.ts";
+import type { EvaluationContext } from "./evaluation-context.ts";
+import type { InstanceBindings } from "./instance-bindings.ts";
+import { resolveLocal } from "./local-values.ts";
+import { createValueResolver } from "./named-values.ts";
+import { incompleteReferenceError } from "./reference-errors.ts";
 
 /** Creates evaluation scopes that share the resource values and the named value cache of one phase. */
 export interface ScopeFactory {

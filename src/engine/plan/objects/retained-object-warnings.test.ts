@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { retainedObjectWarnings } from "./stays-on-host.ts";
+import { retainedObjectWarnings } from "./retained-object-warnings.ts";
 
 const pair = (address: string, holder: string) => ({ address, holder });
 const warningTexts = (...staying: Parameters<typeof retainedObjectWarnings>[0]) =>

@@ -5,13 +5,13 @@
 import { isNull } from "../../../values/value.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
 import { PhaseValues } from "../../evaluate/names/phase-values.ts";
-import { createScopeFactory, type ScopeFactory } from "../../evaluate/names/world.ts";
+import { createScopeFactory, type ScopeFactory } from "../../evaluate/names/scope-factory.ts";
 import type { Problems } from "../../evaluate/problems.ts";
 import { expandResource, getInstanceBindings, listInstanceKeys } from "../../evaluate/resources/expansion.ts";
 import { getInstanceSubject } from "../../evaluate/resources/subject.ts";
 import type { CheckResult } from "../../state/check-results.ts";
 import { markedObject } from "../planned-instance.ts";
-import type { PlanningOptions } from "../planning.ts";
+import type { PlanningOptions } from "../planning-state.ts";
 import type { RefreshedInstances } from "../stored/refresh.ts";
 import { evaluateCheckBlocks, variableCheckResults } from "./checks.ts";
 import {

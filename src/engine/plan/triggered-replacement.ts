@@ -15,10 +15,10 @@ import { unmark } from "../../values/marks.ts";
 import { compareText } from "../../values/set-order.ts";
 import { getPath } from "../../values/walk.ts";
 import type { LoadedResource } from "../evaluate/load.ts";
-import type { InstanceBindings } from "../evaluate/names/self.ts";
+import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ReplaceTrigger } from "../evaluate/resources/replace-triggers.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
-import type { PlanningState } from "./planning.ts";
+import type { PlanningState } from "./planning-state.ts";
 
 /**
  * Returns the reason for replacing an existing instance if one of its triggers fires, and undefined otherwise.

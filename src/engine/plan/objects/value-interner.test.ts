@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { stringType } from "../../../values/type.ts";
 import { boolValue, nullValue, objectValue, stringValue, type Value } from "../../../values/value.ts";
 import { isEntries } from "../../../values/walk.ts";
-import { createValueInterner, internLogin } from "./shared-values.ts";
+import { createValueInterner, internLogin } from "./value-interner.ts";
 
 const login = (user: string): Value => objectValue({ user: stringValue(user), agent: nullValue(stringType) });
 const object = (path: string, user: string): Value =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { compileFiles } from "../../compiler/testing/compile-files.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { findUnsupportedBlocks } from "./foreign-blocks.ts";
+import { findUnsupportedBlocks } from "./unsupported-blocks.ts";
 
 const compileText = (text: string) =>
   compileFiles([new SourceFile("main.tf", text)], { directory: ".", kinds: new Map() });

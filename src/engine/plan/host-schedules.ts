@@ -3,10 +3,10 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { instanceAddress } from "../../values/address.ts";
 import { displayName } from "../../values/step-name.ts";
-import { evaluateHostSchedule, type HostSchedule } from "../evaluate/hosts/fleet.ts";
+import { evaluateHostSchedule, type HostSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../evaluate/load.ts";
-import type { ScopeFactory } from "../evaluate/names/world.ts";
+import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import { subjectFromAddress } from "../evaluate/resources/subject.ts";
 import { instanceLocation } from "./instance-reporter.ts";

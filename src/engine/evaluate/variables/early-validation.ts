@@ -1,8 +1,8 @@
 /** @module Validates the values of input variables before any host is contacted. */
 import type { ModuleInstance } from "../modules/module-instance.ts";
+import type { EvaluationContext } from "../names/evaluation-context.ts";
 import { qualifiedValueName } from "../names/reference-index.ts";
-import type { EvaluationContext } from "../names/surroundings.ts";
-import { createScopeFactory } from "../names/world.ts";
+import { createScopeFactory } from "../names/scope-factory.ts";
 import type { Problems } from "../problems.ts";
 import { unknownResources } from "../resources/resource-values.ts";
 import { formatInputLocation, type VariableInput } from "./input-value.ts";

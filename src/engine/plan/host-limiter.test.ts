@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { createHostLimiter } from "./host-window.ts";
+import { createHostLimiter } from "./host-limiter.ts";
 
 test("respects the host limit, runs every task once, and starts a host's tasks together", async () => {
   const works = fc.array(fc.record({ host: fc.nat(6), turns: fc.nat(3) }), { maxLength: 40 });

@@ -2,8 +2,8 @@
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import { stringValue } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { InstanceBindings } from "./self.ts";
-import { missingRepetitionError, unsupportedAttributeError } from "./unresolved.ts";
+import type { InstanceBindings } from "./instance-bindings.ts";
+import { missingRepetitionError, unsupportedAttributeError } from "./reference-errors.ts";
 
 /** The root names that are valid only in steps and handlers, where the compiler replaces them before evaluation. */
 export const circuitOnlyRoots = new Set(["host", "step", "handler", "circuit"]);
