@@ -7,7 +7,7 @@ import type { Report } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { CommandOwner, RunRequest, Session } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
-import { pause as standardPause } from "../concurrency.ts";
+import { pause as defaultPause } from "../concurrency.ts";
 import { Failure } from "../context.ts";
 import { toRunRequest } from "./perform-operations.ts";
 
@@ -19,7 +19,7 @@ export interface EarlierCommandOptions {
   /** Receives a warning about the earlier command after it has finished. */
   readonly note: Report;
   /** The delay function, which tests replace. */
-  readonly pause?: typeof standardPause;
+  readonly pause?: typeof defaultPause;
 }
 
 /** The initial delay between polls, in milliseconds. It is short because most commands finish quickly. */
@@ -37,7 +37,7 @@ const graceSeconds = 15;
 export async function waitForEarlierCommands(
   session: Session,
   operations: readonly Operation[],
-  { instance, stopping, note, pause = standardPause }: EarlierCommandOptions,
+  { instance, stopping, note, pause = defaultPause }: EarlierCommandOptions,
 ): Promise<boolean> {
   const tracked = operations.flatMap((operation) => {
     const request = toRunRequest(operation, instance);

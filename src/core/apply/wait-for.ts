@@ -2,7 +2,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { CommandResponse, Probe, WaitOperation } from "../../resources/framework/operation.ts";
-import { pause as standardPause } from "../concurrency.ts";
+import { pause as defaultPause } from "../concurrency.ts";
 import { Failure } from "../context.ts";
 import { logOptions, queryHost } from "../hosts/query-host.ts";
 
@@ -16,7 +16,7 @@ export interface WaitOptions {
   /** The signal that is aborted when the run is interrupted. It ends every wait except a wait for a rebooting host. */
   readonly stopping?: AbortSignal;
   /** The delay function, which tests replace. */
-  readonly pause?: typeof standardPause;
+  readonly pause?: typeof defaultPause;
   /** Whether to omit the last result from messages because it may be sensitive. Defaults to false. */
   readonly isQuiet?: boolean;
 }
@@ -30,7 +30,7 @@ export interface WaitOptions {
 export async function waitFor(
   session: Session,
   operation: WaitOperation,
-  { isQuiet = false, pause = standardPause, ...waiting }: WaitOptions,
+  { isQuiet = false, pause = defaultPause, ...waiting }: WaitOptions,
 ): Promise<CommandResponse> {
   // Ignore interrupts during a reboot. If its completion were not recorded, the next run would reboot the host again.
   const stopping = operation.reconnect ? undefined : waiting.stopping;
@@ -92,7 +92,7 @@ async function withinSeconds(
   stopping: AbortSignal | undefined,
 ): Promise<CommandResponse | HostError> {
   const over = new AbortController();
-  const timedOut = standardPause(
+  const timedOut = defaultPause(
     seconds * 1000,
     stopping ? AbortSignal.any([over.signal, stopping]) : over.signal,
   ).then(() => new HostError("timeout", login.host, `no response within ${seconds} s`));

@@ -118,7 +118,10 @@ function resolveImportTarget(
 ): { readonly identity: string; readonly ssh: Value } {
   const named = parseCircuitImportId(id);
   if (named !== undefined)
-    return { identity: named.identity, ssh: login ?? loginNamed(context, named.circuit, named.host) };
+    return {
+      identity: named.identity,
+      ssh: login ?? loginForCircuitHost(context, named.circuit, named.host),
+    };
   const target = parseSshImportId(id);
   if (target === undefined) {
     throw importFailure(
@@ -142,7 +145,7 @@ function resolveImportTarget(
  * Returns an `ssh` block that refers to a host's entry in `circuit_logins`. Throws a `Failure` unless that entry has an
  * address.
  */
-function loginNamed({ configured }: Context, circuit: string, host: string): Value {
+function loginForCircuitHost({ configured }: Context, circuit: string, host: string): Value {
   const login = `${circuit}/${host}`;
   const ssh = fromPlain({ login, bastion: [] }, schemaType(sshBlock));
   const entry = findCircuitLogin(configured.now.circuitLogins, ssh);
