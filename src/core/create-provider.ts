@@ -180,7 +180,7 @@ export function createProvider({
     },
     recordUnplanned: (request, planned) =>
       recordPlannedMembers(context, getKind(request.type), request, planned),
-    lookForExisting(request) {
+    findExistingObject(request) {
       return findExistingObject(context, getKind(request.type), request);
     },
     async applyResource(request) {

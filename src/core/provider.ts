@@ -289,7 +289,7 @@ export interface Provider {
    * Repeats the plan's read of the host to check whether the object of a planned create exists now (P5). An object that
    * cannot be read counts as missing.
    */
-  lookForExisting(request: ExistingObjectRequest): Promise<ExistingObject>;
+  findExistingObject(request: ExistingObjectRequest): Promise<ExistingObject>;
   applyResource(request: ApplyRequest): Promise<ApplyResponse>;
   /** The calls for step batches. If they are absent, each instance is applied separately. */
   readonly series?: StepBatchCalls;

@@ -56,21 +56,21 @@ async function applyAction(
 ): Promise<ApplyResponse> {
   const { prior, planned } = request;
   if (isNull(planned)) return deletedResponse(request);
-  const notes: Diagnostic[] = [];
+  const warnings: Diagnostic[] = [];
   try {
     const plain = plainObject(planned);
     const hasToRun = isNull(prior)
       ? !wasSkipped(fieldsOf(planned))
       : needsFinalRun(plainObject(prior), plain);
-    if (hasToRun) await runAction(context, kind, request, notes);
+    if (hasToRun) await runAction(context, kind, request, warnings);
     const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
     return {
       state: assignRevision(object, context.mintRevision),
       private: new Uint8Array(),
-      diagnostics: notes,
+      diagnostics: warnings,
     };
   } catch (error) {
-    return prependDiagnostics(notes, failureResponse(request, toDiagnostic(error)));
+    return prependDiagnostics(warnings, failureResponse(request, toDiagnostic(error)));
   }
 }
 
@@ -78,7 +78,7 @@ async function runAction(
   context: Context,
   kind: ActionKind,
   request: ApplyRequest,
-  notes: Diagnostic[],
+  warnings: Diagnostic[],
 ): Promise<void> {
   const { restarts: renewals, stopping } = context;
   const { planned, instance, sensitive = false, onWatching } = request;
@@ -91,7 +91,11 @@ async function runAction(
   const { run, watch } = renewals.isRedundant(host, renewal)
     ? { run: [], watch: [] }
     : ((onWatching && kind.runInParts?.(want, fresh)) ?? { run: kind.run(want, fresh), watch: [] });
-  await waitForEarlierCommands(session, run, { instance, stopping, note: (warning) => notes.push(warning) });
+  await waitForEarlierCommands(session, run, {
+    instance,
+    stopping,
+    note: (warning) => warnings.push(warning),
+  });
   beginWriting(context, session);
   const progress = { done: 0, stopping, isQuiet: sensitive, instance };
   await renewals.track(host, renewal, () => performOperations(session, run, progress));

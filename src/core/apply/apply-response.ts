@@ -16,8 +16,11 @@ export const failureResponse = (request: ApplyRequest, diagnostic: Diagnostic): 
 });
 
 /** Returns the response with additional diagnostics in front of its existing ones. */
-export const prependDiagnostics = (notes: readonly Diagnostic[], response: ApplyResponse): ApplyResponse =>
-  notes.length === 0 ? response : { ...response, diagnostics: [...notes, ...response.diagnostics] };
+export const prependDiagnostics = (
+  warnings: readonly Diagnostic[],
+  response: ApplyResponse,
+): ApplyResponse =>
+  warnings.length === 0 ? response : { ...response, diagnostics: [...warnings, ...response.diagnostics] };
 
 /** Returns the response for a successful delete. */
 export const deletedResponse = (request: ApplyRequest): ApplyResponse => ({

@@ -65,16 +65,24 @@ export async function applyStep(
  * @throws Failure if the host's address is unknown
  */
 export function createStepApply(context: Context, kind: AnyStepKind, request: ApplyRequest): StepApply {
-  const notes: Diagnostic[] = [];
+  const warnings: Diagnostic[] = [];
   const progress = {
     done: 0,
     stopping: context.stopping,
     isQuiet: request.sensitive === true || setsWriteOnly(kind, request.config),
     instance: request.instance,
-    note: (warning: Diagnostic) => notes.push(warning),
+    note: (warning: Diagnostic) => warnings.push(warning),
   };
   const session = getSession(context, getSshBlock(request.planned));
-  return { context, session, kind, want: desiredSettings(kind, request), request, progress, warnings: notes };
+  return {
+    context,
+    session,
+    kind,
+    want: desiredSettings(kind, request),
+    request,
+    progress,
+    warnings: warnings,
+  };
 }
 
 /** Checks whether an existing instance is planned with a different host address. */
@@ -125,7 +133,7 @@ export async function buildStepResponse(
   before: InitialHostState,
   outcome: PromiseSettledResult<ConvergeResult>,
 ): Promise<ApplyResponse> {
-  const { context, session, kind, want, request, warnings: notes } = work;
+  const { context, session, kind, want, request, warnings } = work;
   try {
     const after = unwrapSettled(outcome);
     const [localRequest, data] = [dropPriorIfMoved(request, before.recreate), buildPrivateData(work, before)];
@@ -148,7 +156,7 @@ export async function buildStepResponse(
     return {
       state,
       private: encodePrivate(kind.schema, { ...recorded, secrets, claimed, exact: after.exact }),
-      diagnostics: notes,
+      diagnostics: warnings,
       ...(after.idle && { idle: true }),
     };
   } catch (error) {
@@ -165,8 +173,11 @@ export async function buildStepFailure(
   error: unknown,
   before?: InitialHostState,
 ): Promise<ApplyResponse> {
-  const { context, kind, request, progress, warnings: notes } = work;
-  const failure = prependDiagnostics(notes, failureResponse(request, applyDiagnostic(kind, error, progress)));
+  const { context, kind, request, progress, warnings } = work;
+  const failure = prependDiagnostics(
+    warnings,
+    failureResponse(request, applyDiagnostic(kind, error, progress)),
+  );
   if (!hasTouchedHost(kind, error, progress)) return failure;
   if (!isCreate(dropPriorIfMoved(request, before?.recreate)))
     return partialUpdateResponse(kind, request, failure);

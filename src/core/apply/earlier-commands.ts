@@ -44,20 +44,20 @@ export async function waitForEarlierCommands(
     return request?.work !== undefined ? [{ request, purpose: getPurpose(operation) }] : [];
   });
   const requests = tracked.map(({ request }) => request);
-  const runner = requests.length === 0 ? undefined : await session.leftRunning(requests);
-  if (runner === undefined) return false;
+  const owner = requests.length === 0 ? undefined : await session.leftRunning(requests);
+  if (owner === undefined) return false;
   const purposes = tracked.map(({ purpose }) => purpose).join(", ");
   const limit = maxWaitSeconds(session, requests);
   const began = performance.now();
   for (let wait = initialPollMs; ; wait = Math.min(2 * wait, maxPollMs)) {
     const seconds = (performance.now() - began) / 1000;
     if (limit !== undefined && seconds > limit)
-      throw new Failure(stillRunningError(session, runner, purposes, seconds));
+      throw new Failure(stillRunningError(session, owner, purposes, seconds));
     await pause(wait, stopping);
-    if (stopping.aborted) throw new Failure(interruptedError(session, runner, purposes));
+    if (stopping.aborted) throw new Failure(interruptedError(session, owner, purposes));
     if ((await session.leftRunning(requests)) === undefined) break;
   }
-  note(waitedWarning(session, runner, purposes, (performance.now() - began) / 1000));
+  note(waitedWarning(session, owner, purposes, (performance.now() - began) / 1000));
   return true;
 }
 
@@ -76,31 +76,31 @@ const ownerDescriptions: Readonly<Record<CommandOwner, { readonly run: string; r
 
 const waitedWarning = (
   { login }: Session,
-  runner: CommandOwner,
+  owner: CommandOwner,
   purposes: string,
   seconds: number,
 ): Diagnostic =>
   warningDiagnostic(
     "waited-for-earlier-command",
-    `Waited for ${ownerDescriptions[runner].run}`,
-    `${login.host}: ${ownerDescriptions[runner].it} was still running (${purposes}). Conn3x waited ${Math.ceil(seconds)} s for it to finish before continuing.`,
+    `Waited for ${ownerDescriptions[owner].run}`,
+    `${login.host}: ${ownerDescriptions[owner].it} was still running (${purposes}). Conn3x waited ${Math.ceil(seconds)} s for it to finish before continuing.`,
   );
 
-const interruptedError = ({ login }: Session, runner: CommandOwner, purposes: string): Diagnostic =>
+const interruptedError = ({ login }: Session, owner: CommandOwner, purposes: string): Diagnostic =>
   errorDiagnostic(
     "run-interrupted",
     "Run interrupted",
-    `${login.host}: the run was interrupted while waiting for ${ownerDescriptions[runner].it} (${purposes}).`,
+    `${login.host}: the run was interrupted while waiting for ${ownerDescriptions[owner].it} (${purposes}).`,
   );
 
 const stillRunningError = (
   { login }: Session,
-  runner: CommandOwner,
+  owner: CommandOwner,
   purposes: string,
   seconds: number,
 ): Diagnostic =>
   errorDiagnostic(
     "earlier-command-still-running",
     "Earlier command is still running",
-    `${login.host}: ${ownerDescriptions[runner].it} (${purposes}) is still running after ${Math.ceil(seconds)} s, which exceeds its timeout. Conn3x did not start a second copy. Stop the command on the host, then run apply again.`,
+    `${login.host}: ${ownerDescriptions[owner].it} (${purposes}) is still running after ${Math.ceil(seconds)} s, which exceeds its timeout. Conn3x did not start a second copy. Stop the command on the host, then run apply again.`,
   );

@@ -40,8 +40,8 @@ export async function removeStep(
   const prior = plainObject(request.prior);
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   if (getKeepReason(kind, prior, data) !== undefined) return deletedResponse(request);
-  const notes: Diagnostic[] = [];
-  const note = (warning: Diagnostic) => notes.push(warning);
+  const warnings: Diagnostic[] = [];
+  const note = (warning: Diagnostic) => warnings.push(warning);
   const progress = { done: 0, stopping: context.stopping, isQuiet: request.sensitive === true, note };
   try {
     const session = getSession(context, request.login ?? getSshBlock(request.prior));
@@ -62,13 +62,13 @@ export async function removeStep(
       removeLocked(context, removal, progress),
     );
     return prependDiagnostics(
-      notes,
+      warnings,
       left === undefined
         ? deletedResponse(request)
         : { ...deletedResponse(request), kept: true, diagnostics: [left] },
     );
   } catch (error) {
-    return prependDiagnostics(notes, failureResponse(request, applyDiagnostic(kind, error, progress)));
+    return prependDiagnostics(warnings, failureResponse(request, applyDiagnostic(kind, error, progress)));
   }
 }
 

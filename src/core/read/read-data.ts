@@ -40,8 +40,8 @@ export async function readData(
       );
     }
     const progress = { done: 0, stopping: context.stopping, isQuiet: sensitive };
-    const answers = await performOperations(session, source.run?.(settings, found.facts) ?? [], progress);
-    const result = { ...settings, ...source.result(settings, found.facts, answers) };
+    const responses = await performOperations(session, source.run?.(settings, found.facts) ?? [], progress);
+    const result = { ...settings, ...source.result(settings, found.facts, responses) };
     return { state: withPlain(source.schema, config, result), diagnostics: [] };
   } catch (error) {
     return { state: nullValue(config.type), diagnostics: [toDiagnostic(error)] };

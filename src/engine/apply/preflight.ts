@@ -89,7 +89,7 @@ async function checkForUnplannedObject(
   if (!isWhollyKnown(config)) return undefined;
   const existedAtPlan = decision.found === "different";
   if (existedAtPlan && decision.removing === undefined) return undefined;
-  const { found, removing } = await provider.lookForExisting({ type: type.name, config, planned });
+  const { found, removing } = await provider.findExistingObject({ type: type.name, config, planned });
   if (found !== "different" || (existedAtPlan && removing === decision.removing)) return undefined;
   return { instance, diagnostics: [unplannedObjectError(displayName(subject))] };
 }

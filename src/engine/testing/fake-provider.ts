@@ -162,7 +162,7 @@ export function fakeProvider(hosts: FakeHosts): Provider {
       hosts.priorPrivate.set(path, Buffer.from(request.priorPrivate).toString());
       return { ...response, private: Buffer.from(`plan of ${path}`) };
     },
-    lookForExisting: async () => ({}),
+    findExistingObject: async () => ({}),
     async applyResource(request) {
       const object = isNull(request.planned) ? request.prior : request.planned;
       const target = `${getHostAddress(object)}:${text(object, request.type === "test_file" ? "path" : "name")}`;
