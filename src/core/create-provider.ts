@@ -33,7 +33,7 @@ import { createMachineRegistry } from "./read/machine-registry.ts";
 import { readData } from "./read/read-data.ts";
 import { readResource } from "./read/read-resource.ts";
 import { restrictReads } from "./read/untrusted-reads.ts";
-import { applyStepBatch } from "./series/apply-step-batch.ts";
+import { applyStepBatch } from "./step-batch/apply-step-batch.ts";
 import { createSlowHasher } from "./stored/slow-hash.ts";
 import { createStateUpgrader } from "./stored/state-upgrader.ts";
 import { validateBlock, validateResource } from "./validate/validate.ts";

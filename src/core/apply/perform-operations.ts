@@ -31,8 +31,8 @@ import {
   groupIntoRequests,
   isConcurrent,
   isPipelined,
-} from "../series/operation-groups.ts";
-import { inlineSmallFiles } from "../series/pipeline-operations.ts";
+} from "../step-batch/operation-groups.ts";
+import { inlineSmallFiles } from "../step-batch/pipeline-operations.ts";
 import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
 import { putFile, putNewFiles, type QueueOptions } from "./put-file.ts";
 import { waitFor } from "./wait-for.ts";
