@@ -58,7 +58,7 @@ export function openConsole(options: ConsoleOptions): {
   if (problems.failed) return { console: undefined, diagnostics: problems.all };
   const values = loadStateValues(state, loaded.types);
   let reported: Diagnostic[] = [];
-  const world = createScopeFactory({ ...loaded.surroundings, fixed: new Map() }, values, (one) =>
+  const scopes = createScopeFactory({ ...loaded.evalContext, fixed: new Map() }, values, (one) =>
     reported.push(one),
   );
   const evaluateText: Console["evaluate"] = (text) => {
@@ -67,7 +67,7 @@ export function openConsole(options: ConsoleOptions): {
     if (hasErrors(parsed.diagnostics)) return { value: undefined, diagnostics: parsed.diagnostics };
     const { operand, depth, problems } = unwrapTypeCalls(parsed.expression);
     if (problems.length > 0) return { value: undefined, diagnostics: problems };
-    const { value, diagnostics } = evaluate(operand, world.scope({}));
+    const { value, diagnostics } = evaluate(operand, scopes.scope({}));
     const all = [...reported, ...diagnostics];
     if (hasErrors(all)) return { value: undefined, diagnostics: all };
     // The type of a type is "type".

@@ -54,7 +54,7 @@ export async function detectDrift(
     { configuration, schema: provider.schema, variables, functions, planTime },
     problems,
   );
-  if (!problems.failed) configureProvider(configuration, loaded.surroundings, provider, problems);
+  if (!problems.failed) configureProvider(configuration, loaded.evalContext, provider, problems);
   const { file, problem } = await peekState(options.statePath);
   if (problem !== undefined) problems.report(problem);
   if (problems.failed || file === undefined) return failure();

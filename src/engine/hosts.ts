@@ -101,10 +101,10 @@ function listCircuitHosts(
       return provider.configure(config);
     },
   };
-  if (!problems.failed) configureProvider(configuration, loaded.surroundings, capturingProvider, problems);
+  if (!problems.failed) configureProvider(configuration, loaded.evalContext, capturingProvider, problems);
   if (problems.failed)
     return { hosts: [], withoutLogin: [], inventory: new Inventory(new Map()), diagnostics: problems.all };
-  const world = createScopeFactory(loaded.surroundings, unknownResources, (problem) =>
+  const scopes = createScopeFactory(loaded.evalContext, unknownResources, (problem) =>
     problems.report(problem),
   );
   const logins = createLoginLookup(loaded);
@@ -112,7 +112,7 @@ function listCircuitHosts(
   const found = new Map<string, CircuitHost>();
   const unknown = new Map<string, HostName>();
   for (const { resource, module } of sortDelegatedLast(listResourcesInSourceOrder(loaded))) {
-    const scope = world.scope({}, undefined, module);
+    const scope = scopes.scope({}, undefined, module);
     const { expansion, diagnostics } = expandResource(resource, scope);
     problems.reportAll(diagnostics);
     for (const key of expansion === undefined ? [] : listInstanceKeys(expansion)) {

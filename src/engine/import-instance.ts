@@ -52,7 +52,7 @@ export async function importInstance(options: ImportOptions): Promise<readonly D
     { configuration, schema: provider.schema, variables, functions, planTime },
     problems,
   );
-  if (!problems.failed) configureProvider(configuration, loaded.surroundings, provider, problems);
+  if (!problems.failed) configureProvider(configuration, loaded.evalContext, provider, problems);
   if (!problems.failed && target !== undefined) checkConfigured(target, loaded, problems);
   if (problems.failed || target === undefined) return problems.all;
   return editState({ path: statePath, operation: "import", lockTimeout }, async (store) => {
@@ -94,12 +94,12 @@ export function checkConfigured(target: ImportTarget, loaded: LoadedConfiguratio
     return;
   }
   const { resource, module } = configured;
-  const world = createScopeFactory(
-    { ...loaded.surroundings, fixed: new Map() },
+  const scopes = createScopeFactory(
+    { ...loaded.evalContext, fixed: new Map() },
     unknownResources,
     () => undefined,
   );
-  const { expansion } = expandResource(resource, world.scope({}, undefined, module));
+  const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
   if (expansion !== undefined && !hasKey(expansion, target.key))
     problems.report(importNotConfiguredError(target));
 }

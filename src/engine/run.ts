@@ -77,7 +77,7 @@ export async function startRun(requested: RunOptions): Promise<Run> {
     { configuration, schema: provider.schema, variables, functions, planTime },
     problems,
   );
-  if (!problems.failed) configureProvider(configuration, loaded.surroundings, provider, problems);
+  if (!problems.failed) configureProvider(configuration, loaded.evalContext, provider, problems);
   if (problems.failed) return createFailedRun(problems.all);
   const backend = backendAt(options.statePath);
   const locked = await lockState(backend, options);

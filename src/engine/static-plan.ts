@@ -60,7 +60,7 @@ export function buildStaticPlan(options: ValidateOptions): {
       });
     },
   );
-  const { variables } = loadTolerantly(options, new Problems()).surroundings;
+  const { variables } = loadTolerantly(options, new Problems()).evalContext;
   return {
     plan: { mode: "normal", changes, variables, outputs: [], diagnostics: [], stateChanged: false },
     diagnostics,
@@ -79,23 +79,23 @@ export type EvaluateInRoot = (expression: Expression) => {
  * @param plan a plan whose variables take precedence over `options.variables`, because a saved plan has its own values
  */
 export function createRootEvaluator(options: HostsOptions, plan: Pick<Plan, "variables">): EvaluateInRoot {
-  const { surroundings } = loadTolerantly(options, new Problems());
-  const variables = new Map(surroundings.variables);
+  const { evalContext } = loadTolerantly(options, new Problems());
+  const variables = new Map(evalContext.variables);
   for (const [name, value] of plan.variables ?? []) {
     const declared = options.configuration.variables.get(name);
-    const constraint = declared && surroundings.constraints.get(declared);
+    const constraint = declared && evalContext.constraints.get(declared);
     if (constraint === undefined) continue;
     const converted = convert(constraint.withDefaults(value), constraint.type);
     if (!isConversionError(converted)) variables.set(name, converted.value);
   }
   const problems: Diagnostic[] = [];
-  const world = createScopeFactory(
-    { ...surroundings, variables, fixed: new Map() },
+  const scopes = createScopeFactory(
+    { ...evalContext, variables, fixed: new Map() },
     unknownResources,
     (problem) => problems.push(problem),
   );
   return (expression) => {
-    const { value, diagnostics } = evaluate(expression, world.scope({}));
+    const { value, diagnostics } = evaluate(expression, scopes.scope({}));
     return { value, diagnostics: [...problems.splice(0), ...diagnostics] };
   };
 }

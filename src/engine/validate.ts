@@ -10,7 +10,7 @@ import type { InstanceKey } from "../values/address.ts";
 import { isUnknown } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import { evaluateRetryPolicy } from "./apply/retry-policy.ts";
-import { namingHosts } from "./evaluate/failing-hosts.ts";
+import { addFailingHosts } from "./evaluate/failing-hosts.ts";
 import { checkCircuitHosts, findUsableHosts, type UsableHosts } from "./evaluate/hosts/circuit-hosts.ts";
 import { checkRollout } from "./evaluate/hosts/host-schedule.ts";
 import { getInventory } from "./evaluate/hosts/inventory.ts";
@@ -67,17 +67,17 @@ export function validateConfiguration(
   const problems = new Problems();
   const loaded = loadTolerantly(options, problems);
   const providerProblems = new Problems();
-  configureProvider(configuration, loaded.surroundings, provider, providerProblems);
+  configureProvider(configuration, loaded.evalContext, provider, providerProblems);
   problems.reportAll(providerProblems.all);
-  checkRootVariables(loaded.surroundings, options.variables, problems);
+  checkRootVariables(loaded.evalContext, options.variables, problems);
   const values = new PhaseValues();
-  const world = createScopeFactory(loaded.surroundings, values, (problem) => problems.report(problem));
-  checkRollouts(loaded, world, problems);
+  const scopes = createScopeFactory(loaded.evalContext, values, (problem) => problems.report(problem));
+  checkRollouts(loaded, scopes, problems);
   checkImports(loaded, problems);
-  const holders = validateResources(loaded, values, { world, provider, problems, visit });
+  const holders = validateResources(loaded, values, { scopes, provider, problems, visit });
   problems.reportAll(findConflicts(holders));
-  evaluateNamedValues(world, loaded);
-  evaluateOutputs(world, loaded, problems);
+  evaluateNamedValues(scopes, loaded);
+  evaluateOutputs(scopes, loaded, problems);
   const isReported = createDuplicateFilter(configuration.diagnostics);
   const isNearGap = createOverlapTest(configuration.gaps ?? []);
   return problems.all.filter(
@@ -143,7 +143,7 @@ export function validateSample(
   if (!sample.failed) return validated;
   // Validate all instances, so that the error lists every affected host instead of only the sampled ones.
   const isSample = [...seen.values()].includes(most);
-  const again = { ...loaded, surroundings: { ...loaded.surroundings, fixed: new Map() } };
+  const again = { ...loaded, evalContext: { ...loaded.evalContext, fixed: new Map() } };
   const whole = isSample ? validateSelected(again, provider, isSelected).problems : sample;
   found.reportAll((whole.failed ? whole : sample).all);
   return validated;
@@ -153,20 +153,20 @@ function validateSelected(loaded: LoadedConfiguration, provider: Provider, isSel
   const problems = new Problems();
   const validated = new Map<string, ConfiguredObject>();
   const values = new PhaseValues();
-  const world = createScopeFactory(loaded.surroundings, values, (problem) => problems.report(problem));
-  checkRollouts(loaded, world, problems);
-  validateResources(loaded, values, { world, provider, problems, validated }, isSelected);
+  const scopes = createScopeFactory(loaded.evalContext, values, (problem) => problems.report(problem));
+  checkRollouts(loaded, scopes, problems);
+  validateResources(loaded, values, { scopes, provider, problems, validated }, isSelected);
   return { problems, validated };
 }
 
-function checkRollouts(loaded: LoadedConfiguration, world: ScopeFactory, problems: Problems): void {
+function checkRollouts(loaded: LoadedConfiguration, scopes: ScopeFactory, problems: Problems): void {
   for (const { circuit, module } of loaded.circuits.values())
     if (circuit.rollout !== undefined)
-      checkRollout(circuit, getInventory(loaded), world.scope({}, undefined, module), problems);
+      checkRollout(circuit, getInventory(loaded), scopes.scope({}, undefined, module), problems);
 }
 
 interface ValidationContext {
-  readonly world: ScopeFactory;
+  readonly scopes: ScopeFactory;
   readonly provider: Provider;
   readonly problems: Problems;
   /** Collects the valid objects that depend on neither another resource nor the state, keyed by instance address. */
@@ -183,7 +183,7 @@ function validateResources(
   const holders: PlannedInstance[] = [];
   const share = createValueInterner();
   for (const resource of loaded.resources.values()) {
-    const expansion = tryExpandResource(resource, context.world, context.problems);
+    const expansion = tryExpandResource(resource, context.scopes, context.problems);
     // A resource without instances is validated through one stand-in, and references to it stay unknown.
     if (expansion !== "unknown" && listInstanceKeys(expansion).length > 0)
       values.declare(resource.resource.address, expansion, resource.type.objectType);
@@ -204,9 +204,9 @@ export type HostsOptions = Omit<ValidateOptions, "provider"> & {
  */
 export function validateHosts(options: HostsOptions): readonly Diagnostic[] {
   const ignoredProblems = new Problems();
-  const { modules, surroundings } = loadTolerantly(options, ignoredProblems);
+  const { modules, evalContext } = loadTolerantly(options, ignoredProblems);
   const problems = new Problems();
-  checkCircuitHosts(modules, surroundings, options.provider.schema, problems);
+  checkCircuitHosts(modules, evalContext, options.provider.schema, problems);
   return problems.all;
 }
 
@@ -226,9 +226,9 @@ export function loadTolerantly(
   );
   const { modules } = loaded;
   const elsewhere = createUnknownResolver(modules);
-  const surroundings: EvaluationContext = { ...loaded.surroundings, elsewhere };
-  const hosts = findUsableHosts(modules, surroundings, schema, problems);
-  return { ...loaded, surroundings: { ...surroundings, elsewhere: withHosts(hosts, elsewhere) } };
+  const evalContext: EvaluationContext = { ...loaded.evalContext, elsewhere };
+  const hosts = findUsableHosts(modules, evalContext, schema, problems);
+  return { ...loaded, evalContext: { ...evalContext, elsewhere: withHosts(hosts, elsewhere) } };
 }
 
 type FallbackResolver = NonNullable<EvaluationContext["elsewhere"]>;
@@ -253,15 +253,15 @@ const withHosts =
 /** Expands a resource's `count` or `for_each`. Returns `unknown` if the expression is invalid or not known yet. */
 function tryExpandResource(
   { resource, module }: LoadedResource,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   problems: Problems,
 ): Expansion | "unknown" {
   const { forEach, count } = resource;
   const expression = forEach ?? count;
-  const scope = world.scope({}, undefined, module);
+  const scope = scopes.scope({}, undefined, module);
   if (expression !== undefined) {
     const { value, diagnostics } = evaluate(expression, scope);
-    if (!problems.reportAll(namingHosts(diagnostics, expression, scope))) return "unknown";
+    if (!problems.reportAll(addFailingHosts(diagnostics, expression, scope))) return "unknown";
     if (isUnknown(value) || (value.type.kind === "set" && !isWhollyKnown(value))) return "unknown";
   }
   const { expansion, diagnostics } = expandResource(resource, scope);
@@ -290,7 +290,7 @@ function listInstancesToValidate(expansion: Expansion | "unknown"): readonly Ins
 function validateInstance(
   loaded: LoadedResource,
   { key, self, expansion }: Instance,
-  { world, provider, problems, validated, visit }: ValidationContext,
+  { scopes, provider, problems, validated, visit }: ValidationContext,
   share: ValueInterner,
 ): readonly PlannedInstance[] {
   const { resource, type } = loaded;
@@ -299,12 +299,12 @@ function validateInstance(
   // A setting that fails to evaluate becomes unknown, so validation continues and reports errors in the other settings.
   const reportAndContinue = (found: readonly Diagnostic[]): boolean => report(found) || true;
   // An unknown `run_on` host would cause misleading follow-up errors about the login.
-  if (!report(checkRunOnHost(loaded, world.scope(self, undefined, loaded.module)))) return [];
-  report(evaluateRetryPolicy({ loaded }, self, world, "passed").problems ?? []);
+  if (!report(checkRunOnHost(loaded, scopes.scope(self, undefined, loaded.module)))) return [];
+  report(evaluateRetryPolicy({ loaded }, self, scopes, "passed").problems ?? []);
   const accesses: ResourceAccess[] = [];
   const configured = evaluateInstanceConfig(
     { loaded, self, refreshed: undefined },
-    world,
+    scopes,
     accesses,
     reportAndContinue,
   );

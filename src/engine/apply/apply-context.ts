@@ -37,7 +37,7 @@ export interface ApplyOptions {
 /** The options and mutable state that all tasks of one apply share. */
 export interface ApplyContext extends ApplyOptions {
   readonly values: PhaseValues;
-  readonly world: ScopeFactory;
+  readonly scopes: ScopeFactory;
   readonly isolation: FailureTracker;
   readonly counter: OutcomeCounter;
   /** The re-evaluated expansions of resources whose `for_each` contained unknown values during planning. */

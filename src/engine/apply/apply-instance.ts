@@ -49,13 +49,13 @@ export async function applyInstance(
   const updates = decision.action === "update";
   const emitEnd = emitApplyStart(context, instance, updates ? "update" : "create");
   const self = resolveCurrentSelf(context, instance);
-  const unmet = failedPreconditions(loaded!, self, context.world);
+  const unmet = failedPreconditions(loaded!, self, context.scopes);
   const { attempts, problems: errors } =
     unmet.length > 0
       ? { attempts: undefined, problems: unmet }
-      : evaluateRetryPolicy(instance, self, context.world);
+      : evaluateRetryPolicy(instance, self, context.scopes);
   const final =
-    errors === undefined && (await computeFinalPlan(instance, self, context.world, context.provider));
+    errors === undefined && (await computeFinalPlan(instance, self, context.scopes, context.provider));
   if (final === false || final.kind === "failed") {
     emitEnd("apply_errored");
     failInstance(context, instance, final === false ? (errors ?? []) : final.diagnostics);
@@ -187,7 +187,7 @@ function checkPostconditions(
   object: Value,
   emitEnd: ReturnType<typeof emitApplyStart>,
 ): boolean {
-  const unmet = failedPostconditions(instance.loaded!, self, object, context.world);
+  const unmet = failedPostconditions(instance.loaded!, self, object, context.scopes);
   if (unmet.length === 0) return true;
   emitEnd("apply_errored");
   failInstance(context, instance, unmet);
@@ -283,7 +283,7 @@ export function resolveCurrentSelf(
   const known = expansion?.kind === "each" ? expansion.entries.get(key as string) : undefined;
   // An expansion that was cached during an earlier host batch lacks the values for the current batch.
   if (expansion === undefined || (known !== undefined && !isWhollyKnown(known))) {
-    const expanded = expandResource(loaded!.resource, context.world.scope({}, undefined, loaded!.module));
+    const expanded = expandResource(loaded!.resource, context.scopes.scope({}, undefined, loaded!.module));
     expansion = expanded.expansion ?? context.decided.expansions.get(resource)!;
     context.expansions.set(resource, expansion);
   }

@@ -108,8 +108,8 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
     planTime: loaded.planTime,
     now: new Date(),
   });
-  const world = createScopeFactory(
-    { ...loaded.surroundings, functions, fixed: new Map() },
+  const scopes = createScopeFactory(
+    { ...loaded.evalContext, functions, fixed: new Map() },
     values,
     (problem) => {
       if (problems.report(problem)) reportAll(context, [problem]);
@@ -118,7 +118,7 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
   const context: ApplyContext = {
     ...options,
     values,
-    world,
+    scopes,
     counter,
     isolation: new FailureTracker(
       [...decided.deletes, ...decided.others],
@@ -221,11 +221,11 @@ function storeRefreshed({ decided, loaded, store, counter }: ApplyContext): void
 
 /** Evaluates the outputs and saves them. An output that refers to a failed instance keeps its previous value. */
 function storeOutputs(context: ApplyContext): void {
-  const { decided, loaded, store, world } = context;
+  const { decided, loaded, store, scopes } = context;
   const problems = new Problems();
   const failedOutputs = decided.plan.mode === "destroy" ? [] : findFailedOutputs(context, problems);
   const values: ReadonlyMap<string, Value> =
-    decided.plan.mode === "destroy" ? new Map() : evaluateOutputs(world, loaded, problems);
+    decided.plan.mode === "destroy" ? new Map() : evaluateOutputs(scopes, loaded, problems);
   reportAll(context, problems.all);
   const before = store.state.outputs;
   const after = new Map<string, StateOutput>();
@@ -242,8 +242,8 @@ function storeOutputs(context: ApplyContext): void {
 }
 
 /** Returns the names of outputs whose preconditions fail. These outputs keep their previous values. */
-function findFailedOutputs({ world, loaded }: ApplyContext, problems: Problems): readonly string[] {
-  return evaluateOutputConditions(world, loaded).flatMap(({ output, diagnostics }) => {
+function findFailedOutputs({ scopes, loaded }: ApplyContext, problems: Problems): readonly string[] {
+  return evaluateOutputConditions(scopes, loaded).flatMap(({ output, diagnostics }) => {
     problems.reportAll(diagnostics);
     return diagnostics.length > 0 && output !== undefined ? [output] : [];
   });
@@ -261,17 +261,17 @@ function storeChecks(context: ApplyContext): void {
 }
 
 function evaluateChecks(context: ApplyContext): readonly ConfiguredCheck[] {
-  const { world, loaded, decided } = context;
+  const { scopes, loaded, decided } = context;
   const isWhole = decided.plan.isPartial !== true;
-  const checkResults = isWhole ? evaluateCheckBlocks(world, loaded) : [];
+  const checkResults = isWhole ? evaluateCheckBlocks(scopes, loaded) : [];
   reportAll(
     context,
     checkResults.flatMap(({ diagnostics }) => diagnostics),
   );
   const results = [
     ...checkResults,
-    ...variableCheckResults(world, loaded),
-    ...(isWhole ? evaluateOutputConditions(world, loaded) : []),
+    ...variableCheckResults(scopes, loaded),
+    ...(isWhole ? evaluateOutputConditions(scopes, loaded) : []),
     ...evaluateInstanceConditions(context),
   ];
   return configuredChecks(results, listCheckables(loaded), isWhole ? "pass" : "unknown");
@@ -282,12 +282,12 @@ function evaluateChecks(context: ApplyContext): readonly ConfiguredCheck[] {
  * run changed.
  */
 function evaluateInstanceConditions(context: ApplyContext): readonly CheckResult[] {
-  const { decided, world, values } = context;
+  const { decided, scopes, values } = context;
   return decided.others.flatMap((instance) => {
     const { loaded, self, resource, key, subject, type, decision } = instance;
     if (loaded === undefined || instance.conditions === undefined) return [];
     const object = values.instance(resource, key) ?? unknownValue(type.objectType);
-    const result = conditionResult(loaded, self, { address: subject.address, object }, world);
+    const result = conditionResult(loaded, self, { address: subject.address, object }, scopes);
     if (result === undefined) return [];
     if (decision.action === "none") reportAll(context, locateDiagnostics(instance, result.diagnostics));
     return [result];
@@ -333,7 +333,7 @@ async function readInstance(context: ApplyContext, instance: PlannedInstance): P
   const loaded = instance.loaded!;
   if (skipIfBlocked(context, instance, loaded.allAfter)) return;
   const self = resolveCurrentSelf(context, instance);
-  const { object, diagnostics } = await readData({ loaded, self }, context.world, context.provider);
+  const { object, diagnostics } = await readData({ loaded, self }, context.scopes, context.provider);
   if (hasErrors(diagnostics)) return failInstance(context, instance, diagnostics);
   reportAll(context, locateDiagnostics(instance, diagnostics));
   if (object !== undefined) context.values.set(instance.resource, instance.key, object);

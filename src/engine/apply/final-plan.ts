@@ -39,13 +39,13 @@ export type FinalPlanResult =
 export async function computeFinalPlan(
   instance: PlannedInstance,
   self: InstanceBindings,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   provider: Provider,
 ): Promise<FinalPlanResult> {
   const { decision } = instance;
   const plan = reuseOriginalPlan(instance);
   if (isWhollyKnown(plan.config)) return { kind: "plan", plan, diagnostics: [] };
-  const known = evaluateFinalConfig(instance, self, world, provider);
+  const known = evaluateFinalConfig(instance, self, scopes, provider);
   if (known.kind === "failed") return known;
   const response = await planAgain(instance, known, provider);
   const redacted = withoutSecrets(response.diagnostics, known.config, known.marks);
@@ -100,13 +100,13 @@ type FinalPlanFailure = Extract<FinalPlanResult, { readonly kind: "failed" }>;
 function evaluateFinalConfig(
   { loaded, existing, subject, type }: PlannedInstance,
   self: InstanceBindings,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   provider: Provider,
 ): KnownConfig | FinalPlanFailure {
   const reported: Diagnostic[] = [];
   const configured = evaluateInstanceConfig(
     { loaded: loaded!, self, refreshed: existing },
-    world,
+    scopes,
     [],
     (found) => {
       reported.push(...found);

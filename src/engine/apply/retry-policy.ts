@@ -35,7 +35,7 @@ const retryDefaults = { count: 3, interval: 5000 };
 export function evaluateRetryPolicy(
   { loaded }: Pick<PlannedInstance, "loaded">,
   self: InstanceBindings,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   unknown: "error" | "passed" = "error",
 ): RetryPolicyResult {
   const { retries, ignoreErrors } = loaded?.resource.origin ?? {};
@@ -48,7 +48,7 @@ export function evaluateRetryPolicy(
     createError: (range: Expression) => Diagnostic,
   ): T => {
     if (expression === undefined) return fallback;
-    const { value, diagnostics } = evaluate(expression, world.scope(self, undefined, loaded?.module));
+    const { value, diagnostics } = evaluate(expression, scopes.scope(self, undefined, loaded?.module));
     problems.push(...diagnostics);
     if (value.data === null || (unknown === "passed" && !isWhollyKnown(value))) return fallback;
     const parsed = diagnostics.length > 0 ? fallback : parse(value);

@@ -35,7 +35,7 @@ export const expressionErrorKey = ({ summary, range }: Diagnostic): string =>
  * Adds the names of the failing hosts to the errors from a step's `for_each`. The compiled `for_each` is a single
  * expression that covers all hosts, so this function evaluates it again for each host separately.
  */
-export function namingHosts(
+export function addFailingHosts(
   diagnostics: readonly Diagnostic[],
   forEach: Expression,
   scope: Scope,

@@ -78,7 +78,7 @@ export interface LoadedType {
 export interface LoadedConfiguration {
   readonly configuration: Configuration;
   readonly planTime: Date;
-  readonly surroundings: EvaluationContext;
+  readonly evalContext: EvaluationContext;
   readonly types: ReadonlyMap<string, LoadedType>;
   /** The resources by address, in dependency order. */
   readonly resources: ReadonlyMap<string, LoadedResource>;
@@ -138,10 +138,10 @@ export function loadForEvaluation(options: LoadOptions, problems: Problems): Loa
   const variables = loadVariables(configuration.variables, options.variables, settings, problems);
   const root: ModuleInstance = createRootModule(
     configuration,
-    (module, call) => expandCall(module, call, surroundings, unset, problems),
+    (module, call) => expandCall(module, call, evalContext, unset, problems),
     problems,
   );
-  const surroundings = {
+  const evalContext = {
     root,
     variables,
     given: new Map([...variables, ...given]),
@@ -155,7 +155,7 @@ export function loadForEvaluation(options: LoadOptions, problems: Problems): Loa
   };
   const modules = [...moduleInstances(root)];
   const index = buildReferenceIndex(root, ofText);
-  const complete: EvaluationContext = { ...surroundings, isFixed: index.isFixed, fixed: new Map() };
+  const complete: EvaluationContext = { ...evalContext, isFixed: index.isFixed, fixed: new Map() };
   if (!problems.failed) checkFixedInputs(modules, complete, problems);
   if (!options.passesForeign) checkRootVariables(complete, options.variables, problems);
   if (unset === "error" && errors.length === 0) checkCircuitHosts(modules, complete, schema, problems);
@@ -175,7 +175,7 @@ export function loadForEvaluation(options: LoadOptions, problems: Problems): Loa
       index,
       ofText,
     ),
-    surroundings: complete,
+    evalContext: complete,
   };
 }
 

@@ -46,7 +46,7 @@ export class Problems {
   get all(): readonly Diagnostic[] {
     return this.#found.map(({ diagnostic, otherHosts }) =>
       otherHosts.size === 0
-        ? this.#namingHosts(diagnostic)
+        ? this.#addFailingHosts(diagnostic)
         : {
             ...diagnostic,
             detail: appendAffectedHosts(diagnostic.detail, [...otherHosts].sort(compareText)),
@@ -54,7 +54,7 @@ export class Problems {
     );
   }
 
-  #namingHosts(diagnostic: Diagnostic): Diagnostic {
+  #addFailingHosts(diagnostic: Diagnostic): Diagnostic {
     const mistake = this.#mistakes.get(expressionErrorKey(diagnostic));
     if (mistake?.first !== diagnostic) return diagnostic;
     const { failing, evaluated, varies } = mistake;

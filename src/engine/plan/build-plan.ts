@@ -74,7 +74,7 @@ export async function buildPlan(
   const staying = [...planning.planned.values()].flat();
   problems.reportAll([...findConflicts(staying), ...findDuplicateHosts(staying)]);
   const outputs = planOutputsForMode(planning, problems);
-  const fleets = buildHostSchedules(loaded, [...staying, ...deletes], planning.world, problems);
+  const fleets = buildHostSchedules(loaded, [...staying, ...deletes], planning.scopes, problems);
   if (problems.failed) return undefined;
   const done = assemblePlan(planning, deletes, outputs, fleets, problems);
   if (!problems.reportAll(checkMissedNotifications(done.plan.changes, pendingRemovals(planning))))
@@ -158,14 +158,14 @@ function createPlanningState(
   problems: Problems,
 ): PlanningState {
   const values = new PhaseValues();
-  const world = createScopeFactory(options.loaded.surroundings, values, (problem) =>
+  const scopes = createScopeFactory(options.loaded.evalContext, values, (problem) =>
     problems.report(problem),
   );
   return {
     ...options,
     ...found,
     values,
-    world,
+    scopes,
     unapplied: new UnappliedInstances(),
     expansions: new Map(),
     planned: new Map(),
@@ -180,27 +180,27 @@ function createPlanningState(
  * @returns the results of the checks and conditions that this run evaluates
  */
 async function planConfigured(planning: PlanningState, problems: Problems): Promise<readonly CheckResult[]> {
-  const { world, loaded, selection } = planning;
+  const { scopes, loaded, selection } = planning;
   await planResources(planning, problems);
-  if (!problems.failed) evaluateNamedValues(world, loaded);
+  if (!problems.failed) evaluateNamedValues(scopes, loaded);
   const isFullRun = !problems.failed && !selection.isPartial;
   const checkResults = isFullRun
-    ? [...evaluateCheckBlocks(world, loaded), ...evaluateOutputConditions(world, loaded)]
+    ? [...evaluateCheckBlocks(scopes, loaded), ...evaluateOutputConditions(scopes, loaded)]
     : [];
   problems.reportAll(checkResults.flatMap(({ diagnostics }) => diagnostics));
   reportUnplannedImports(planning, problems);
   problems.reportAll(checkStillConfigured(planning));
   if (problems.failed) return [];
   const instances = [...planning.planned.values()].flat().flatMap(({ conditions }) => conditions ?? []);
-  return [...checkResults, ...variableCheckResults(world, loaded), ...instances];
+  return [...checkResults, ...variableCheckResults(scopes, loaded), ...instances];
 }
 
 function planOutputsForMode(
-  { mode, selection, world, loaded, state }: PlanningState,
+  { mode, selection, scopes, loaded, state }: PlanningState,
   problems: Problems,
 ): Plan["outputs"] {
   if (mode === "destroy") return selection.isPartial ? [] : planOutputs(undefined, loaded, state, problems);
-  const outputs = planOutputs(world, loaded, state, problems);
+  const outputs = planOutputs(scopes, loaded, state, problems);
   return selection.isPartial ? keepStoredIfUnknown(outputs) : outputs;
 }
 

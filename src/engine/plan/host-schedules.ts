@@ -19,7 +19,7 @@ import type { PlannedInstance } from "./planned-instance.ts";
 export function buildHostSchedules(
   loaded: LoadedConfiguration,
   instances: readonly PlannedInstance[],
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   problems: Problems,
 ): ReadonlyMap<string, HostSchedule> {
   const fleets = new Map<string, HostSchedule>();
@@ -34,7 +34,7 @@ export function buildHostSchedules(
       hosts.add(subject.host);
       if (decision.action !== "none") changing.add(subject.host);
     }
-    const scope = world.scope({}, undefined, module);
+    const scope = scopes.scope({}, undefined, module);
     const found = { planned: [...hosts], changing: [...changing], inventory: getInventory(loaded) };
     fleets.set(name, evaluateHostSchedule(circuit, found, scope, problems));
     if (order === "host") problems.reportAll(checkCrossHostReferences(own));

@@ -49,8 +49,8 @@ interface InstanceRef {
 
 export function createLoginLookup(loaded: LoadedConfiguration): LoginLookup {
   // Evaluation errors are ignored here because they are reported when the instance is planned.
-  const world = createScopeFactory(
-    { ...loaded.surroundings, fixed: new Map() },
+  const scopes = createScopeFactory(
+    { ...loaded.evalContext, fixed: new Map() },
     unknownResources,
     () => undefined,
   );
@@ -58,7 +58,7 @@ export function createLoginLookup(loaded: LoadedConfiguration): LoginLookup {
   const getExpansion = ({ resource, module }: LoadedResource): Expansion | undefined => {
     const { address } = resource;
     if (!expansions.has(address)) {
-      expansions.set(address, expandResource(resource, world.scope({}, undefined, module)).expansion);
+      expansions.set(address, expandResource(resource, scopes.scope({}, undefined, module)).expansion);
     }
     return expansions.get(address);
   };
@@ -69,7 +69,7 @@ export function createLoginLookup(loaded: LoadedConfiguration): LoginLookup {
     const expansion = getExpansion(resource);
     if (expansion === undefined || !hasKey(expansion, key)) return undefined;
     let failed = false;
-    const scope = world.scope(getInstanceBindings(expansion, key), undefined, resource.module);
+    const scope = scopes.scope(getInstanceBindings(expansion, key), undefined, resource.module);
     const login = ssh.decode(scope, ({ severity }) => {
       failed ||= severity === "error";
     });

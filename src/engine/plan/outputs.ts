@@ -30,12 +30,12 @@ export function keepStoredIfUnknown(outputs: readonly OutputChange[]): readonly 
  * @param scopes the scope factory, or undefined if all outputs are being destroyed
  */
 export function planOutputs(
-  world: ScopeFactory | undefined,
+  scopes: ScopeFactory | undefined,
   loaded: LoadedConfiguration,
   state: State,
   problems: Problems,
 ): readonly OutputChange[] {
-  const after = world === undefined ? new Map<string, Value>() : evaluateOutputs(world, loaded, problems);
+  const after = scopes === undefined ? new Map<string, Value>() : evaluateOutputs(scopes, loaded, problems);
   const names = new Set([...after.keys(), ...state.outputs.keys()]);
   return [...names].map((name) => {
     const stored = state.outputs.get(name);
@@ -55,27 +55,27 @@ export function planOutputs(
  * Evaluates all local values and all variables and outputs of child modules, so that their errors are found even if
  * nothing refers to them. The scope factory reports the errors.
  */
-export function evaluateNamedValues(world: ScopeFactory, { modules }: LoadedConfiguration): void {
+export function evaluateNamedValues(scopes: ScopeFactory, { modules }: LoadedConfiguration): void {
   for (const module of modules) {
-    const scope = world.scope({}, undefined, module);
+    const scope = scopes.scope({}, undefined, module);
     for (const name of module.configuration.locals.keys()) scope.resolve?.("local", [{ attribute: name }]);
     if (module.caller === undefined) continue;
     for (const name of module.configuration.variables.keys()) scope.resolve?.("var", [{ attribute: name }]);
     const { module: from, call } = module.caller;
-    world.scope({}, undefined, from).resolve?.("module", [{ attribute: call.name }]);
+    scopes.scope({}, undefined, from).resolve?.("module", [{ attribute: call.name }]);
   }
 }
 
 /** Evaluates the root module's outputs. Null and invalid outputs are omitted, and sensitive outputs are marked. */
 export function evaluateOutputs(
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   loaded: LoadedConfiguration,
   problems: Problems,
 ): ReadonlyMap<string, Value> {
   const values = new Map<string, Value>();
   for (const output of loaded.configuration.outputs.values()) {
     const { name, expression, sensitive } = output;
-    const { value, diagnostics } = evaluate(expression, world.scope({}));
+    const { value, diagnostics } = evaluate(expression, scopes.scope({}));
     if (!problems.reportAll(diagnostics)) continue;
     if (output.ephemeral || containsMark(value, "ephemeral")) {
       problems.report(

@@ -23,14 +23,14 @@ export async function planData(
   instances: readonly InstanceToPlan[],
   problems: Problems,
 ): Promise<boolean> {
-  const { world, provider, planned, values, reads } = planning;
+  const { scopes, provider, planned, values, reads } = planning;
   const isDeferred = after.some((address) =>
     planned.get(address)?.some(({ decision }) => decision.action !== "none"),
   );
   const results = await Promise.all(
     instances.map(async (instance) => {
       const { subject, key } = instance;
-      const read = isDeferred ? undefined : await readData(instance, world, provider);
+      const read = isDeferred ? undefined : await readData(instance, scopes, provider);
       if (read?.object !== undefined) values.set(resource.address, key, read.object);
       reads.push({ instance: toPlannedInstance(instance), object: read?.object });
       return createInstanceReporter(

@@ -78,7 +78,7 @@ export interface InstanceToPlan {
  */
 export async function planInstance(
   instance: InstanceToPlan,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   provider: Provider,
   problems: Problems,
 ): Promise<PlannedInstance | undefined> {
@@ -88,10 +88,10 @@ export async function planInstance(
   // All instances share the source location of a condition, so each diagnostic must name its instance.
   const withLocation = (reported: readonly Diagnostic[]) =>
     reported.map((one) => ({ ...instanceLocation(subject), ...one }));
-  const before = unmetPreconditions(loaded, self, world);
+  const before = unmetPreconditions(loaded, self, scopes);
   if (!report(withLocation(conditionErrors(before)))) return undefined;
   const accesses: ResourceAccess[] = [];
-  const configured = instance.validated ?? evaluateInstanceConfig(instance, world, accesses, report);
+  const configured = instance.validated ?? evaluateInstanceConfig(instance, scopes, accesses, report);
   if (configured === undefined) return undefined;
   const { marks } = configured;
   const existing = refreshed === undefined || isNull(refreshed.object) ? undefined : refreshed;
@@ -113,7 +113,7 @@ export async function planInstance(
   }
   const planned = toPlannedInstance(responses, { instance, config, marks, existing, decision, accesses });
   const object = markedObject(type, planned.planned, planned.marks);
-  const after = unmetPostconditions(loaded, self, object, world);
+  const after = unmetPostconditions(loaded, self, object, scopes);
   if (!report(withLocation(conditionErrors(after)))) return undefined;
   const conditions = plannedCheckResult(loaded, subject.address, [...before, ...after]);
   return conditions === undefined ? planned : { ...planned, conditions };
@@ -213,12 +213,12 @@ export function planUnselectedInstance({
  */
 export function evaluateInstanceConfig(
   { loaded, self, refreshed }: Pick<InstanceToPlan, "loaded" | "self" | "refreshed">,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   accesses: ResourceAccess[],
   report: (diagnostics: readonly Diagnostic[]) => boolean,
 ): ConfiguredObject | undefined {
   const reported: Diagnostic[] = [];
-  const value = loaded.decoder.decode(world.scope(self, accesses, loaded.module), (diagnostic) =>
+  const value = loaded.decoder.decode(scopes.scope(self, accesses, loaded.module), (diagnostic) =>
     reported.push(diagnostic),
   );
   if (!report(reported)) return undefined;

@@ -69,7 +69,7 @@ async function planResource(
   loaded: LoadedResource,
   problems: Problems,
 ): Promise<void> {
-  const { world, provider, values } = planning;
+  const { scopes, provider, values } = planning;
   const { address } = loaded.resource;
   // If a referenced resource failed to plan, any error in this resource would only be a consequence of that failure.
   if (!loaded.references.every((reference) => planning.planned.has(reference))) return;
@@ -84,7 +84,7 @@ async function planResource(
   if (selected === undefined) return;
   const planned = await Promise.all(
     [...selected].map((instance) =>
-      planning.window.run(instance.subject.host, () => planInstance(instance, world, provider, problems)),
+      planning.window.run(instance.subject.host, () => planInstance(instance, scopes, provider, problems)),
     ),
   );
   if (planned.includes(undefined)) return;
@@ -149,7 +149,7 @@ function expandInstances(
 ): readonly InstanceToPlan[] | undefined {
   const { resource, type, module } = loaded;
   const { address } = resource;
-  const { expansion, diagnostics } = expandResource(resource, planning.world.scope({}, undefined, module));
+  const { expansion, diagnostics } = expandResource(resource, planning.scopes.scope({}, undefined, module));
   problems.reportAll(diagnostics);
   if (expansion === undefined) return undefined;
   planning.expansions.set(address, expansion);

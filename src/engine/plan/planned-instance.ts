@@ -65,7 +65,7 @@ export interface PlannedInstance {
 /** The plan for one instance of a data source. */
 export interface PlannedRead {
   readonly instance: PlannedInstance;
-  /** With its marks; undefined when the apply is to read it. */
+  /** The marked result of the read, or undefined if the read is deferred until apply. */
   readonly object: Value | undefined;
 }
 

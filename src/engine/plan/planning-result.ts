@@ -14,7 +14,7 @@ import { findUnselectedObjects } from "./objects/unselected-objects.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import { objectName, type PlannedInstance, type PlannedRead, toPlannedChange } from "./planned-instance.ts";
 import type { PlanningState } from "./planning-state.ts";
-import { indexByResource, referredTo, withReasons } from "./reasons.ts";
+import { findReferencedInstances, indexByResource, withReasons } from "./reasons.ts";
 import type { Moves } from "./stored/moves.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./stored/refresh.ts";
 
@@ -168,7 +168,7 @@ function findDependantsOfReplaced(
   for (const instance of instances) {
     const { action } = instance.decision;
     if (action !== "update" && action !== "replace") continue;
-    for (const other of referredTo(instance, among)) {
+    for (const other of findReferencedInstances(instance, among)) {
       const addresses = found.get(other.subject.address) ?? [];
       addresses.push(instance.subject.address);
       found.set(other.subject.address, addresses);

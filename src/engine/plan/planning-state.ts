@@ -58,7 +58,7 @@ export interface PlanningState extends Omit<PlanningOptions, "begun"> {
   /** Interns logins, so that instances with equal logins share one value. */
   readonly share: ValueInterner;
   readonly values: PhaseValues;
-  readonly world: ScopeFactory;
+  readonly scopes: ScopeFactory;
   readonly reads: PlannedRead[];
   readonly unapplied: UnappliedInstances;
   readonly expansions: Map<string, Expansion>;

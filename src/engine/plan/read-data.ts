@@ -18,7 +18,7 @@ import { markedObject } from "./planned-instance.ts";
  */
 export async function readData(
   { loaded, self }: Pick<InstanceToPlan, "loaded" | "self">,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   provider: Provider,
 ): Promise<{ readonly object?: Value; readonly diagnostics: readonly Diagnostic[] }> {
   const { type } = loaded;
@@ -27,8 +27,8 @@ export async function readData(
     diagnostics.push(...found);
     return !hasErrors(found);
   };
-  if (!passes(failedPreconditions(loaded, self, world))) return { diagnostics };
-  const configured = evaluateInstanceConfig({ loaded, self, refreshed: undefined }, world, [], passes);
+  if (!passes(failedPreconditions(loaded, self, scopes))) return { diagnostics };
+  const configured = evaluateInstanceConfig({ loaded, self, refreshed: undefined }, scopes, [], passes);
   if (configured === undefined) return { diagnostics };
   const { config, marks } = configured;
   const invalid = withoutSecrets(provider.validateDataConfig(type.name, config), config, marks);
@@ -42,7 +42,7 @@ export async function readData(
   });
   if (!passes(withoutSecrets(read.diagnostics, config, marks))) return { diagnostics };
   const object = markedObject(type, read.state, [...marks, ...sensitiveIn(type, read.state)]);
-  return passes(failedPostconditions(loaded, self, object, world))
+  return passes(failedPostconditions(loaded, self, object, scopes))
     ? { object, diagnostics }
     : { diagnostics };
 }

@@ -18,7 +18,7 @@ export function changingDependencies(
   for (const { resource } of instance.accesses) {
     if (!among.has(resource)) among.set(resource, indexChangingInstances(planned.get(resource) ?? []));
   }
-  return referredTo(instance, among)
+  return findReferencedInstances(instance, among)
     .map(({ subject, decision }) => ({
       address: subject.address,
       action: decision.action === "replace" ? ("replace" as const) : ("update" as const),
@@ -53,7 +53,10 @@ export function withReasons(
   const changing = indexByResource(others.filter(isChanging));
   return instances.map((instance) => {
     const among = (index: InstanceIndex) => () =>
-      referredTo(instance, index).map(({ subject, decision }) => ({ address: subject.address, decision }));
+      findReferencedInstances(instance, index).map(({ subject, decision }) => ({
+        address: subject.address,
+        decision,
+      }));
     const referred = { all: among(all), changing: among(changing) };
     const decision = withCauses(instance.decision, instance.subject.role === "handler", referred);
     return decision === instance.decision ? instance : { ...instance, decision };
@@ -73,7 +76,7 @@ export function indexByResource(instances: readonly PlannedInstance[]): Instance
 }
 
 /** Returns the instances in `among` that the given instance's configuration refers to. */
-export function referredTo(
+export function findReferencedInstances(
   { accesses, subject }: Pick<PlannedInstance, "accesses" | "subject">,
   among: InstanceIndex,
 ): readonly PlannedInstance[] {

@@ -28,11 +28,11 @@ import type { PlanningState } from "./planning-state.ts";
 export function evaluateReplaceTriggers(
   { lifecycle, module }: Pick<LoadedResource, "lifecycle" | "module">,
   self: InstanceBindings,
-  { planned, world }: Pick<PlanningState, "planned" | "world">,
+  { planned, scopes }: Pick<PlanningState, "planned" | "scopes">,
   report: Report,
 ): Reason | undefined {
   const found = lifecycle.replaceTriggeredBy.flatMap((trigger) => {
-    const named = evaluateTriggerKey(trigger, world.scope(self, undefined, module), report);
+    const named = evaluateTriggerKey(trigger, scopes.scope(self, undefined, module), report);
     const resource = inModule(module.address, trigger.resource);
     return named === undefined
       ? []

@@ -38,14 +38,14 @@ export function runOnceWarnings(
     changes.filter(({ decision }) => decision.action !== "none").map((one) => one.circuit),
   );
   const planned = new Set(changes.map(({ address }) => address));
-  const world = createScopeFactory(
-    { ...loaded.surroundings, fixed: new Map() },
+  const scopes = createScopeFactory(
+    { ...loaded.evalContext, fixed: new Map() },
     unknownResources,
     () => undefined,
   );
   return runOnceSteps.flatMap((step) => {
     const { resource, module } = step;
-    const { expansion } = expandResource(resource, world.scope({}, undefined, module));
+    const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
     const [key] = expansion === undefined ? [] : listInstanceKeys(expansion);
     const { circuit, member, host } = getInstanceSubject(resource, resource.address, key, expansion);
     if (host === undefined || !changing.has(circuit)) return [];
@@ -62,7 +62,7 @@ export function runOnceWarnings(
             `The selected hosts will be applied without this step. If they depend on it, apply ${host} first.`,
           );
     }
-    const other = findOtherEnabledHost(step, host, loaded, world);
+    const other = findOtherEnabledHost(step, host, loaded, scopes);
     if (other === undefined) return [];
     return warning(
       "where its condition is false",
@@ -79,7 +79,7 @@ function findOtherEnabledHost(
   { resource: { body, origin }, module }: LoadedResource,
   host: string,
   { circuits }: LoadedConfiguration,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
 ): string | undefined {
   const when = body.items.find(
     (item): item is Attribute => item.kind === "attribute" && item.name === "when",
@@ -87,11 +87,11 @@ function findOtherEnabledHost(
   const outermost = circuits.get(origin!.circuit)?.module;
   const local = outermost?.configuration.locals.get(hostsLocalName(circuitNames(origin!.circuit)[1]));
   if (when === undefined || local === undefined || origin!.ownKeys) return undefined;
-  const hosts = evaluate(local.expression, world.scope({}, undefined, outermost)).value.data;
+  const hosts = evaluate(local.expression, scopes.scope({}, undefined, outermost)).value.data;
   if (!isEntries(hosts) || !hosts.has(host)) return undefined;
   const conditionOn = (name: string) => {
     const each = { key: stringValue(name), value: hosts.get(name)! };
-    return evaluate(when.expression, world.scope({ each }, undefined, module)).value.data;
+    return evaluate(when.expression, scopes.scope({ each }, undefined, module)).value.data;
   };
   return conditionOn(host) === false
     ? [...hosts.keys()].find((name) => conditionOn(name) === true)

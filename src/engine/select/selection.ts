@@ -98,13 +98,13 @@ export function createSelection(
  */
 export function registerConfiguredInstances(selection: Selection, loaded: LoadedConfiguration): void {
   if (!selection.isPartial) return;
-  const world = createScopeFactory(
-    { ...loaded.surroundings, fixed: new Map() },
+  const scopes = createScopeFactory(
+    { ...loaded.evalContext, fixed: new Map() },
     unknownResources,
     () => undefined,
   );
   for (const [address, { resource, module }] of loaded.resources) {
-    const { expansion } = expandResource(resource, world.scope({}, undefined, module));
+    const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
     for (const key of expansion === undefined ? [] : listInstanceKeys(expansion))
       selection.includes(address, getInstanceSubject(resource, address, key, expansion));
   }

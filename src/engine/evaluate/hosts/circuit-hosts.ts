@@ -19,11 +19,11 @@ import { type CheckedHosts, checkHosts } from "./host-values.ts";
  */
 export function checkCircuitHosts(
   modules: readonly ModuleInstance[],
-  surroundings: EvaluationContext,
+  evalContext: EvaluationContext,
   schema: ProviderSchema,
   problems: Problems,
 ): void {
-  const check = createHostsChecker(surroundings, schema);
+  const check = createHostsChecker(evalContext, schema);
   for (const module of modules) {
     // Evaluation errors are omitted here because they are reported when a step needs the hosts.
     for (const circuit of module.configuration.circuits) problems.reportAll(check(circuit, module).problems);
@@ -39,11 +39,11 @@ export type UsableHosts = ReadonlyMap<ModuleInstance, ReadonlyMap<string, Value>
 /** Reports all host errors, and returns replacement values in which the invalid hosts and settings are unknown. */
 export function findUsableHosts(
   modules: readonly ModuleInstance[],
-  surroundings: EvaluationContext,
+  evalContext: EvaluationContext,
   schema: ProviderSchema,
   problems: Problems,
 ): UsableHosts {
-  const check = createHostsChecker(surroundings, schema);
+  const check = createHostsChecker(evalContext, schema);
   const checkModule = (module: ModuleInstance): ReadonlyMap<string, Value> => {
     const values = new Map<string, Value>();
     for (const circuit of module.configuration.circuits) {
@@ -63,19 +63,19 @@ export function findUsableHosts(
 
 type HostsChecker = (circuit: Circuit, module: ModuleInstance) => CheckedHosts & { readonly scope: Scope };
 
-function createHostsChecker(surroundings: EvaluationContext, schema: ProviderSchema): HostsChecker {
+function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSchema): HostsChecker {
   // These scopes use a separate cache, because values that are computed before any resource is known must not be
   // reused.
   const createScopes = (changed: Partial<EvaluationContext>): ScopeFactory =>
-    createScopeFactory({ ...surroundings, ...changed, fixed: new Map() }, unknownResources, () => undefined);
-  const world = createScopes({});
+    createScopeFactory({ ...evalContext, ...changed, fixed: new Map() }, unknownResources, () => undefined);
+  const scopes = createScopes({});
   const anyTypes = new Map(
-    [...surroundings.constraints.keys()].map((variable) => [variable, anyTypeConstraint]),
+    [...evalContext.constraints.keys()].map((variable) => [variable, anyTypeConstraint]),
   );
-  const given = createScopes({ variables: surroundings.given, constraints: anyTypes });
+  const given = createScopes({ variables: evalContext.given, constraints: anyTypes });
   const ssh = schema.provider.blocks.ssh!;
   return ({ hosts }, module) => {
-    const scope = world.scope({}, undefined, module);
+    const scope = scopes.scope({}, undefined, module);
     const { locals } = module.configuration;
     return {
       ...checkHosts({ hosts, locals, scope, given: given.scope({}, undefined, module), ssh }),

@@ -162,15 +162,15 @@ class RolloutSettingReader {
     if (value === undefined) return [1];
     if (isElements(value.data)) {
       return value.data.length === 0
-        ? [this.#wrong(expression, amountHint, 1)]
-        : value.data.map((element) => this.#amountOf(element, expression, 1));
+        ? [this.#reportInvalid(expression, amountHint, 1)]
+        : value.data.map((element) => this.#toHostCount(element, expression, 1));
     }
-    return [this.#amountOf(value, expression, 1)];
+    return [this.#toHostCount(value, expression, 1)];
   }
 
   amount(expression: Expression, least: number): number {
     const value = this.#evaluate(expression);
-    return value === undefined ? least : this.#amountOf(value, expression, least);
+    return value === undefined ? least : this.#toHostCount(value, expression, least);
   }
 
   /** Evaluates a list of host names, group names and patterns. */
@@ -179,13 +179,13 @@ class RolloutSettingReader {
     if (expression === undefined || value === undefined) return [];
     const items = isElements(value.data) ? value.data.map(({ data }) => data) : [null];
     if (containsHidden(value))
-      this.#wrong(
+      this.#reportInvalid(
         expression,
         "This setting cannot be sensitive, because the plan shows the order of the hosts.",
         0,
       );
     else if (items.every(isPattern)) return items;
-    else this.#wrong(expression, patternsHint, 0);
+    else this.#reportInvalid(expression, patternsHint, 0);
     return [];
   }
 
@@ -207,12 +207,12 @@ class RolloutSettingReader {
     if (!this.#problems.reportAll(diagnostics) || value.data === null) return undefined;
     if (isWhollyKnown(value)) return value;
     if (this.#unknown === "error")
-      this.#wrong(expression, "The value of this setting must be known during planning.", 0);
+      this.#reportInvalid(expression, "The value of this setting must be known during planning.", 0);
     return undefined;
   }
 
   /** Converts a number of hosts, or a percentage of the circuit's hosts, to a count that is no lower than `least`. */
-  #amountOf({ data }: Value, expression: Expression, least: number): number {
+  #toHostCount({ data }: Value, expression: Expression, least: number): number {
     const share = typeof data === "string" ? /^(\d+(?:\.\d+)?)%$/.exec(data) : null;
     if (share !== null && Number(share[1]) <= 100)
       return Math.max(least, Math.floor((this.#hosts * Number(share[1])) / 100));
@@ -220,10 +220,10 @@ class RolloutSettingReader {
       typeof data === "string" ? Number(data || Number.NaN) : (data as BigFloat | null)?.toNumber?.();
     return number !== undefined && Number.isInteger(number) && number >= least
       ? number
-      : this.#wrong(expression, amountHint, least);
+      : this.#reportInvalid(expression, amountHint, least);
   }
 
-  #wrong(range: Expression, form: string, fallback: number): number {
+  #reportInvalid(range: Expression, form: string, fallback: number): number {
     this.#problems.report(
       errorDiagnostic("invalid-rollout-setting", "Invalid rollout setting", form, { range }),
     );

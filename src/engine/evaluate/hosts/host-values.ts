@@ -103,14 +103,15 @@ class HostValidator {
       const { range } = problem;
       found.push({ ...problem, ...this.#location(name, setting), ...(range && { range }) });
     };
-    for (const setting of checkHost(this.#given(name, host), report, name)) this.#useless(name, setting);
+    for (const setting of checkHost(this.#withRanges(name, host), report, name))
+      this.#markUnusable(name, setting);
     if (isEntries(host.data)) this.#readSettings(name, host.data);
     else if (typeof host.data === "string") this.#readSettings(name, new Map([["address", given]]));
     this.problems.push(...found);
   }
 
   /** Combines a host's value with the source ranges of its settings. */
-  #given(name: string, host: Value): LoginInput {
+  #withRanges(name: string, host: Value): LoginInput {
     const whole = loginInputFromValue(host, this.#ranges.value(name));
     if (!isEntries(host.data)) return whole;
     const entries = [...host.data].map(([setting, value]) => ({
@@ -179,7 +180,7 @@ class HostValidator {
     const { value } = unmarkDeep(given);
     const fail = (code: string, summary: string, detail: string): void => {
       this.problems.push(errorDiagnostic(code, summary, detail, this.#location(name, setting)));
-      this.#useless(name, setting);
+      this.#markUnusable(name, setting);
     };
     const converted = convert(value, schema.type);
     if (isConversionError(converted)) {
@@ -210,7 +211,7 @@ class HostValidator {
       : { range: this.#ranges.setting(name, setting), host: name, attribute: at(setting) };
   }
 
-  #useless(name: string, setting: string): void {
+  #markUnusable(name: string, setting: string): void {
     this.unusable.set(name, (this.unusable.get(name) ?? new Set<string>()).add(setting));
   }
 }

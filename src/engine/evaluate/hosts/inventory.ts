@@ -63,12 +63,12 @@ export function getInventory(loaded: LoadedConfiguration): Inventory {
   return inventory;
 }
 
-function evaluateInventory({ surroundings, circuits }: LoadedConfiguration): Inventory {
-  const world = createScopeFactory({ ...surroundings, fixed: new Map() }, unknownResources, () => undefined);
+function evaluateInventory({ evalContext, circuits }: LoadedConfiguration): Inventory {
+  const scopes = createScopeFactory({ ...evalContext, fixed: new Map() }, unknownResources, () => undefined);
   const all = [...circuits].map(([name, { module }]): [string, HostGroups] => {
     const local = module.configuration.locals.get(hostsLocalName(circuitNames(name)[1]));
     if (local === undefined) return [name, new Map()];
-    const { data } = evaluate(local.expression, world.scope({}, undefined, module)).value;
+    const { data } = evaluate(local.expression, scopes.scope({}, undefined, module)).value;
     return [
       name,
       isEntries(data) ? new Map([...data].map(([key, host]) => [key, readHostGroups(host)])) : undefined,

@@ -21,13 +21,13 @@ import type { ModuleInstance } from "./module-instance.ts";
 export function expandCall(
   module: ModuleInstance,
   { name, member, forEach, count }: ModuleCall,
-  surroundings: Omit<EvaluationContext, "isFixed" | "fixed">,
+  evalContext: Omit<EvaluationContext, "isFixed" | "fixed">,
   unset: "error" | "unknown",
   problems: Problems,
 ): Expansion | "unknown" | undefined {
-  const everything = { ...surroundings, isFixed: () => false, fixed: new Map() };
-  const world = createScopeFactory(everything, unknownResources, (problem) => problems.report(problem));
-  const scope = world.scope({}, undefined, module);
+  const everything = { ...evalContext, isFixed: () => false, fixed: new Map() };
+  const scopes = createScopeFactory(everything, unknownResources, (problem) => problems.report(problem));
+  const scope = scopes.scope({}, undefined, module);
   const expression = forEach ?? count;
   if (expression !== undefined) {
     const { value, diagnostics } = evaluate(expression, scope);

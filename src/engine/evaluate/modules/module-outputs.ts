@@ -56,13 +56,13 @@ export function resolveModule(
  * is constant for the entire run.
  */
 function evaluateOutputEntry(
-  { surroundings, scope }: ValueResolver,
+  { evalContext, scope }: ValueResolver,
   { name, expression, sensitive, ephemeral }: Output,
   module: ModuleInstance,
   step: PathStep | undefined,
   accesses: ResourceAccess[] | undefined,
 ): Value | undefined {
-  if (ephemeral || surroundings.isFixed(qualifiedValueName(module, "output", name))) return undefined;
+  if (ephemeral || evalContext.isFixed(qualifiedValueName(module, "output", name))) return undefined;
   const entry = evaluateMapEntry(expression, step, (own) => scope({}, own, module), accesses);
   return entry !== undefined && sensitive ? withMark(entry, "sensitive") : entry;
 }

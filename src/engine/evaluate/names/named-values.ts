@@ -17,7 +17,7 @@ import type { InstanceBindings } from "./instance-bindings.ts";
 
 /** Evaluates named values and caches them for one phase. */
 export interface ValueResolver {
-  readonly surroundings: EvaluationContext;
+  readonly evalContext: EvaluationContext;
   scope(self: InstanceBindings, accesses?: ResourceAccess[], module?: ModuleInstance): Scope;
   report(diagnostic: Diagnostic): void;
   /**
@@ -38,7 +38,7 @@ export interface ValueResolver {
 
 /** Creates a value resolver with an empty cache for the current phase. */
 export function createValueResolver(
-  { surroundings, ...rest }: Pick<ValueResolver, "surroundings" | "scope" | "report">,
+  { evalContext, ...rest }: Pick<ValueResolver, "evalContext" | "scope" | "report">,
   resources: ResourceValues,
 ): ValueResolver {
   const sumVersions = (accesses: readonly ResourceAccess[]): number =>
@@ -46,9 +46,9 @@ export function createValueResolver(
   const phaseCache = new Map<string, CachedValue>();
   return {
     ...rest,
-    surroundings,
+    evalContext,
     named(name, accesses, find) {
-      const cache = surroundings.isFixed(name) ? surroundings.fixed : phaseCache;
+      const cache = evalContext.isFixed(name) ? evalContext.fixed : phaseCache;
       let found = cache.get(name);
       if (
         found === undefined ||
@@ -64,7 +64,7 @@ export function createValueResolver(
       for (const access of found.accesses) accesses?.push(access);
       return found.value;
     },
-    isFound: (name) => phaseCache.has(name) || surroundings.fixed.has(name),
+    isFound: (name) => phaseCache.has(name) || evalContext.fixed.has(name),
   };
 }
 

@@ -40,25 +40,25 @@ export interface ScopeFactory {
  * @param report receives the diagnostics of local values, module variables and module outputs, once per value
  */
 export function createScopeFactory(
-  surroundings: EvaluationContext,
+  evalContext: EvaluationContext,
   resources: ResourceValues,
   report: Report,
 ): ScopeFactory {
   function scope(
     self: InstanceBindings,
     accesses?: ResourceAccess[],
-    module: ModuleInstance = surroundings.root,
+    module: ModuleInstance = evalContext.root,
   ): Scope {
     return {
-      functions: surroundings.functions,
-      names: () => [...rootNames(self), ...surroundings.resourceTypes],
+      functions: evalContext.functions,
+      names: () => [...rootNames(self), ...evalContext.resourceTypes],
       lookup: () => undefined,
       resolve(root, steps) {
         const [first] = steps;
-        const elsewhere = surroundings.elsewhere?.(root, steps, module);
+        const elsewhere = evalContext.elsewhere?.(root, steps, module);
         if (elsewhere !== undefined) return elsewhere;
         if (isDirectLookupRoot(root)) return resolveDirectLookup(resources, root, steps, module, accesses);
-        const isResource = surroundings.resourceTypes.has(root);
+        const isResource = evalContext.resourceTypes.has(root);
         if (circuitOnlyRoots.has(root)) return circuitOnlyError(root);
         if (!isResource && !reservedRoots.has(root)) return undefined;
         if (root === "self" && self.object !== undefined) return { value: self.object, consumed: 0 };
@@ -69,11 +69,11 @@ export function createScopeFactory(
         if (root === "data") return resolveData(resources, name, steps, module, accesses);
         if (root === "local") return resolveLocal(resolver, name, module, accesses);
         if (root === "module") return resolveModule(resolver, steps, name, module, accesses);
-        return resolveBuiltinName(root, name, self, module, surroundings.workspace);
+        return resolveBuiltinName(root, name, self, module, evalContext.workspace);
       },
     };
   }
 
-  const resolver = createValueResolver({ surroundings, scope, report }, resources);
+  const resolver = createValueResolver({ evalContext, scope, report }, resources);
   return { scope };
 }

@@ -25,7 +25,7 @@ const metaArguments = new Set(["alias", "version"]);
  */
 export function configureProvider(
   { providers }: Configuration,
-  surroundings: EvaluationContext,
+  evalContext: EvaluationContext,
   provider: Provider,
   problems: Problems,
 ): void {
@@ -37,7 +37,7 @@ export function configureProvider(
   const { value: config, paths: marks } =
     block === undefined
       ? { value: nullValue(schemaType(provider.schema.provider)), paths: [] }
-      : evaluateProviderBlock(block, surroundings, provider, problems);
+      : evaluateProviderBlock(block, evalContext, provider, problems);
   if (problems.failed) return;
   const report = (found: readonly Diagnostic[]): boolean =>
     problems.reportAll(addSettingRanges(withoutSecrets(found, config, marks), block));
@@ -57,7 +57,7 @@ const addSettingRanges = (
 
 function evaluateProviderBlock(
   block: Block,
-  surroundings: EvaluationContext,
+  evalContext: EvaluationContext,
   provider: Provider,
   problems: Problems,
 ): ReturnType<typeof unmarkDeep> {
@@ -65,8 +65,8 @@ function evaluateProviderBlock(
   const decoder = createBodyDecoder({ ...block.body, items }, provider.schema.provider, block.header, "used");
   problems.reportAll(decoder.problems);
   // Local values that depend on resources are still unknown here, so they are cached in a temporary scope factory.
-  const world = createScopeFactory(surroundings, unknownResources, (problem) => problems.report(problem));
-  const config = decoder.decode(world.scope({}), (problem) => problems.report(problem));
+  const scopes = createScopeFactory(evalContext, unknownResources, (problem) => problems.report(problem));
+  const config = decoder.decode(scopes.scope({}), (problem) => problems.report(problem));
   registerSensitiveSettings(markedStrings(config));
   return unmarkDeep(config);
 }

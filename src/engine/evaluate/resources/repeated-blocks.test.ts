@@ -31,10 +31,10 @@ const toDynamicValue = (plain: Plain): Value => fromPlain(plain, { kind: "dynami
 function decode(text: string, values: Readonly<Record<string, Value>> = {}) {
   const { body } = parseFile(new SourceFile("x.tf", text));
   const decoder = createBodyDecoder(body, schema, body);
-  const said: Diagnostic[] = [...decoder.problems];
-  const value = decoder.decode(createScope(values), (problem) => said.push(problem));
+  const reported: Diagnostic[] = [...decoder.problems];
+  const value = decoder.decode(createScope(values), (problem) => reported.push(problem));
   const hops = (value.data as ReadonlyMap<string, Value>).get("hop")!;
-  return { value, hops, plain: toPlain(hops), said: said.map(({ summary }) => summary), decoder };
+  return { value, hops, plain: toPlain(hops), reported: reported.map(({ summary }) => summary), decoder };
 }
 
 test("decodes repeated blocks to a list in source order, and no blocks to an empty list", () => {
@@ -43,7 +43,7 @@ test("decodes repeated blocks to a list in source order, and no blocks to an emp
     { to: "b", key: null },
   ]);
   expect(decode("").plain).toEqual([]);
-  expect(decode("hop {\n}\n").said).toEqual(['Missing required argument "to"']);
+  expect(decode("hop {\n}\n").reported).toEqual(['Missing required argument "to"']);
 });
 
 const dynamic = (forEach: string, more = "") =>
@@ -60,14 +60,14 @@ test("generates one block for each element of a dynamic block's collection", () 
   const named = decode(
     'dynamic "hop" {\n  for_each = { k = "v" }\n  iterator = it\n  content {\n    to = "${it.key}${it.value}"\n  }\n}\n',
   );
-  expect(named).toMatchObject({ said: [], plain: [{ to: "kv", key: null }] });
+  expect(named).toMatchObject({ reported: [], plain: [{ to: "kv", key: null }] });
 });
 
 test("returns an unknown list for an unknown collection and rejects a null collection", () => {
   const x = unknownValue({ kind: "dynamic" });
-  expect(decode(dynamic("x"), { x })).toMatchObject({ said: [], plain: expect.any(Unknown) });
-  expect(decode(dynamic("null")).said).toEqual(['Invalid "for_each" argument in dynamic block']);
-  expect(decode('dynamic "hop" {\n}\n').said).toHaveLength(2);
+  expect(decode(dynamic("x"), { x })).toMatchObject({ reported: [], plain: expect.any(Unknown) });
+  expect(decode(dynamic("null")).reported).toEqual(['Invalid "for_each" argument in dynamic block']);
+  expect(decode('dynamic "hop" {\n}\n').reported).toHaveLength(2);
 });
 
 test("treats names in the collection as references, but not the iterator", () => {

@@ -14,15 +14,15 @@ import { checkVariable } from "./variables.ts";
  * @param inputs the variable inputs, in order of increasing precedence
  */
 export function checkRootVariables(
-  surroundings: EvaluationContext,
+  evalContext: EvaluationContext,
   inputs: readonly VariableInput[],
   problems: Problems,
 ): void {
   const locations = new Map(inputs.map((input) => [input.name, formatInputLocation(input)]));
-  const world = createScopeFactory(surroundings, unknownResources, (problem) => problems.report(problem));
-  const { variables } = surroundings.root.configuration;
+  const scopes = createScopeFactory(evalContext, unknownResources, (problem) => problems.report(problem));
+  const { variables } = evalContext.root.configuration;
   for (const variable of variables.values())
-    checkVariable(variable, world.scope({}), problems, locations.get(variable.name));
+    checkVariable(variable, scopes.scope({}), problems, locations.get(variable.name));
 }
 
 /**
@@ -31,15 +31,15 @@ export function checkRootVariables(
  */
 export function checkFixedInputs(
   modules: readonly ModuleInstance[],
-  surroundings: EvaluationContext,
+  evalContext: EvaluationContext,
   problems: Problems,
 ): void {
-  const world = createScopeFactory(surroundings, unknownResources, (problem) => problems.report(problem));
+  const scopes = createScopeFactory(evalContext, unknownResources, (problem) => problems.report(problem));
   for (const module of modules) {
     if (module.caller === undefined) continue;
-    const scope = world.scope({}, undefined, module);
+    const scope = scopes.scope({}, undefined, module);
     for (const name of module.configuration.variables.keys()) {
-      if (surroundings.isFixed(qualifiedValueName(module, "var", name)))
+      if (evalContext.isFixed(qualifiedValueName(module, "var", name)))
         scope.resolve?.("var", [{ attribute: name }]);
     }
   }

@@ -12,17 +12,17 @@ export const ephemeralValueError = (detail: string, range: SourceRange): Diagnos
 
 /** Returns the values of the root module's non-ephemeral variables, which are safe to store in a plan. */
 export const storableVariables = ({
-  surroundings,
+  evalContext,
   configuration,
 }: VariableSource): ReadonlyMap<string, Value> =>
   new Map(
-    [...surroundings.variables].filter(([name]) => configuration.variables.get(name)?.ephemeral !== true),
+    [...evalContext.variables].filter(([name]) => configuration.variables.get(name)?.ephemeral !== true),
   );
 
 /** The variable declarations and values that are needed to filter out ephemeral variables. */
 interface VariableSource {
   readonly configuration: Pick<Configuration, "variables">;
-  readonly surroundings: { readonly variables: ReadonlyMap<string, Value> };
+  readonly evalContext: { readonly variables: ReadonlyMap<string, Value> };
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Resolution } from "../../../lang/eval/scope.ts";
 import type { Path, PathStep } from "../../../values/path.ts";
 import { unknownValue, type Value } from "../../../values/value.ts";
-import { namingHosts } from "../failing-hosts.ts";
+import { addFailingHosts } from "../failing-hosts.ts";
 import { toDirectLookups } from "../hosts/direct-lookups.ts";
 import { evaluateMapEntry } from "../modules/map-entry.ts";
 import type { Caller, ModuleInstance } from "../modules/module-instance.ts";
@@ -34,9 +34,9 @@ export function resolveVariable(
   const { variables } = module.configuration;
   const variable = variables.get(name);
   if (variable === undefined) return undeclaredReferenceError("variable", name, variables.keys());
-  if (module.caller === undefined) return { value: resolver.surroundings.variables.get(name)!, consumed: 1 };
+  if (module.caller === undefined) return { value: resolver.evalContext.variables.get(name)!, consumed: 1 };
   const location = qualifiedValueName(module, "var", name);
-  const entry = resolver.surroundings.isFixed(location)
+  const entry = resolver.evalContext.isFixed(location)
     ? undefined
     : evaluateVariableEntry(resolver, variable, module.caller, step, accesses);
   if (entry !== undefined) return { value: entry, consumed: 2 };
@@ -79,7 +79,8 @@ const evaluateWithHostErrors: typeof evaluateInModule = (resolver, expression, m
     self,
     accesses,
   );
-  for (const one of namingHosts(found, expression, resolver.scope(self, [], module))) resolver.report(one);
+  for (const one of addFailingHosts(found, expression, resolver.scope(self, [], module)))
+    resolver.report(one);
   return value;
 };
 
@@ -95,7 +96,7 @@ function evaluateModuleVariable(
   accesses: ResourceAccess[],
   keep: (value: Value) => void,
 ): Value {
-  const { constraints, functions } = resolver.surroundings;
+  const { constraints, functions } = resolver.evalContext;
   const { module: from, call, self } = module.caller!;
   const expression = call.inputs.get(variable.name);
   const valueOfInput = variable.name === whenVariable ? evaluateWithHostErrors : evaluateInModule;

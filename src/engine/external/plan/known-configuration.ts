@@ -41,7 +41,7 @@ export function loadKnownConfiguration(
   return {
     loaded,
     scope: (report, module) =>
-      createScopeFactory(loaded.surroundings, unknownResources, report).scope({}, undefined, module),
+      createScopeFactory(loaded.evalContext, unknownResources, report).scope({}, undefined, module),
   };
 }
 

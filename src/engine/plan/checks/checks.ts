@@ -21,11 +21,11 @@ const assertionTitles: ConditionTitles = {
 
 /** Evaluates the `check` blocks of all modules. */
 export const evaluateCheckBlocks = (
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   { modules }: Pick<LoadedConfiguration, "modules">,
 ): readonly EvaluatedCheck[] =>
   modules.flatMap((module) => {
-    const scope = world.scope({}, undefined, module);
+    const scope = scopes.scope({}, undefined, module);
     return module.configuration.checks.map(({ name, assertions }): EvaluatedCheck => {
       const address = inModule(module.address, `check.${name}`);
       const found = findUnmetConditions(assertions, scope, assertionTitles);
@@ -47,11 +47,11 @@ export const evaluateCheckBlocks = (
  * failed rule would already have stopped the plan.
  */
 export const variableCheckResults = (
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   { modules }: Pick<LoadedConfiguration, "modules">,
 ): readonly CheckResult[] =>
   modules.flatMap((module) => {
-    const scope = world.scope({}, undefined, module);
+    const scope = scopes.scope({}, undefined, module);
     return [...module.configuration.variables.values()].flatMap(({ name, validations }) => {
       if (validations.length === 0) return [];
       const isKnown = validations.every(({ condition }) => !isUnknown(evaluate(condition, scope).value));

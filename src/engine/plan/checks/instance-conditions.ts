@@ -28,8 +28,8 @@ const postconditionTitles = conditionTitles("postcondition");
 export const failedPreconditions = (
   loaded: LoadedResource,
   self: InstanceBindings,
-  world: ScopeFactory,
-): readonly Diagnostic[] => conditionErrors(unmetPreconditions(loaded, self, world));
+  scopes: ScopeFactory,
+): readonly Diagnostic[] => conditionErrors(unmetPreconditions(loaded, self, scopes));
 
 /**
  * Returns an error for each postcondition that fails for the current or planned object of an instance.
@@ -40,8 +40,8 @@ export const failedPostconditions = (
   loaded: LoadedResource,
   self: InstanceBindings,
   object: Value,
-  world: ScopeFactory,
-): readonly Diagnostic[] => conditionErrors(unmetPostconditions(loaded, self, object, world));
+  scopes: ScopeFactory,
+): readonly Diagnostic[] => conditionErrors(unmetPostconditions(loaded, self, object, scopes));
 
 /**
  * Evaluates all conditions of an instance and returns the check result to store in the state, or undefined if the
@@ -51,11 +51,11 @@ export function conditionResult(
   loaded: LoadedResource,
   self: InstanceBindings,
   { address, object }: { readonly address: string; readonly object: Value },
-  world: ScopeFactory,
+  scopes: ScopeFactory,
 ): (CheckResult & { readonly diagnostics: readonly Diagnostic[] }) | undefined {
   const found = [
-    ...unmetPreconditions(loaded, self, world),
-    ...unmetPostconditions(loaded, self, object, world),
+    ...unmetPreconditions(loaded, self, scopes),
+    ...unmetPostconditions(loaded, self, object, scopes),
   ];
   const result = plannedCheckResult(loaded, address, found);
   return result && { ...result, diagnostics: conditionErrors(found) };
@@ -74,23 +74,23 @@ export const plannedCheckResult = (
 export const unmetPreconditions = (
   { lifecycle, module }: LoadedResource,
   self: InstanceBindings,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
 ): readonly UnmetCondition[] =>
   lifecycle.preconditions.length === 0
     ? []
-    : findUnmetConditions(lifecycle.preconditions, world.scope(self, [], module), preconditionTitles);
+    : findUnmetConditions(lifecycle.preconditions, scopes.scope(self, [], module), preconditionTitles);
 
 export const unmetPostconditions = (
   { lifecycle, module }: LoadedResource,
   self: InstanceBindings,
   object: Value,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
 ): readonly UnmetCondition[] =>
   lifecycle.postconditions.length === 0
     ? []
     : findUnmetConditions(
         lifecycle.postconditions,
-        world.scope({ ...self, object }, [], module),
+        scopes.scope({ ...self, object }, [], module),
         postconditionTitles,
       );
 

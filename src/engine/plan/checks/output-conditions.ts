@@ -20,11 +20,11 @@ export interface OutputCheckResult extends CheckResult {
 }
 
 export const evaluateOutputConditions = (
-  world: ScopeFactory,
+  scopes: ScopeFactory,
   { modules }: Pick<LoadedConfiguration, "modules">,
 ): readonly OutputCheckResult[] =>
   modules.flatMap((module) => {
-    const scope = world.scope({}, undefined, module);
+    const scope = scopes.scope({}, undefined, module);
     return [...module.configuration.outputs.values()].flatMap(({ name, preconditions = [] }) => {
       if (preconditions.length === 0) return [];
       const found = findUnmetConditions(preconditions, scope, titles);

@@ -35,18 +35,18 @@ export function evaluateRefreshChecks(
   const values = new PhaseValues();
   const warn = (problem: Parameters<Problems["report"]>[0]) =>
     problems.report({ ...problem, severity: "warning" });
-  const world = createScopeFactory(loaded.surroundings, values, warn);
+  const scopes = createScopeFactory(loaded.evalContext, values, warn);
   const instances = [...loaded.resources.values()].flatMap((resource) =>
-    registerObservedInstances(resource, options, values, world),
+    registerObservedInstances(resource, options, values, scopes),
   );
   const found = [
-    ...instances.flatMap((instance) => checkInstance(instance, world)),
+    ...instances.flatMap((instance) => checkInstance(instance, scopes)),
     ...(selection.isPartial
       ? []
-      : [...evaluateCheckBlocks(world, loaded), ...evaluateOutputConditions(world, loaded)]),
+      : [...evaluateCheckBlocks(scopes, loaded), ...evaluateOutputConditions(scopes, loaded)]),
   ];
   for (const { diagnostics } of found) for (const problem of diagnostics) warn(problem);
-  return [...found, ...variableCheckResults(world, loaded)];
+  return [...found, ...variableCheckResults(scopes, loaded)];
 }
 
 type ObservedInstance = ReturnType<typeof registerObservedInstances>[number];
@@ -59,11 +59,11 @@ function registerObservedInstances(
   loaded: LoadedResource,
   { refreshed, selection }: RefreshCheckOptions,
   values: PhaseValues,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
 ) {
   const { resource, type, module } = loaded;
   const { address } = resource;
-  const { expansion } = expandResource(resource, world.scope({}, undefined, module));
+  const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
   if (expansion === undefined) return [];
   values.declare(address, expansion, type.objectType);
   return listInstanceKeys(expansion).flatMap((key) => {
@@ -78,11 +78,11 @@ function registerObservedInstances(
   });
 }
 
-function checkInstance({ loaded, self, subject, object }: ObservedInstance, world: ScopeFactory) {
+function checkInstance({ loaded, self, subject, object }: ObservedInstance, scopes: ScopeFactory) {
   const { address } = subject;
   const unmet = [
-    ...unmetPreconditions(loaded, self, world),
-    ...(object === undefined ? [] : unmetPostconditions(loaded, self, object, world)),
+    ...unmetPreconditions(loaded, self, scopes),
+    ...(object === undefined ? [] : unmetPostconditions(loaded, self, object, scopes)),
   ];
   const result = plannedCheckResult(loaded, address, unmet);
   if (result === undefined) return [];

@@ -62,7 +62,7 @@ function sameObjectWarnings(retained: readonly RetainedObject[]): readonly Diagn
 
 /** The old and new name of a host, step or module in a circuit. The circuit name includes its module path. */
 interface Rename {
-  readonly what: "host" | "step" | "module";
+  readonly noun: "host" | "step" | "module";
   readonly circuit: string;
   readonly from: string;
   readonly to: string;
@@ -83,21 +83,21 @@ function retainedObjectWarning({ address, holder }: RetainedObject): Diagnostic 
 }
 
 function renameWarning(rename: Rename, objects: readonly RetainedObject[]): Diagnostic {
-  const { what, circuit, from, to } = rename;
+  const { noun, circuit, from, to } = rename;
   return warningDiagnostic(
     "object-not-deleted",
     "Objects will not be deleted from the host",
-    `In circuit ${circuit}, ${objects.length} instances of ${what} ${from} are being removed, but ${what} ${to} manages the same objects. The old instances are removed from the state only, and the objects stay on the host.${movedBlockHint(rename)}`,
+    `In circuit ${circuit}, ${objects.length} instances of ${noun} ${from} are being removed, but ${noun} ${to} manages the same objects. The old instances are removed from the state only, and the objects stay on the host.${movedBlockHint(rename)}`,
     locationFromAddress(objects[0]!.address),
   );
 }
 
 /** Returns the hint to add a `moved` block, which preserves the state across a rename. */
-const movedBlockHint = ({ what, from, to }: Rename): string =>
-  ` If you renamed ${what} ${from} to ${to}, keep its state by adding a moved block to the circuit with from = ${formatReference(what, from)} and to = ${formatReference(what, to)}. Otherwise the objects are treated as adopted, and by default they stay on the host when you remove them from the configuration later.`;
+const movedBlockHint = ({ noun, from, to }: Rename): string =>
+  ` If you renamed ${noun} ${from} to ${to}, keep its state by adding a moved block to the circuit with from = ${formatReference(noun, from)} and to = ${formatReference(noun, to)}. Otherwise the objects are treated as adopted, and by default they stay on the host when you remove them from the configuration later.`;
 
-const formatReference = (what: string, name: string): string =>
-  isIdentifier(name) ? `${what}.${name}` : `${what}[${JSON.stringify(name)}]`;
+const formatReference = (noun: string, name: string): string =>
+  isIdentifier(name) ? `${noun}.${name}` : `${noun}[${JSON.stringify(name)}]`;
 
 /**
  * Detects a rename, which is a pair of addresses that differ only in the name of one host, step or module in a circuit.
@@ -110,14 +110,14 @@ function detectRename({ address, holder }: RetainedObject): Rename | undefined {
   const [at, ...more] = [...before.keys()].filter((i) => before[i]!.name !== after[i]!.name);
   if (at === undefined || more.length > 0) return undefined;
   if (before.some(({ rest }, i) => rest !== after[i]!.rest)) return undefined;
-  const [{ what, circuit, name: from }, { name: to }] = [before[at]!, after[at]!];
+  const [{ noun, circuit, name: from }, { name: to }] = [before[at]!, after[at]!];
   if (from === undefined || to === undefined) return undefined;
   const modules = old.modules.slice(0, at).map(({ name, key }) => `module.${withKey(name, key)}.`);
-  return { what, circuit: modules.join("") + circuit, from, to };
+  return { noun, circuit: modules.join("") + circuit, from, to };
 }
 
 /** A part of an address that a `moved` block in a circuit can rename. */
-interface NamedPart extends Pick<Rename, "what" | "circuit"> {
+interface NamedPart extends Pick<Rename, "noun" | "circuit"> {
   /** The name of the host, step or module, or undefined if it is not part of a circuit. */
   readonly name: string | undefined;
   /** The remaining details of this address part, which a rename must not change. */
@@ -126,15 +126,15 @@ interface NamedPart extends Pick<Rename, "what" | "circuit"> {
 
 /** Splits an address into its renameable parts: the modules (outermost first), the step and the host. */
 function splitNamedParts({ modules, type, name, key }: InstanceAddress): readonly NamedPart[] {
-  const member = (what: Rename["what"], compiled: string, rest: unknown): NamedPart => {
+  const member = (noun: Rename["noun"], compiled: string, rest: unknown): NamedPart => {
     const { circuit = compiled, member: own } = splitResourceName(compiled) ?? {};
-    return { what, circuit, name: own, rest: JSON.stringify([circuit, rest]) };
+    return { noun, circuit, name: own, rest: JSON.stringify([circuit, rest]) };
   };
   const step = member("step", name, type);
   const hostKey = typeof key === "string" && step.name !== undefined ? storedHostKey(key) : undefined;
   return [
     ...modules.map((module) => member("module", module.name, module.key)),
     step,
-    { what: "host", circuit: step.circuit, name: hostKey?.host, rest: hostKey?.own ?? "" },
+    { noun: "host", circuit: step.circuit, name: hostKey?.host, rest: hostKey?.own ?? "" },
   ];
 }

@@ -27,7 +27,7 @@ export function recordUnselected({ selection, refreshed, provider }: PlanningSta
  * @param ending the instances whose stored objects the plan removes
  */
 export function findUnselectedObjects(
-  { mode, selection, refreshed, unapplied, planned, world }: PlanningState,
+  { mode, selection, refreshed, unapplied, planned, scopes }: PlanningState,
   ending: readonly PlannedInstance[],
 ): readonly ManagedObject[] {
   if (!selection.isPartial) return [];
@@ -46,7 +46,7 @@ export function findUnselectedObjects(
     const { type } = instance.loaded;
     if (!types.has(type.name)) return [];
     // The errors of an instance are reported by the run that selects it.
-    const configured = evaluateInstanceConfig(instance, world, [], (diagnostics) => !hasErrors(diagnostics));
+    const configured = evaluateInstanceConfig(instance, scopes, [], (diagnostics) => !hasErrors(diagnostics));
     const object = configured && configuredWithId(type.name, configured.config);
     const { address, host } = instance.subject;
     return object === undefined ? [] : [{ type, planned: object, address, host }];

@@ -32,19 +32,19 @@ export function configuredInstances(
 ): ReadonlyMap<string, ConfiguredInstance> {
   const found = new Map(changes.map(({ address, after }) => [address, after]));
   const values = new PhaseValues();
-  const world = createScopeFactory({ ...loaded.surroundings, fixed: new Map() }, values, () => undefined);
+  const scopes = createScopeFactory({ ...loaded.evalContext, fixed: new Map() }, values, () => undefined);
   const instances = new Map<string, ConfiguredInstance>();
   for (const [name, resource] of loaded.resources) {
     // The placeholder for a module with unknown instances has an address that cannot occur in a state.
     if (listCallers(resource.module).some(({ self }) => self === unknownBindings)) continue;
-    const { expansion } = expandResource(resource.resource, world.scope({}, undefined, resource.module));
+    const { expansion } = expandResource(resource.resource, scopes.scope({}, undefined, resource.module));
     if (expansion === undefined) continue;
     values.declare(name, expansion, resource.type.objectType);
     for (const key of listInstanceKeys(expansion)) {
       const subject = getInstanceSubject(resource.resource, name, key, expansion);
       const object = found.get(subject.address);
       if (object !== undefined && !isNull(object)) values.set(name, key, object);
-      const evaluate = () => decodeInstance(resource, getInstanceBindings(expansion, key), world);
+      const evaluate = () => decodeInstance(resource, getInstanceBindings(expansion, key), scopes);
       instances.set(subject.address, { resource, key, subject, evaluate });
     }
   }
@@ -54,10 +54,10 @@ export function configuredInstances(
 function decodeInstance(
   { decoder, module }: LoadedResource,
   self: InstanceBindings,
-  world: ScopeFactory,
+  scopes: ScopeFactory,
 ): Value | undefined {
   let isValid = true;
-  const object = decoder.decode(world.scope(self, [], module), ({ severity }) => {
+  const object = decoder.decode(scopes.scope(self, [], module), ({ severity }) => {
     isValid &&= severity !== "error";
   });
   return isValid ? object : undefined;

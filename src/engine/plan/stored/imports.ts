@@ -72,16 +72,16 @@ export function evaluateImportTargets(
       for (const block of configuration.imports) problems.report(importInModuleError(block));
   const { imports } = loaded.configuration;
   if (imports.length === 0) return [];
-  const world = createScopeFactory(loaded.surroundings, unknownResources, (problem) =>
+  const scopes = createScopeFactory(loaded.evalContext, unknownResources, (problem) =>
     problems.report(problem),
   );
   const found = new Map<string, ImportTarget>();
   for (const block of imports) {
-    if (unknown === "passed" && hasUnknownKeys(block, world.scope({}))) continue;
-    const { expansion, diagnostics } = expand(block.forEach, undefined, world.scope({}));
+    if (unknown === "passed" && hasUnknownKeys(block, scopes.scope({}))) continue;
+    const { expansion, diagnostics } = expand(block.forEach, undefined, scopes.scope({}));
     problems.reportAll(diagnostics);
     for (const key of expansion === undefined ? [] : listInstanceKeys(expansion)) {
-      const scope = world.scope(getInstanceBindings(expansion!, key));
+      const scope = scopes.scope(getInstanceBindings(expansion!, key));
       if (unknown === "passed" && isUnknown(evaluate(block.id, scope).value)) continue;
       const target = evaluateImportTarget(block, scope, problems);
       if (target === undefined) continue;
