@@ -50,12 +50,14 @@ export function checkCommand({
       ),
     ];
   }
-  return (["run", "script"] as const).filter((name) => hasCarriageReturns(config[name])).map(carriageReturns);
+  return (["run", "script"] as const)
+    .filter((name) => hasCarriageReturns(config[name]))
+    .map(carriageReturnWarning);
 }
 
 const hasCarriageReturns = (text: unknown): boolean => typeof text === "string" && /\r\n/.test(text);
 
-const carriageReturns = (name: string): Diagnostic =>
+const carriageReturnWarning = (name: string): Diagnostic =>
   warningDiagnostic(
     "carriage-returns-in-script",
     "Script has Windows line endings",

@@ -4,7 +4,7 @@
 
 import { defineDataSource, emptyQuery } from "../../framework/index.ts";
 import { checkCommand } from "./check.ts";
-import { configuredCommand, resultOf, runCommand } from "./operation.ts";
+import { configuredCommand, runCommand, toResultAttributes } from "./operation.ts";
 import { commandStepSettings } from "./schema.ts";
 import { commandSettings } from "./settings.ts";
 
@@ -41,7 +41,7 @@ export const commandData = defineDataSource({
   query: emptyQuery,
   run: ({ settings, isSet }) => [runCommand(configuredCommand(settings, isSet))],
   result({ settings, responses: [response] }) {
-    const { ran: _ran, ...result } = resultOf(settings, response!);
+    const { ran: _ran, ...result } = toResultAttributes(settings, response!);
     return result;
   },
 });

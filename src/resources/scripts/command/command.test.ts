@@ -10,14 +10,14 @@ import { type ReadResult, ResponseError } from "../../framework/fact-query.ts";
 import type { CommandResponse } from "../../framework/operation.ts";
 import { commandKind } from "./command.ts";
 import type { GuardFacts } from "./guards.ts";
-import { commandText, invocation, writtenInvocation } from "./invocation.ts";
+import { buildInvocation, buildMaskedInvocation, commandText } from "./invocation.ts";
 
-const nothing: PlainObject = Object.fromEntries(
+const nullSettings: PlainObject = Object.fromEntries(
   Object.keys(commandKind.schema.attributes).map((name) => [name, null]),
 );
-const want = (settings: PlainObject): PlainObject => ({ ...nothing, run: "true", ...settings });
-const found = (facts: GuardFacts): ReadResult<GuardFacts> => ({ state: "present", facts });
-const answer = (status: number, stdout = "", stderr = "") => ({
+const commandObject = (settings: PlainObject): PlainObject => ({ ...nullSettings, run: "true", ...settings });
+const present = (facts: GuardFacts): ReadResult<GuardFacts> => ({ state: "present", facts });
+const commandResponse = (status: number, stdout = "", stderr = "") => ({
   status,
   stdout: Buffer.from(stdout),
   stderr: Buffer.from(stderr),
@@ -39,21 +39,21 @@ describe("operate", () => {
     ["a new one that cannot run", { only_if: "o" }, { onlyIf: 3 }, undefined, false],
     ["a trigger, where the work is there", { triggers: { a: "b" } }, { created: true }, {}, false],
   ])("%s", (_, settings, facts, prior, runs) => {
-    const before = prior === undefined ? undefined : want(prior);
-    expect(commandKind.operate(want(settings), found(facts), before)).toHaveLength(runs ? 1 : 0);
+    const before = prior === undefined ? undefined : commandObject(prior);
+    expect(commandKind.operate(commandObject(settings), present(facts), before)).toHaveLength(runs ? 1 : 0);
   });
 
   test("hands on input, time limit and which statuses are fine", () => {
     const settings = { stdin: "in", timeout: 5, success_codes: [0, 2] };
-    expect(commandKind.operate(want(settings), found({}))).toMatchObject([
+    expect(commandKind.operate(commandObject(settings), present({}))).toMatchObject([
       { do: "command", stdin: Buffer.from("in"), timeout: 5, accept: [0, 2] },
     ]);
   });
 });
 
 test("is not run when its guards did not tell", () => {
-  const unseen = { state: "unreadable", why: "could not be read in time" } as const;
-  expect(commandKind.operate(want({ unless: "sleep 9" }), unseen)).toMatchObject([
+  const unreadable = { state: "unreadable", why: "could not be read in time" } as const;
+  expect(commandKind.operate(commandObject({ unless: "sleep 9" }), unreadable)).toMatchObject([
     { do: "refuse", detail: "On the host, the command's condition could not be read in time." },
   ]);
 });
@@ -63,7 +63,7 @@ test.each([
   [{ user: "nosuchuser" }, true],
   [{ cwd: "/" }, false],
 ])("reports the cause not-started only if the preparation for %j fails", (settings, isReported) => {
-  const { status, stderr } = spawnSync("/bin/sh", ["-c", invocation(settings, "exit 126")], {
+  const { status, stderr } = spawnSync("/bin/sh", ["-c", buildInvocation(settings, "exit 126")], {
     encoding: "utf8",
   });
   expect([status, takeCauseLines(stderr).cause]).toEqual([126, isReported ? "not-started" : undefined]);
@@ -73,7 +73,7 @@ test.each([
   [{ created: false }, "the path in creates does not exist"],
   [{ unless: 3 }, "unless still exits with status 3"],
 ])("names the guard that is still unmet after a successful run: %j", (facts, cause) => {
-  expect(commandKind.explainMismatch?.(want({}), found(facts), showValues)).toContain(cause);
+  expect(commandKind.explainMismatch?.(commandObject({}), present(facts), showValues)).toContain(cause);
 });
 
 describe("exists", () => {
@@ -86,23 +86,23 @@ describe("exists", () => {
     ["it is still not possible", { onlyIf: 1 }, { ran: false }, true],
     ["it has become possible", { onlyIf: 0 }, { ran: false }, false],
     ["it has run, and would be possible again", { onlyIf: 0 }, { ran: true }, true],
-  ])("%s", (_, facts, object, isOurs) => {
-    expect(commandKind.exists?.(facts, want(object))).toBe(isOurs);
+  ])("%s", (_, facts, object, expected) => {
+    expect(commandKind.exists?.(facts, commandObject(object))).toBe(expected);
   });
 });
 
 describe("outcome", () => {
-  const outcome = (settings: PlainObject, answers: readonly CommandResponse[], prior?: PlainObject) =>
-    commandKind.outcome?.(want(settings), answers, prior);
+  const outcome = (settings: PlainObject, responses: readonly CommandResponse[], prior?: PlainObject) =>
+    commandKind.outcome?.(commandObject(settings), responses, prior);
 
   test("what it printed", () => {
-    expect(outcome({}, [answer(2, "out\n", "err")])).toEqual({
+    expect(outcome({}, [commandResponse(2, "out\n", "err")])).toEqual({
       attributes: { stdout: "out\n", stderr: "err", exit_code: 2, ran: true },
       changed: true,
     });
   });
   test("nothing of what is sensitive", () => {
-    expect(outcome({ sensitive: true }, [answer(0, "out")])?.attributes).toMatchObject({
+    expect(outcome({ sensitive: true }, [commandResponse(0, "out")])?.attributes).toMatchObject({
       stdout: null,
       ran: true,
     });
@@ -111,20 +111,20 @@ describe("outcome", () => {
     const settings = { secret_environment: { TOKEN: "s3cr3t-token" } };
     // The cut goes through the secret, which leaves its last 6 bytes.
     const long = `s3cr3t-token${"x".repeat(256 * 1024 - 6)}`;
-    const stdout = String(outcome(settings, [answer(0, long)])?.attributes.stdout);
+    const stdout = String(outcome(settings, [commandResponse(0, long)])?.attributes.stdout);
     expect(stdout).not.toContain("token");
     expect(Buffer.byteLength(stdout)).toBe(256 * 1024);
     const wide = `é${"x".repeat(256 * 1024 - 1)}`;
-    expect(outcome({}, [answer(0, wide)])?.attributes.stdout).toBe("x".repeat(256 * 1024 - 1));
+    expect(outcome({}, [commandResponse(0, wide)])?.attributes.stdout).toBe("x".repeat(256 * 1024 - 1));
   });
   test("what it printed last, when it was not run", () => {
-    const before = want({ stdout: "old", exit_code: 0, ran: true });
+    const before = commandObject({ stdout: "old", exit_code: 0, ran: true });
     expect(outcome({}, [], before)?.attributes).toMatchObject({ stdout: "old", exit_code: 0, ran: true });
     expect(outcome({}, [])?.attributes).toEqual({ stdout: null, stderr: null, exit_code: null, ran: false });
   });
   test("changed_when says what a change is", () => {
-    expect(outcome({ changed_when: "^changed" }, [answer(0, "unchanged\n")])?.changed).toBe(false);
-    expect(outcome({ changed_when: "^changed" }, [answer(0, "changed\n")])?.changed).toBe(true);
+    expect(outcome({ changed_when: "^changed" }, [commandResponse(0, "unchanged\n")])?.changed).toBe(false);
+    expect(outcome({ changed_when: "^changed" }, [commandResponse(0, "changed\n")])?.changed).toBe(true);
   });
 });
 
@@ -143,8 +143,8 @@ describe("in a shell", () => {
     const run = (script: string, input = "") =>
       spawnSync(program!, [...args, "-c", script], { input, encoding: "utf8" });
     const runs = (settings: PlainObject, input?: string) => {
-      const object = want(settings);
-      return run(invocation(object, commandText(object)), input).stdout;
+      const object = commandObject(settings);
+      return run(buildInvocation(object, commandText(object)), input).stdout;
     };
 
     test("variables, directory, input", () => {
@@ -164,16 +164,20 @@ describe("in a shell", () => {
         secret_environment: { B: null },
       };
       expect(runs(settings)).toBe("unset unset\n");
-      expect(writtenInvocation(want(settings), "true")).not.toContain("export");
+      expect(buildMaskedInvocation(commandObject(settings), "true")).not.toContain("export");
     });
 
     test("without a directory, at home", () => {
-      expect(run(`HOME=${root}\n${invocation(want({ run: "pwd" }), "pwd")}`).stdout).toBe(`${root}\n`);
-      expect(run(`HOME=/nowhere\n${invocation(want({ run: "pwd" }), "pwd")}`).stdout).toBe("/\n");
+      expect(run(`HOME=${root}\n${buildInvocation(commandObject({ run: "pwd" }), "pwd")}`).stdout).toBe(
+        `${root}\n`,
+      );
+      expect(run(`HOME=/nowhere\n${buildInvocation(commandObject({ run: "pwd" }), "pwd")}`).stdout).toBe(
+        "/\n",
+      );
     });
 
     test("a directory that is missing", () => {
-      expect(run(invocation(want({ cwd: "/nowhere" }), "echo ran"))).toMatchObject({
+      expect(run(buildInvocation(commandObject({ cwd: "/nowhere" }), "echo ran"))).toMatchObject({
         status: 126,
         stdout: "",
       });
@@ -191,7 +195,7 @@ describe("in a shell", () => {
     });
 
     test("as a user that does not exist", () => {
-      const { status, stdout } = run(invocation(want({ user: "nobody-at-all" }), "echo ran"));
+      const { status, stdout } = run(buildInvocation(commandObject({ user: "nobody-at-all" }), "echo ran"));
       expect({ status, stdout }).toEqual({ status: 126, stdout: "" });
     });
 
@@ -199,9 +203,9 @@ describe("in a shell", () => {
       const subjects = [join(root, "there"), null, join(root, "missing")];
       const { stdout } = run(commandKind.facts.buildScript(subjects).text);
       expect(commandKind.facts.parse(Buffer.from(stdout), subjects)).toEqual([
-        found({ created: true }),
-        found({}),
-        found({ created: false }),
+        present({ created: true }),
+        present({}),
+        present({ created: false }),
       ]);
       expect(commandKind.facts.buildScript([null]).text).toBe("");
     });
@@ -212,23 +216,25 @@ describe("in a shell", () => {
       ["a syntax error is a failure", { unless: "fi", only_if: "true" }, { unless: 2, onlyIf: 0 }],
       ["output does not matter", { unless: 'echo "conn3x-unless 7"' }, { unless: 0 }],
     ])("guards: %s", (_, settings, facts) => {
-      expect(commandKind.followUp?.parse(answer(0, run(guardScript(settings)).stdout), {})).toEqual(facts);
+      expect(commandKind.followUp?.parse(commandResponse(0, run(guardScript(settings)).stdout), {})).toEqual(
+        facts,
+      );
     });
 
     test("guards that do not come to an end tell nothing", () => {
       const { stdout } = run(guardScript({ unless: "true", only_if: "kill -9 $$" }));
-      expect(() => commandKind.followUp?.parse(answer(137, stdout), {})).toThrow(ResponseError);
+      expect(() => commandKind.followUp?.parse(commandResponse(137, stdout), {})).toThrow(ResponseError);
     });
   });
 
   function guardScript(settings: PlainObject): string {
-    const question = commandKind.followUp?.buildProbe({}, want(settings), "refresh");
-    if (question?.type !== "command") throw new Error("a command was expected");
-    return question.script;
+    const probe = commandKind.followUp?.buildProbe({}, commandObject(settings), "refresh");
+    if (probe?.type !== "command") throw new Error("a command was expected");
+    return probe.script;
   }
 
   test("guards are not run where what it creates is there, nor while a plan is checked", () => {
-    const object = want({ unless: "true" });
+    const object = commandObject({ unless: "true" });
     expect(commandKind.followUp?.buildProbe({ created: true }, object, "refresh")).toBeUndefined();
     expect(commandKind.followUp?.buildProbe({}, object, "plan_check")).toBeUndefined();
   });
@@ -241,7 +247,7 @@ describe("check", () => {
     ["Standard input is already in use", { run: null, script: "x", interpreter: ["bash"], stdin: "in" }],
     ["Script has Windows line endings", { run: "a\r\nb" }],
   ])("%s", (summary, settings) => {
-    expect(commandKind.check!(want(settings))).toMatchObject([{ summary }]);
+    expect(commandKind.check!(commandObject(settings))).toMatchObject([{ summary }]);
   });
   test.each<[string, unknown]>([
     ["run", " "],

@@ -19,16 +19,16 @@ import {
 } from "../../framework/index.ts";
 import { checkCommand } from "./check.ts";
 import {
+  canRun,
   explainUnmetGuards,
   findUntrustedResult,
   type GuardFacts,
   guardCommands,
   guardFacts,
   isDone,
-  isInPlace,
-  isPossible,
+  isSatisfied,
 } from "./guards.ts";
-import { configuredCommand, resultOf, runCommand } from "./operation.ts";
+import { configuredCommand, runCommand, toResultAttributes } from "./operation.ts";
 import { type CommandStepSettings, commandStepSettings } from "./schema.ts";
 import { commandTitle, describeGuards } from "./title.ts";
 
@@ -56,7 +56,7 @@ export const commandKind = defineStep({
   read: {
     query: guardFacts,
     followUp: guardCommands,
-    exists: isInPlace,
+    exists: isSatisfied,
     values: () => ({}),
     onFailure({ settings, failure, phase }) {
       if (phase !== "apply") return [];
@@ -87,7 +87,7 @@ function runUnlessGuarded(request: ApplyRequest<CommandStepSettings, GuardFacts>
   const detail = findUntrustedResult(facts, desired);
   if (detail !== undefined)
     return [{ do: "refuse", code: "untrusted-path-owner", summary: "Path belongs to another user", detail }];
-  if (isDone(facts) === true || !isPossible(facts)) return [];
+  if (isDone(facts) === true || !canRun(facts)) return [];
   return condition.hasToRun(request) ? [runCommand(configuredCommand(desired, isSet))] : [];
 }
 
@@ -102,5 +102,5 @@ function recordOutput({
   }
   const { changed_when: pattern } = settings;
   const changed = pattern === null || compileRegexp(pattern).test(response.stdout.toString("utf8"));
-  return { attributes: resultOf(settings, response), changed };
+  return { attributes: toResultAttributes(settings, response), changed };
 }

@@ -21,7 +21,7 @@ import {
   ResponseError,
   raw,
 } from "../../framework/index.ts";
-import { invocation, writtenInvocation } from "./invocation.ts";
+import { buildInvocation, buildMaskedInvocation } from "./invocation.ts";
 import type { CommandStepSettings } from "./schema.ts";
 
 type PlannedCommand = Planned<CommandStepSettings>;
@@ -45,34 +45,34 @@ export function isDone({ created, unless }: GuardFacts): boolean | undefined {
 }
 
 /** Whether it can be run now. */
-export const isPossible = ({ onlyIf }: GuardFacts): boolean => onlyIf === undefined || onlyIf === 0;
+export const canRun = ({ onlyIf }: GuardFacts): boolean => onlyIf === undefined || onlyIf === 0;
 
 /** What `creates` names, of all commands at once. */
 export const guardFacts: FactQuery<GuardFacts, string | null, PlannedCommand> = {
   subject: ({ creates }) => definiteValue(creates) ?? null,
   buildScript(subjects) {
-    const paths = pathsOf(subjects);
-    return paths.length === 0 ? raw("") : buildPathsScript(paths.map(itself), false);
+    const paths = configuredPaths(subjects);
+    return paths.length === 0 ? raw("") : buildPathsScript(paths.map(toPathSubject), false);
   },
   parse(stdout, subjects) {
-    const paths = pathsOf(subjects);
+    const paths = configuredPaths(subjects);
     const found = new Map(
       paths.length === 0
         ? []
-        : parsePaths(stdout, paths.map(itself), false).map((one, i) => [paths[i]!, one]),
+        : parsePaths(stdout, paths.map(toPathSubject), false).map((one, i) => [paths[i]!, one]),
     );
     return subjects.map((path) => {
       const one = path === null ? undefined : found.get(path);
       if (one === undefined) return { state: "present", facts: {} };
       if (one.state === "unreadable") return one;
       if (one.state === "absent") return { state: "present", facts: { created: false } };
-      const squatter = squatterIn(one.facts);
+      const squatter = findSquatter(one.facts);
       return { state: "present", facts: { created: true, ...(squatter && { squatter }) } };
     });
   },
 };
 
-function squatterIn(facts: PathFacts | DanglingLink): GuardFacts["squatter"] {
+function findSquatter(facts: PathFacts | DanglingLink): GuardFacts["squatter"] {
   if (facts.kind === "dangling") return facts.squatter;
   return facts.squatted || facts.parentSquatter ? facts : undefined;
 }
@@ -101,9 +101,9 @@ export function explainUnmetGuards({ created, unless }: GuardFacts): string | un
 }
 
 /** A link counts as well, wherever it leads to. */
-const itself = (path: string): PathSubject => [path, false];
+const toPathSubject = (path: string): PathSubject => [path, false];
 
-const pathsOf = (subjects: readonly (string | null)[]): readonly string[] =>
+const configuredPaths = (subjects: readonly (string | null)[]): readonly string[] =>
   subjects.filter((path) => path !== null);
 
 /** `unless` and `only_if`, which run what the user wrote. */
@@ -122,15 +122,15 @@ export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
     if (known === null) return undefined;
     const guards = (["unless", "only_if"] as const).flatMap((name) => {
       const text = known[name];
-      return text !== null ? [guardLine(name, text)] : [];
+      return text !== null ? [buildGuardLine(name, text)] : [];
     });
     if (guards.length === 0) return undefined;
     const timeout = known.timeout === null ? {} : { timeout: known.timeout };
-    const text = [...guards, `echo ${end}`].join("\n");
+    const text = [...guards, `echo ${endMarker}`].join("\n");
     return {
       type: "command",
-      script: invocation(known, text),
-      written: writtenInvocation(known, text),
+      script: buildInvocation(known, text),
+      written: buildMaskedInvocation(known, text),
       ...timeout,
     };
   },
@@ -141,7 +141,7 @@ export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
         Number(status),
       ]),
     );
-    if (!stdout.toString("utf8").endsWith(`${end}\n`)) {
+    if (!stdout.toString("utf8").endsWith(`${endMarker}\n`)) {
       // The output of the guards is discarded, so this is the reason why they could not start, such as a refused cwd.
       const reason = stderr.toString("utf8").trim().replace(/\.$/, "");
       throw new ResponseError(
@@ -159,16 +159,16 @@ export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
 };
 
 /** Last line of the answer: something that kills the shell is no answer. */
-const end = "conn3x-guards-end";
+const endMarker = "conn3x-guards-end";
 
 /** Each in a subshell, its output away: only its status counts. */
-const guardLine = (name: "unless" | "only_if", text: string): string =>
+const buildGuardLine = (name: "unless" | "only_if", text: string): string =>
   `( eval ${quote(` ${text}\n`)} ) </dev/null >/dev/null 2>&1; echo "conn3x-${name} $?"`;
 
 /** A command whose guards say that it has to be run stands for nothing on the host. */
-export function isInPlace({ facts, settings }: ExistsRequest<CommandStepSettings, GuardFacts>): boolean {
+export function isSatisfied({ facts, settings }: ExistsRequest<CommandStepSettings, GuardFacts>): boolean {
   if (findUntrustedResult(facts, settings) !== undefined) return false;
   const done = isDone(facts);
-  if (!isPossible(facts)) return true;
+  if (!canRun(facts)) return true;
   return done === undefined ? settings.ran !== false : done;
 }

@@ -5,13 +5,13 @@
  */
 
 import { quote, raw, requireTrustedCwd, runAsUser } from "../../framework/index.ts";
-import { mask } from "./secrets.ts";
+import { secretPlaceholder } from "./secrets.ts";
 
 /** Environment variables. One with a null value is left out. */
 export type Variables = Readonly<Record<string, string | null>>;
 
 /** The settings that determine where, and as which user, a script runs. */
-export interface Surroundings {
+export interface ExecutionSettings {
   readonly environment?: Variables | null;
   readonly secret_environment?: Variables | null;
   readonly cwd?: string | null;
@@ -34,32 +34,34 @@ export function commandText({ run, script, interpreter }: CommandSource): string
 }
 
 /** Ends the script before the user's text has run. The cause line lets the error distinguish that from a failed command. */
-const notStarted = "{ printf '\\036cause=not-started\\n' >&2; exit 126; }";
+const exitNotStarted = "{ printf '\\036cause=not-started\\n' >&2; exit 126; }";
 
 /** `text` in the environment, the directory and as the user that the settings say. */
-export function invocation(settings: Surroundings, text: string): string {
+export function buildInvocation(settings: ExecutionSettings, text: string): string {
   // The check comes first, because the environment may replace PATH.
   const lines =
-    typeof settings.cwd === "string" ? [requireTrustedCwd(settings.cwd, undefined, notStarted)] : [];
-  lines.push(...exports(settings.environment), ...exports(settings.secret_environment));
+    typeof settings.cwd === "string" ? [requireTrustedCwd(settings.cwd, undefined, exitNotStarted)] : [];
+  lines.push(...buildExports(settings.environment), ...buildExports(settings.secret_environment));
   lines.push(
-    typeof settings.cwd === "string" ? `cd -- ${quote(settings.cwd)} || ${notStarted}` : "cd || cd /",
+    typeof settings.cwd === "string" ? `cd -- ${quote(settings.cwd)} || ${exitNotStarted}` : "cd || cd /",
   );
   lines.push(text);
   const script = lines.join("\n");
-  return typeof settings.user === "string" ? forUser(settings.user, script) : script;
+  return typeof settings.user === "string" ? wrapForUser(settings.user, script) : script;
 }
 
 /** The same, as a log may show it. */
-export function writtenInvocation(settings: Surroundings, text: string): string {
+export function buildMaskedInvocation(settings: ExecutionSettings, text: string): string {
   const { secret_environment: secrets } = settings;
   const masked = secrets
-    ? Object.fromEntries(Object.entries(secrets).map(([name, value]) => [name, value === null ? null : mask]))
+    ? Object.fromEntries(
+        Object.entries(secrets).map(([name, value]) => [name, value === null ? null : secretPlaceholder]),
+      )
     : null;
-  return invocation({ ...settings, secret_environment: masked }, text);
+  return buildInvocation({ ...settings, secret_environment: masked }, text);
 }
 
-const exports = (variables: Variables | null | undefined): readonly string[] =>
+const buildExports = (variables: Variables | null | undefined): readonly string[] =>
   Object.entries(variables ?? {}).flatMap(([name, value]) =>
     value === null ? [] : `export ${name}=${quote(value)}`,
   );
@@ -72,12 +74,12 @@ $conn3x_text
  * The other user's shell reads the script by a pipe from a builtin; descriptor 3 carries the input past it.
  * (`runuser` and `su` differ in what they set, so all of it is set here; `~name` is the shell's own.)
  */
-function forUser(user: string, script: string): string {
+function wrapForUser(user: string, script: string): string {
   return `conn3x_text=${quote(script)}
 if [ "$(id -un)" = ${user} ]; then eval "$conn3x_text"
 else
-  if [ "$(id -u)" != 0 ]; then echo "only root can run a command as ${user}: set become = true in the ssh block" >&2; ${notStarted}; fi
-  if ! id -- ${user} >/dev/null 2>&1; then echo "the user ${user} does not exist" >&2; ${notStarted}; fi
+  if [ "$(id -u)" != 0 ]; then echo "only root can run a command as ${user}: set become = true in the ssh block" >&2; ${exitNotStarted}; fi
+  if ! id -- ${user} >/dev/null 2>&1; then echo "the user ${user} does not exist" >&2; ${exitNotStarted}; fi
   HOME=~${user} USER=${user} LOGNAME=${user}
   export HOME USER LOGNAME
   exec 3<&0

@@ -5,10 +5,10 @@
 import { bool, checkAbsolutePath, checkRegexp, number, stepTriggers, string } from "../../framework/index.ts";
 import { commandSettings } from "./settings.ts";
 
-const guard = (description: string) => string({ optional: true, hostEffect: false, description });
+const guardSetting = (description: string) => string({ optional: true, hostEffect: false, description });
 
 /** A command may print any of these, without the settings that are masked in what it prints. */
-const whatIsRun = ["run", "script", "interpreter", "environment", "cwd", "user"] as const;
+const invocationSettingNames = ["run", "script", "interpreter", "environment", "cwd", "user"] as const;
 
 export type CommandStepSettings = typeof commandStepSettings;
 
@@ -23,10 +23,10 @@ export const commandStepSettings = {
       "The absolute path of a file or directory that the command creates. If the path exists, the command is skipped. If it is missing, the plan shows that the command will run, and the path must exist afterwards. In a world-writable directory such as `/tmp`, the path must belong to root or to the user that runs the command.",
     check: checkAbsolutePath,
   }),
-  unless: guard(
+  unless: guardSetting(
     "A `/bin/sh` script that checks whether the command's work is already done. If it exits with status 0, the command is skipped. The script must not change anything, because it runs before the command in every apply, and in every plan once the step is in the state. It must exit with status 0 after the command has run.",
   ),
-  only_if: guard(
+  only_if: guardSetting(
     "A `/bin/sh` script that checks whether the command can run now. If it exits with a non-zero status, the command is postponed until the script succeeds in a later apply. The script must not change anything, because any plan may run it.",
   ),
   changed_when: string({
@@ -38,13 +38,13 @@ export const commandStepSettings = {
   }),
   stdout: string({
     computed: true,
-    follows: whatIsRun,
+    follows: invocationSettingNames,
     description:
       "The standard output of the last run, limited to the last 256 KiB. It is null if the command has not run or if `sensitive` is set.",
   }),
   stderr: string({
     computed: true,
-    follows: whatIsRun,
+    follows: invocationSettingNames,
     description: "The standard error of the last run, with the same limits as `stdout`.",
   }),
   exit_code: number({

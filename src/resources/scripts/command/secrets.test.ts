@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { masker } from "./secrets.ts";
+import { createOutputMasker } from "./secrets.ts";
 
 const none = { sensitive: null, secret_environment: null, stdin: null };
 const secret = { ...none, secret_environment: { TOKEN: "s3cr3t-token" } };
 
-describe("masker", () => {
+describe("createOutputMasker", () => {
   test.each<[string, string]>([
     ["as it is", "curl: s3cr3t-token refused by s3cr3t-token"],
     // printf %s s3cr3t-token | base64
@@ -12,12 +12,12 @@ describe("masker", () => {
     // printf %s s3cr3t-token: | base64
     ["as base64 with more behind", "czNjcjN0LXRva2VuOg=="],
   ])("hides a secret %s", (_, output) => {
-    expect(masker(secret)(output)).not.toMatch(/s3cr3t|czNjcjN0/);
-    expect(masker(secret)(output)).toContain("(secret)");
+    expect(createOutputMasker(secret)(output)).not.toMatch(/s3cr3t|czNjcjN0/);
+    expect(createOutputMasker(secret)(output)).toContain("(secret)");
   });
 
   test("hides what shells, JSON and hexadecimal digits make of it, and what is in the mask itself", () => {
-    const mask = masker({ ...none, secret_environment: { A: `it's "x" y`, B: "secret" } });
+    const mask = createOutputMasker({ ...none, secret_environment: { A: `it's "x" y`, B: "secret" } });
     // set -x; jq -n 'env'; printf %q; od -tx1
     for (const text of [
       `+ : 'it'"'"'s "x" y'`,
@@ -30,7 +30,7 @@ describe("masker", () => {
   });
 
   test("hides each line of the input, and of a secret of several lines", () => {
-    const mask = masker({
+    const mask = createOutputMasker({
       ...none,
       stdin: "user\npassw0rd\n",
       secret_environment: { KEY: "begin\nmiddle\n" },
@@ -39,13 +39,13 @@ describe("masker", () => {
   });
 
   test("shows nothing where a secret is too short, or all is sensitive", () => {
-    expect(masker({ ...none, secret_environment: { PIN: "123" } })("1234")).not.toContain("1234");
-    expect(masker({ ...none, sensitive: true })("output")).not.toContain("output");
-    expect(masker({ ...none, sensitive: true })("")).toBe("");
+    expect(createOutputMasker({ ...none, secret_environment: { PIN: "123" } })("1234")).not.toContain("1234");
+    expect(createOutputMasker({ ...none, sensitive: true })("output")).not.toContain("output");
+    expect(createOutputMasker({ ...none, sensitive: true })("")).toBe("");
   });
 
   test("shows the rest as it is", () => {
-    expect(masker(none)("a\nb")).toBe("a\nb");
-    expect(masker({ ...none, secret_environment: { EMPTY: "" } })("a")).toBe("a");
+    expect(createOutputMasker(none)("a\nb")).toBe("a\nb");
+    expect(createOutputMasker({ ...none, secret_environment: { EMPTY: "" } })("a")).toBe("a");
   });
 });

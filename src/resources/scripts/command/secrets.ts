@@ -8,37 +8,37 @@ import {
   type StringMasker,
 } from "../../framework/index.ts";
 
-export const mask = "(secret)";
+export const secretPlaceholder = "(secret)";
 
 /** The settings that contain secrets, or that make all output secret. */
-export interface Secrets {
+export interface SecretSettings {
   readonly sensitive?: boolean | null;
   readonly secret_environment?: Readonly<Record<string, string | null>> | null;
   readonly stdin?: string | null;
 }
 
 /** Returns a function that replaces the secrets in a command's output, so that it can be shown or stored. */
-export function masker(settings: Secrets): (output: string) => string {
+export function createOutputMasker(settings: SecretSettings): (output: string) => string {
   if (settings.sensitive === true) return (output) => (output === "" ? "" : "(not shown: it is sensitive)");
-  const secrets = secretsOf(settings);
+  const secrets = collectSecrets(settings);
   if (secrets.some((secret) => secret.length < defaultMinMaskLength)) {
     return (output) => (output === "" ? "" : "(not shown: a secret is too short to be masked)");
   }
   let hidden: StringMasker | undefined;
   return (output) => {
     if (output === "") return "";
-    hidden ??= hiding(secrets);
+    hidden ??= createSecretMasker(secrets);
     return hidden.hide(output);
   };
 }
 
-function hiding(secrets: readonly string[]): StringMasker {
-  const hidden = createStringMasker(mask);
+function createSecretMasker(secrets: readonly string[]): StringMasker {
+  const hidden = createStringMasker(secretPlaceholder);
   for (const form of secrets.flatMap(listSecretEncodings)) hidden.add(form);
   return hidden;
 }
 
-function secretsOf({ secret_environment: variables, stdin }: Secrets): readonly string[] {
+function collectSecrets({ secret_environment: variables, stdin }: SecretSettings): readonly string[] {
   const values = Object.values(variables ?? {});
   const lines =
     typeof stdin === "string"

@@ -15,14 +15,17 @@ import {
 } from "../../framework/index.ts";
 
 /** Names as POSIX has them: what a shell can export. */
-const badNames = (environment: { readonly [name: string]: unknown }, show: Show): string | undefined => {
+const checkVariableNames = (
+  environment: { readonly [name: string]: unknown },
+  show: Show,
+): string | undefined => {
   const bad = Object.keys(environment).find((name) => !/^[A-Za-z_][A-Za-z0-9_]*$/.test(name));
   return bad === undefined
     ? undefined
     : `has an invalid variable name${show(` "${bad}"`)}. A name must consist of letters, digits and underscores, and must not start with a digit`;
 };
 
-export const notEmpty = (text: string): string | undefined =>
+export const checkNotEmpty = (text: string): string | undefined =>
   text.trim() === "" ? "must not be empty" : undefined;
 
 /** The declarations that {@link commandSettings} returns. */
@@ -38,7 +41,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     oneOf: "text",
     description:
       "The command to run with the host's `/bin/sh`. It may have several lines. Exactly one of `run` and `script` is required.",
-    check: notEmpty,
+    check: checkNotEmpty,
   }),
   script: string({
     ...flags,
@@ -46,7 +49,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     oneOf: "text",
     description:
       'A script that `interpreter` reads from standard input, so no file is written to the host. Use `file("setup.sh")` to load it from a local file.',
-    check: notEmpty,
+    check: checkNotEmpty,
   }),
   interpreter: stringList({
     default: ["/bin/sh"],
@@ -61,7 +64,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     optional: true,
     description:
       "Environment variables to set in addition to the host's environment. Variables with a null value are omitted.",
-    check: badNames,
+    check: checkVariableNames,
   }),
   secret_environment: stringMap({
     ...flags,
@@ -69,7 +72,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     sensitive: true,
     description:
       "Environment variables that contain secrets. Their values are masked wherever output is shown or stored, but the setting itself is stored in the state. To keep a secret out of the state, let the script read it from a file on the host.",
-    check: badNames,
+    check: checkVariableNames,
   }),
   cwd: string({
     equivalent: (a, b) => normalizeSlashes(a) === normalizeSlashes(b),

@@ -12,14 +12,14 @@ export function commandTitle({
 }: {
   readonly settings: Displayed<CommonCommandSettings>;
 }): string {
-  if (typeof run === "string") return shortened(run);
+  if (typeof run === "string") return summarizeLines(run);
   if (typeof script !== "string") return "";
   const words = Array.isArray(interpreter) ? interpreter.join(" ") : "/bin/sh";
   const lines = script.trim().split("\n").length;
   return `${words} (a script of ${lines} ${lines === 1 ? "line" : "lines"})`;
 }
 
-function shortened(text: string): string {
+function summarizeLines(text: string): string {
   const [first, ...rest] = text.trim().split("\n");
   return rest.length === 0
     ? first!
@@ -34,6 +34,6 @@ export const describeGuards = ({
 }): string =>
   [
     ...(typeof creates === "string" ? [`unless ${creates} exists`] : []),
-    ...(typeof unless === "string" ? [`unless ${shortened(unless)}`] : []),
-    ...(typeof only_if === "string" ? [`only if ${shortened(only_if)}`] : []),
+    ...(typeof unless === "string" ? [`unless ${summarizeLines(unless)}`] : []),
+    ...(typeof only_if === "string" ? [`only if ${summarizeLines(only_if)}`] : []),
   ].join(", ");

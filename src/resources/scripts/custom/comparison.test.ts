@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { comparisonOf } from "./comparison.ts";
+import { createComparison } from "./comparison.ts";
 import { parsePath } from "./json-path.ts";
 
 type Mode = "text" | "json" | "json_subset";
@@ -15,7 +15,7 @@ test.each<[Mode, string[], string, string]>([
   ["json", ['*["a.b"]'], '{"l":{"c":1}}', '{"l":{"a.b":0,"c":1}}'],
   ["json_subset", [], '{"a":[{"b":1}]}', '{"a":[{"b":1,"id":2}],"c":3}'],
 ])("as %s without %j, %j equals %j", (compare, ignore, wanted, present) => {
-  expect(comparisonOf({ compare, ignore }).observed(wanted, present)).toBe(wanted);
+  expect(createComparison({ compare, ignore }).observed(wanted, present)).toBe(wanted);
 });
 
 test.each<[Mode, string[], string, string, string, string]>([
@@ -36,7 +36,7 @@ test.each<[Mode, string[], string, string, string, string]>([
   ["json_subset", [], '{"a":{"b":1}}', '{"a":{"b":2,"c":3}}', '{"a":{"b":2}}', '{"a":{"b":1,"c":3}}'],
   ["json_subset", [], "[1]", "[1,2]", "[1,2]", "[1]"],
 ])("as %s without %j, %j differs from %j", (compare, ignore, wanted, present, observed, written) => {
-  const comparison = comparisonOf({ compare, ignore });
+  const comparison = createComparison({ compare, ignore });
   expect(comparison.observed(wanted, present)).toBe(observed);
   expect(comparison.written(wanted, present)).toBe(written);
 });

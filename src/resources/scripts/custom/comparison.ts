@@ -17,21 +17,21 @@ import {
   stringList,
   tryParseJson,
 } from "../../framework/index.ts";
-import { badPath, child, graft, parsePath } from "./json-path.ts";
+import { checkJsonPath, copyAtPath, getChild, parsePath } from "./json-path.ts";
 
-/** The settings `compare` and `ignore`. @param standard the default of `compare` */
-export const comparisonSettings = (standard: "text" | "json" | "json_subset") => ({
+/** The settings `compare` and `ignore`. @param defaultMode the default of `compare` */
+export const comparisonSettings = (defaultMode: "text" | "json" | "json_subset") => ({
   compare: oneOf(["text", "json", "json_subset"], {
     optional: true,
-    default: standard,
-    description: `How the desired state is compared with the state on the host. \`text\` compares strings and ignores trailing line breaks. \`json\` compares JSON values and ignores formatting and key order. \`json_subset\` also ignores and preserves keys that exist only on the host. Defaults to \`${standard}\`.`,
+    default: defaultMode,
+    description: `How the desired state is compared with the state on the host. \`text\` compares strings and ignores trailing line breaks. \`json\` compares JSON values and ignores formatting and key order. \`json_subset\` also ignores and preserves keys that exist only on the host. Defaults to \`${defaultMode}\`.`,
   }),
   ignore: stringList({
     optional: true,
     default: [],
     description:
       'The paths of externally managed values in the JSON, such as `updated_at`, `items[*].id` or `labels["a.b"]`. These values are not compared, and an update preserves them.',
-    check: (paths, show) => paths.map((path) => badPath(path, show)).find(Boolean),
+    check: (paths, show) => paths.map((path) => checkJsonPath(path, show)).find(Boolean),
   }),
 });
 
@@ -45,37 +45,39 @@ export interface Comparison {
 }
 
 /** Strings of the language are in NFC, whatever the host printed. */
-const trimmed = (text: string): string => text.normalize().replace(/(?<![\r\n])[\r\n]+$/, "");
+const normalizeText = (text: string): string => text.normalize().replace(/(?<![\r\n])[\r\n]+$/, "");
 
-const asText: Comparison = {
+const textComparison: Comparison = {
   observed: (wanted, present) =>
-    trimmed(wanted) === trimmed(present) ? wanted : trimmed(present) + (wanted.endsWith("\n") ? "\n" : ""),
+    normalizeText(wanted) === normalizeText(present)
+      ? wanted
+      : normalizeText(present) + (wanted.endsWith("\n") ? "\n" : ""),
   written: (wanted) => wanted,
-  canonical: trimmed,
+  canonical: normalizeText,
 };
 
 type ComparisonSettings = ReturnType<typeof comparisonSettings>;
 
 /** Returns the comparison that `compare` and `ignore` select. A present state that is not JSON differs as a whole. */
-export function comparisonOf({ compare, ignore }: Settings<ComparisonSettings>): Comparison {
-  if (compare !== "json" && compare !== "json_subset") return asText;
+export function createComparison({ compare, ignore }: Settings<ComparisonSettings>): Comparison {
+  if (compare !== "json" && compare !== "json_subset") return textComparison;
   const paths = ignore.map((path) => parsePath(path)!);
   const withIgnored = (target: Json, source: Json | undefined): string =>
-    jsonText(paths.reduce<Json | undefined>((json, path) => graft(json, source, path), target) ?? null);
+    jsonText(paths.reduce<Json | undefined>((json, path) => copyAtPath(json, source, path), target) ?? null);
   return {
     observed(wanted, present) {
       const [want, have] = [tryParseJson(wanted), tryParseJson(present)];
-      if (want === undefined || have === undefined) return asText.observed(wanted, present);
-      const compared = compare === "json" ? have : restricted(have, want);
+      if (want === undefined || have === undefined) return textComparison.observed(wanted, present);
+      const compared = compare === "json" ? have : restrictToDesired(have, want);
       const isEqual =
         withIgnored(compared, undefined).normalize() === withIgnored(want, undefined).normalize();
-      const seen = withIgnored(compared, want);
-      return isEqual || seen === jsonText(want) ? wanted : seen;
+      const observedText = withIgnored(compared, want);
+      return isEqual || observedText === jsonText(want) ? wanted : observedText;
     },
     written(wanted, present) {
       const [want, have] = [tryParseJson(wanted), tryParseJson(present)];
       if (want === undefined || have === undefined) return wanted;
-      const text = withIgnored(compare === "json" ? want : merged(have, want), have);
+      const text = withIgnored(compare === "json" ? want : mergeJson(have, want), have);
       return text === jsonText(want) ? wanted : text;
     },
     canonical(state) {
@@ -86,18 +88,19 @@ export function comparisonOf({ compare, ignore }: Settings<ComparisonSettings>):
 }
 
 /** `have` without the members that `want` does not name, at any depth. */
-function restricted(have: Json, want: Json | undefined): Json {
-  if (isJsonArray(have)) return have.map((element, index) => restricted(element, child(want, index)));
+function restrictToDesired(have: Json, want: Json | undefined): Json {
+  if (isJsonArray(have))
+    return have.map((element, index) => restrictToDesired(element, getChild(want, index)));
   if (!isJsonObject(have) || !isJsonObject(want)) return have;
   const named = Object.entries(have).filter(([key]) => Object.hasOwn(want, key));
-  return Object.fromEntries(named.map(([key, member]) => [key, restricted(member, want[key])]));
+  return Object.fromEntries(named.map(([key, member]) => [key, restrictToDesired(member, want[key])]));
 }
 
 /** `want` laid over `have`. An array that differs is replaced whole: positions do not say which element is which. */
-function merged(have: Json | undefined, want: Json): Json {
-  if (isJsonArray(have) && jsonText(restricted(have, want)) === jsonText(want)) return have;
+function mergeJson(have: Json | undefined, want: Json): Json {
+  if (isJsonArray(have) && jsonText(restrictToDesired(have, want)) === jsonText(want)) return have;
   if (!isJsonObject(have) || !isJsonObject(want)) return want;
-  const members = Object.entries(want).map(([key, member]) => [key, merged(child(have, key), member)]);
+  const members = Object.entries(want).map(([key, member]) => [key, mergeJson(getChild(have, key), member)]);
   return { ...have, ...Object.fromEntries(members) };
 }
 

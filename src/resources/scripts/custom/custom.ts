@@ -27,11 +27,11 @@ import {
   type Stored,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { invocation } from "../command/invocation.ts";
+import { buildInvocation } from "../command/invocation.ts";
 import { type Command, runCommand } from "../command/operation.ts";
-import { masker } from "../command/secrets.ts";
-import { checkComparison, comparisonOf } from "./comparison.ts";
-import { failedRead, readByScripts, type ScriptResult } from "./read-scripts.ts";
+import { createOutputMasker } from "../command/secrets.ts";
+import { checkComparison, createComparison } from "./comparison.ts";
+import { defineScriptQuery, type ScriptResult, toReadFailure } from "./read-scripts.ts";
 import { type CustomSettings, customSettings, scriptSettingNames } from "./schema.ts";
 
 /** What `read` printed; null where the object is absent. */
@@ -65,11 +65,11 @@ export const customKind = defineStep({
   validate: validateScripts,
   occupies: { id: { from: ["name"], format: ({ settings }) => settings.name } },
   read: {
-    query: readByScripts<CustomFacts, CustomSubject, Planned<CustomSettings>>({
+    query: defineScriptQuery<CustomFacts, CustomSubject, Planned<CustomSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),
       // An import has no configuration, and so no script. The object counts as present until its first apply reads it.
-      script: (subject) => invocation(asCommand(subject), subject.read ?? ":"),
-      interpret,
+      script: (subject) => buildInvocation(toCommand(subject), subject.read ?? ":"),
+      interpret: interpretReadResult,
     }),
     exists: ({ facts }) => facts !== null,
     values: ({ facts, settings }) => observe(facts, settings),
@@ -79,7 +79,7 @@ export const customKind = defineStep({
   plan: { needs: ({ planned }) => requireAccounts(planned, "user", "user") },
   apply: createOrUpdate,
   delete: ({ prior, facts }) =>
-    facts === null || prior.delete === null ? [] : [run(prior, "delete", "", facts.printed)],
+    facts === null || prior.delete === null ? [] : [runScript(prior, "delete", "", facts.printed)],
   import: nameImport,
   display: {
     json: ["want"],
@@ -117,12 +117,12 @@ function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems 
 }
 
 /** Linux starts no program with a variable of more than 128 KiB: execve(2). */
-const largestVariable = 100_000;
+const maxVariableBytes = 100_000;
 
 /** Returns the command that runs one of the object's scripts. @param states further environment variables */
-function asCommand(subject: CustomSubject, states: Readonly<Record<string, string>> = {}): Command {
+function toCommand(subject: CustomSubject, states: Readonly<Record<string, string>> = {}): Command {
   const { name, environment, secret_environment, cwd, user, timeout, sensitive, secret_intact } = subject;
-  const variables = Object.entries(states).filter(([, text]) => Buffer.byteLength(text) <= largestVariable);
+  const variables = Object.entries(states).filter(([, text]) => Buffer.byteLength(text) <= maxVariableBytes);
   return {
     secret_environment,
     cwd,
@@ -133,33 +133,34 @@ function asCommand(subject: CustomSubject, states: Readonly<Record<string, strin
   };
 }
 
-function interpret(result: ScriptResult, settings: CustomSubject): ReadResult<CustomFacts> {
+function interpretReadResult(result: ScriptResult, settings: CustomSubject): ReadResult<CustomFacts> {
   const { status, stdout: printed } = result;
   if (status === 1) return { state: "present", facts: null };
-  if (status !== 0) return failedRead("the read script", result, asCommand(settings));
+  if (status !== 0) return toReadFailure("the read script", result, toCommand(settings));
   if (printed.includes("\0"))
     return {
       state: "unreadable",
       why: "could not be read: the read script printed binary data. Pipe its output through base64",
     };
-  return { state: "present", facts: { printed, canonical: comparisonOf(settings).canonical(printed) } };
+  return { state: "present", facts: { printed, canonical: createComparison(settings).canonical(printed) } };
 }
 
 function observe(facts: CustomFacts, settings: Stored<CustomSettings>): PartialValues<CustomSettings> {
   const wanted = settings.want ?? settings.secret_want;
   if (facts === null || wanted === null) return {};
-  const seen = comparisonOf(settings).observed(wanted, facts.printed);
-  if (settings.want === null) return { secret_intact: seen === wanted };
-  return seen === wanted ? {} : { want: masker(settings)(seen) };
+  const observedState = createComparison(settings).observed(wanted, facts.printed);
+  if (settings.want === null) return { secret_intact: observedState === wanted };
+  return observedState === wanted ? {} : { want: createOutputMasker(settings)(observedState) };
 }
 
 function createOrUpdate({ desired, facts }: ApplyRequest<CustomSettings, CustomFacts>): readonly Operation[] {
   const wanted = desired.want ?? desired.secret_want;
-  if (facts === null) return [run(desired, desired.create === null ? "update" : "create", wanted ?? "", "")];
-  const { observed, written } = comparisonOf(desired);
+  if (facts === null)
+    return [runScript(desired, desired.create === null ? "update" : "create", wanted ?? "", "")];
+  const { observed, written } = createComparison(desired);
   if (wanted === null || observed(wanted, facts.printed) === wanted) return [];
   return [
-    run(
+    runScript(
       desired,
       desired.update === null ? "create" : "update",
       written(wanted, facts.printed),
@@ -168,7 +169,7 @@ function createOrUpdate({ desired, facts }: ApplyRequest<CustomSettings, CustomF
   ];
 }
 
-function run(
+function runScript(
   settings: Stored<CustomSettings>,
   action: "create" | "update" | "delete",
   wanted: string,
@@ -177,9 +178,9 @@ function run(
   const text = { run: settings[action] };
   const states = { CONN3X_WANT: wanted, CONN3X_PRESENT: present.replace(/\n$/, "") };
   return {
-    ...runCommand({ ...asCommand(settings, states), ...text }),
+    ...runCommand({ ...toCommand(settings, states), ...text }),
     // The states are contents of the host, which no log shows.
-    written: runCommand({ ...asCommand(settings), ...text }).written,
+    written: runCommand({ ...toCommand(settings), ...text }).written,
     stdin: Buffer.from(action === "delete" ? present : wanted),
     purpose: `run the ${action} script`,
     subject: `the ${action} script`,

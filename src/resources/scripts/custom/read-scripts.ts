@@ -16,7 +16,7 @@ import {
   takeCauseLines,
   unreadable,
 } from "../../framework/index.ts";
-import { masker, type Secrets } from "../command/secrets.ts";
+import { createOutputMasker, type SecretSettings } from "../command/secrets.ts";
 import readFunction from "./read-scripts.sh";
 
 export interface ScriptResult {
@@ -28,7 +28,7 @@ export interface ScriptResult {
 /** The settings that a read script depends on. Objects in which they are equal are read once. */
 export type ScriptSubject = { readonly timeout: number | null; readonly user?: string | null };
 
-interface Reader<F, Q, O> {
+interface ScriptReader<F, Q, O> {
   /** Returns the subject, or null while one of its settings is unknown. */
   readonly subject: (settings: O) => Q | null;
   /** Returns the text for `/bin/sh`. */
@@ -37,35 +37,35 @@ interface Reader<F, Q, O> {
 }
 
 /** Seconds for a read where `timeout` is not set. */
-export const readTimeout = 20;
+export const defaultReadTimeout = 20;
 
 /** Another user gets a pipe of its own: a process of theirs that kept ours could write into the answers of later objects. */
-const isolation = ({ user }: ScriptSubject): Script => raw(typeof user === "string" ? " | cat" : "");
+const isolateOutput = ({ user }: ScriptSubject): Script => raw(typeof user === "string" ? " | cat" : "");
 
-export const readByScripts = <F, Q extends ScriptSubject & Plain, O>(
-  reader: Reader<F, Q, O>,
+export const defineScriptQuery = <F, Q extends ScriptSubject & Plain, O>(
+  reader: ScriptReader<F, Q, O>,
 ): FactQuery<F, Q | null, O> => ({
   subject: reader.subject,
   ownChannel: (subjects) => ({
-    timeout: Math.max(...subjects.map((subject) => subject?.timeout ?? readTimeout)),
+    timeout: Math.max(...subjects.map((subject) => subject?.timeout ?? defaultReadTimeout)),
   }),
   buildScript(subjects) {
     const reads = subjects.flatMap((subject) =>
-      subject === null ? [] : script`c3x_run_read_script ${reader.script(subject)}${isolation(subject)}`,
+      subject === null ? [] : script`c3x_run_read_script ${reader.script(subject)}${isolateOutput(subject)}`,
     );
     return reads.length === 0 ? raw("") : buildRecordsScript(reads, raw(readFunction));
   },
-  parse(answer, subjects) {
-    const results = parseResults(answer, subjects.filter((subject) => subject !== null).length).values();
+  parse(output, subjects) {
+    const results = parseResults(output, subjects.filter((subject) => subject !== null).length).values();
     return subjects.map((subject) =>
       subject === null ? notKnownYet : reader.interpret(results.next().value!, subject),
     );
   },
 });
 
-function parseResults(answer: Buffer, count: number): readonly ScriptResult[] {
+function parseResults(output: Buffer, count: number): readonly ScriptResult[] {
   try {
-    return parseRecords(answer, count).map((record) => ({
+    return parseRecords(output, count).map((record) => ({
       status: Number(record.get("status")),
       stdout: record.get("stdout") ?? "",
       stderr: record.get("stderr") ?? "",
@@ -76,13 +76,18 @@ function parseResults(answer: Buffer, count: number): readonly ScriptResult[] {
 }
 
 /** The result of a read that failed, with the last lines of its errors and without the secrets of `settings`. */
-export function failedRead(
-  what: string,
+export function toReadFailure(
+  scriptName: string,
   { status, stderr }: ScriptResult,
-  settings: Secrets,
+  settings: SecretSettings,
 ): ReadResult<never> {
   const { text, cause } = takeCauseLines(stderr);
-  const errors = masker(settings)(text).trim().split("\n").slice(-3).join("; ").replace(/\.$/, "");
+  const errors = createOutputMasker(settings)(text)
+    .trim()
+    .split("\n")
+    .slice(-3)
+    .join("; ")
+    .replace(/\.$/, "");
   const outcome = cause === "not-started" ? "could not be started" : `failed with exit status ${status}`;
-  return unreadable(`could not be read: ${what} ${outcome}${errors && `: ${errors}`}`, cause);
+  return unreadable(`could not be read: ${scriptName} ${outcome}${errors && `: ${errors}`}`, cause);
 }

@@ -2,9 +2,9 @@
  * @module Settings of `conn3x_custom`.
  */
 import { bool, onRemove, string } from "../../framework/index.ts";
-import { commandSettings, notEmpty } from "../command/settings.ts";
+import { checkNotEmpty, commandSettings } from "../command/settings.ts";
 import { comparisonSettings } from "./comparison.ts";
-import { readTimeout } from "./read-scripts.ts";
+import { defaultReadTimeout } from "./read-scripts.ts";
 
 const { environment, secret_environment, cwd, user, timeout } = commandSettings();
 
@@ -16,7 +16,7 @@ export const scriptSettings = {
   user,
   timeout: {
     ...timeout,
-    description: `The time limit in seconds for each script. When it expires, the script and all its child processes are killed. Defaults to ${readTimeout} for \`read\`, and to \`command_timeout\` in the \`ssh\` block for other scripts.`,
+    description: `The time limit in seconds for each script. When it expires, the script and all its child processes are killed. Defaults to ${defaultReadTimeout} for \`read\`, and to \`command_timeout\` in the \`ssh\` block for other scripts.`,
   },
 };
 
@@ -24,8 +24,8 @@ export const scriptSettings = {
 export const scriptSettingNames = ["environment", "secret_environment", "cwd", "user", "timeout"] as const;
 
 /** Editing how a state is reached changes nothing on a host that is in it. */
-const action = (description: string) =>
-  string({ optional: true, hostEffect: false, description, check: notEmpty });
+const changeScript = (description: string) =>
+  string({ optional: true, hostEffect: false, description, check: checkNotEmpty });
 
 export type CustomSettings = typeof customSettings;
 
@@ -34,13 +34,13 @@ export const customSettings = {
     required: true,
     identity: true,
     description: "The name of the object, which must be unique on its host. Changing it forces replacement.",
-    check: notEmpty,
+    check: checkNotEmpty,
   }),
   read: string({
     required: true,
     description:
       "A script that prints the current state of the object. Exit status 1 means that the object does not exist. A higher status is an error, and nothing is changed. The script runs during every plan, so it must not change anything.",
-    check: notEmpty,
+    check: checkNotEmpty,
   }),
   want: string({
     optional: true,
@@ -58,13 +58,13 @@ export const customSettings = {
       "The desired state as a secret, which never appears in a plan or in the state. It accepts ephemeral values and implies `sensitive`.",
   }),
   ...comparisonSettings("text"),
-  create: action(
+  create: changeScript(
     "A script that creates the object. It receives the desired state on standard input. Defaults to `update`.",
   ),
-  update: action(
+  update: changeScript(
     "A script that updates the object. It receives the desired state on standard input. Defaults to `create`.",
   ),
-  delete: action(
+  delete: changeScript(
     "A script that deletes the object. It receives the current state on standard input. If unset, the object stays on the host when the step is removed.",
   ),
   ...scriptSettings,

@@ -29,10 +29,10 @@ import {
   toPlain,
   tryParseJson,
 } from "../../framework/index.ts";
-import { invocation } from "../command/invocation.ts";
-import { masker } from "../command/secrets.ts";
-import { notEmpty } from "../command/settings.ts";
-import { failedRead, readByScripts, type ScriptResult } from "../custom/read-scripts.ts";
+import { buildInvocation } from "../command/invocation.ts";
+import { createOutputMasker } from "../command/secrets.ts";
+import { checkNotEmpty } from "../command/settings.ts";
+import { defineScriptQuery, type ScriptResult, toReadFailure } from "../custom/read-scripts.ts";
 import { scriptSettingNames, scriptSettings } from "../custom/schema.ts";
 
 type CustomFactsSettings = typeof customFactsSettings;
@@ -42,7 +42,7 @@ const customFactsSettings = {
     required: true,
     description:
       "A `/bin/sh` script that prints a single JSON value. It runs during every plan, so it must not change anything.",
-    check: notEmpty,
+    check: checkNotEmpty,
   }),
   ...scriptSettings,
   triggers: stepTriggers,
@@ -78,10 +78,10 @@ step "motd" {
   settings: customFactsSettings,
   occupies: { id: { from: [], format: () => "custom_facts" } },
   read: {
-    query: readByScripts<Plain, FactsSubject, Planned<CustomFactsSettings>>({
+    query: defineScriptQuery<Plain, FactsSubject, Planned<CustomFactsSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),
-      script: (subject) => invocation(subject, subject.read ?? ":"),
-      interpret,
+      script: (subject) => buildInvocation(subject, subject.read ?? ":"),
+      interpret: interpretReadResult,
     }),
     values: ({ facts }) => ({ facts }),
     isPresent: () => false,
@@ -94,30 +94,30 @@ step "motd" {
   apply: () => [],
 });
 
-function interpret(result: ScriptResult, settings: FactsSubject): ReadResult<Plain> {
-  if (result.status !== 0) return failedRead("the read script", result, settings);
+function interpretReadResult(result: ScriptResult, settings: FactsSubject): ReadResult<Plain> {
+  if (result.status !== 0) return toReadFailure("the read script", result, settings);
   const json = tryParseJson(result.stdout);
   return json === undefined
     ? {
         state: "unreadable",
         why: "could not be read: the output of the read script is not a single JSON value",
       }
-    : { state: "present", facts: plainOf(json, masker(settings)) };
+    : { state: "present", facts: toMaskedPlain(json, createOutputMasker(settings)) };
 }
 
 /** A secret may be anywhere: in a string, a key or a number. */
-function plainOf(json: Json, mask: (text: string) => string): Plain {
+function toMaskedPlain(json: Json, mask: (text: string) => string): Plain {
   if (json instanceof BigFloat) {
     const digits = jsonText(json);
     return mask(digits) === digits ? toPlain(numberValue(json)) : mask(digits);
   }
-  if (isJsonArray(json)) return json.map((element) => plainOf(element, mask));
+  if (isJsonArray(json)) return json.map((element) => toMaskedPlain(element, mask));
   if (!isJsonObject(json)) return typeof json === "string" ? mask(json) : json;
   const members = new Map<string, Plain>();
   for (const [key, member] of Object.entries(json)) {
     const name = mask(key);
     // Masked keys may be equal.
-    members.set(members.has(name) ? `${name} ${members.size + 1}` : name, plainOf(member, mask));
+    members.set(members.has(name) ? `${name} ${members.size + 1}` : name, toMaskedPlain(member, mask));
   }
   return Object.fromEntries(members);
 }

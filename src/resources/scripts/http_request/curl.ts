@@ -22,7 +22,7 @@ export interface Request {
   readonly body?: string;
 }
 
-/** The settings that {@link curl} uses. */
+/** The settings that {@link buildCurlScript} uses. */
 export const curlSettings = [
   "compare",
   "headers",
@@ -36,12 +36,12 @@ export const curlSettings = [
 type CurlSettings = Pick<Stored<HttpRequestSettings>, (typeof curlSettings)[number]>;
 
 /** Prints the body of the response, a line feed, and its status. */
-export const curl = (settings: CurlSettings, request: Request): Script =>
+export const buildCurlScript = (settings: CurlSettings, request: Request): Script =>
   script`command -v curl >/dev/null 2>&1 || { echo 'curl is not installed: install it in an earlier step' >&2; exit 127; }
 ${requireTrustedPaths(settings)}
-${withHeadersOf(
+${withHeadersFile(
   settings.headers_file,
-  script`printf %s ${request.body ?? ""} | { printf %s ${configuration(settings, request)} | curl -q -g -sS -K - -w '\n%{http_code}'; } 3<&0`,
+  script`printf %s ${request.body ?? ""} | { printf %s ${formatCurlConfig(settings, request)} | curl -q -g -sS -K - -w '\n%{http_code}'; } 3<&0`,
 )}`;
 
 /** Whoever controls the socket or the trusted certificates receives the request with its secrets, and chooses the response. */
@@ -54,31 +54,31 @@ const requireTrustedPaths = ({ unix_socket: socket, ca_file: authorities, insecu
   ]);
 
 /** A user who creates the file first in a directory such as `/tmp` could choose the token, or send the request to another `Host`. */
-const requireUnsquatted = script`${squattedTest}
+const requireTrustedOwner = script`${squattedTest}
 [ -z "$c3x_squatted_dir" ] && ! c3x_is_squatted . "./$c3x_name" || exit`;
 
 /**
  * Runs the request with the file's content on descriptor 4. By name, curl would follow a user's link and send the lines of
  * `/etc/shadow`; and without the file some versions only warn and go on, which many servers answer with 404: "absent".
  */
-const withHeadersOf = (file: string | null, request: Script): Script =>
+const withHeadersFile = (file: string | null, request: Script): Script =>
   typeof file === "string"
-    ? script`c3x_headers=$( ${printPinnedFile(file, true, "", raw("cat"), requireUnsquatted)} 2>/dev/null) ||
+    ? script`c3x_headers=$( ${printPinnedFile(file, true, "", raw("cat"), requireTrustedOwner)} 2>/dev/null) ||
   { echo 'headers_file cannot be read: write it in an earlier step, where no other user can create or replace it' >&2; exit 26; }
 printf '%s\n' "$c3x_headers" | { ${request}; } 4<&0`
     : request;
 
 /** Fails with the response unless its status is 2xx. */
-export const curlOrFail = (
+export const buildCheckedCurlScript = (
   settings: CurlSettings,
   request: Request,
-): Script => script`c3x_response=$(${curl(settings, request)}) || exit
+): Script => script`c3x_response=$(${buildCurlScript(settings, request)}) || exit
 c3x_status=\${c3x_response##*[!0-9]}
 case $c3x_status in 2??) exit 0 ;; esac
 printf '%sHTTP status %s\n' "\${c3x_response%???}" "$c3x_status" >&2
 exit 22`;
 
-function configuration(settings: CurlSettings, { method, url, body }: Request): string {
+function formatCurlConfig(settings: CurlSettings, { method, url, body }: Request): string {
   const isText = settings.compare === "text";
   const headers = [
     ["Accept", isText ? "*/*" : "application/json"],
@@ -90,17 +90,17 @@ function configuration(settings: CurlSettings, { method, url, body }: Request): 
   ];
   const lastOfEach = new Map(headers.map(([name, value]) => [name!.toLowerCase(), `${name}: ${value}`]));
   return [
-    option("url", url),
-    option("request", method),
-    ...[...lastOfEach.values()].map((header) => option("header", header)),
-    option("header", settings.headers_file && "@/dev/fd/4"),
-    option("unix-socket", settings.unix_socket),
-    option("cacert", settings.ca_file),
-    body === undefined ? "" : option("data-binary", "@/dev/fd/3"),
+    formatOption("url", url),
+    formatOption("request", method),
+    ...[...lastOfEach.values()].map((header) => formatOption("header", header)),
+    formatOption("header", settings.headers_file && "@/dev/fd/4"),
+    formatOption("unix-socket", settings.unix_socket),
+    formatOption("cacert", settings.ca_file),
+    body === undefined ? "" : formatOption("data-binary", "@/dev/fd/3"),
     settings.insecure === true ? "insecure\n" : "",
   ].join("");
 }
 
 /** A line as `--config` reads it; none for a setting that is not set. */
-const option = (name: string, value: string | null): string =>
+const formatOption = (name: string, value: string | null): string =>
   typeof value === "string" ? `${name} = "${value.replace(/["\\]/g, "\\$&").replaceAll("\n", "\\n")}"\n` : "";

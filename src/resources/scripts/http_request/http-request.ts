@@ -24,15 +24,20 @@ import {
   type Stored,
   tryParseJson,
 } from "../../framework/index.ts";
-import { masker, type Secrets } from "../command/secrets.ts";
-import { checkComparison, comparisonOf } from "../custom/comparison.ts";
-import { child, parsePath } from "../custom/json-path.ts";
-import { failedRead, readByScripts, readTimeout, type ScriptResult } from "../custom/read-scripts.ts";
-import { curl, curlOrFail, curlSettings, type Request } from "./curl.ts";
+import { createOutputMasker, type SecretSettings } from "../command/secrets.ts";
+import { checkComparison, createComparison } from "../custom/comparison.ts";
+import { getChild, parsePath } from "../custom/json-path.ts";
+import {
+  defaultReadTimeout,
+  defineScriptQuery,
+  type ScriptResult,
+  toReadFailure,
+} from "../custom/read-scripts.ts";
+import { buildCheckedCurlScript, buildCurlScript, curlSettings, type Request } from "./curl.ts";
 import { type HttpRequestSettings, httpRequestSettings } from "./schema.ts";
 
 /** The object as the server returned it; null where it is absent. */
-type Present = string | null;
+type HttpFacts = string | null;
 
 const readSettings = ["url", "select", "sensitive", ...curlSettings, "timeout"] as const;
 
@@ -58,32 +63,33 @@ export const httpRequestKind = defineStep({
     },
   },
   read: {
-    query: readByScripts<Present, HttpSubject, Planned<HttpRequestSettings>>({
+    query: defineScriptQuery<HttpFacts, HttpSubject, Planned<HttpRequestSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),
-      script: (subject) => curl(subject, { method: "GET", url: subject.url }).text,
-      interpret,
+      script: (subject) => buildCurlScript(subject, { method: "GET", url: subject.url }).text,
+      interpret: interpretResponse,
     }),
     exists: ({ facts }) => facts !== null,
     values: ({ facts, settings }) => (facts === null ? {} : { body: observedBody(facts, settings) }),
     onFailure: reportReadFailure("object"),
   },
   apply: writeObject,
-  delete: ({ prior, facts }) => (facts === null ? [] : [send(prior, { method: "DELETE", url: prior.url })]),
+  delete: ({ prior, facts }) =>
+    facts === null ? [] : [sendRequest(prior, { method: "DELETE", url: prior.url })],
   import: { parse: ({ id }) => ({ url: id.slice(1) }) },
   display: { json: ["body"] },
   execution: { explainMismatch: ({ settings, after, show }) => explainMismatch(settings, after, show) },
 });
 
 /** The secrets as a command has them. Servers quote a token without its scheme. */
-const secretsOf = ({ sensitive, secret_headers: headers }: HttpSubject): Secrets => ({
+const toSecretSettings = ({ sensitive, secret_headers: headers }: HttpSubject): SecretSettings => ({
   sensitive,
   secret_environment: Object.fromEntries(
     knownEntries(headers).map(([name, value]) => [name, value.replace(/^(?:Bearer|Basic|Token) /i, "")]),
   ),
 });
 
-function interpret(result: ScriptResult, settings: HttpSubject): ReadResult<Present> {
-  if (result.status !== 0) return failedRead("the request", result, secretsOf(settings));
+function interpretResponse(result: ScriptResult, settings: HttpSubject): ReadResult<HttpFacts> {
+  if (result.status !== 0) return toReadFailure("the request", result, toSecretSettings(settings));
   const end = result.stdout.lastIndexOf("\n");
   const [body, status] = [result.stdout.slice(0, end), Number(result.stdout.slice(end + 1))];
   if (status === 404 || status === 410) return { state: "present", facts: null };
@@ -94,7 +100,7 @@ function interpret(result: ScriptResult, settings: HttpSubject): ReadResult<Pres
   if (json === undefined)
     return { state: "unreadable", why: "could not be read: the response to GET is not valid JSON" };
   if (typeof settings.select !== "string") return { state: "present", facts: body };
-  const part = parsePath(settings.select)!.reduce(child, json);
+  const part = parsePath(settings.select)!.reduce(getChild, json);
   if (part === undefined)
     return {
       state: "unreadable",
@@ -108,41 +114,41 @@ function interpret(result: ScriptResult, settings: HttpSubject): ReadResult<Pres
 
 function observedBody(present: string, settings: Stored<HttpRequestSettings>): string {
   const { body } = settings;
-  const seen = body === null ? present : comparisonOf(settings).observed(body, present);
-  return seen === body ? seen : masker(secretsOf(settings))(seen);
+  const observed = body === null ? present : createComparison(settings).observed(body, present);
+  return observed === body ? observed : createOutputMasker(toSecretSettings(settings))(observed);
 }
 
 function writeObject({
   desired,
   facts: present,
-}: ApplyRequest<HttpRequestSettings, Present>): readonly Operation[] {
+}: ApplyRequest<HttpRequestSettings, HttpFacts>): readonly Operation[] {
   const { url, body, create_url: collection } = desired;
   if (body === ignored) return [];
   const method = desired.method ?? "PUT";
   if (present === null) {
     const creating = desired.create_method ?? (collection === null ? method : "POST");
-    return [send(desired, { method: creating, url: collection ?? url, body })];
+    return [sendRequest(desired, { method: creating, url: collection ?? url, body })];
   }
-  if (comparisonOf(desired).observed(body, present) === body) return [];
+  if (createComparison(desired).observed(body, present) === body) return [];
   const sendsOthers = method === "PUT" || desired.compare === "text";
-  const { written } = comparisonOf(sendsOthers ? desired : { ...desired, compare: "json" });
-  return [send(desired, { method, url, body: written(body, present) })];
+  const { written } = createComparison(sendsOthers ? desired : { ...desired, compare: "json" });
+  return [sendRequest(desired, { method, url, body: written(body, present) })];
 }
 
-const send = (settings: HttpSubject, request: Request): Operation => ({
+const sendRequest = (settings: HttpSubject, request: Request): Operation => ({
   do: "command",
-  script: curlOrFail(settings, request).text,
+  script: buildCheckedCurlScript(settings, request).text,
   written: `${request.method} ${request.url}`,
   purpose: `send the ${request.method} request`,
   subject: `the ${request.method} request`,
-  timeout: settings.timeout ?? readTimeout,
+  timeout: settings.timeout ?? defaultReadTimeout,
   accept: [0],
-  shown: masker(secretsOf(settings)),
+  shown: createOutputMasker(toSecretSettings(settings)),
 });
 
 function explainMismatch(
   settings: Stored<HttpRequestSettings>,
-  after: ReadResult<Present>,
+  after: ReadResult<HttpFacts>,
   show: Show,
 ): string {
   if (after.state !== "present" || after.facts === null)

@@ -16,28 +16,28 @@ import {
   stringMap,
 } from "../../framework/index.ts";
 import { comparisonSettings } from "../custom/comparison.ts";
-import { badPath } from "../custom/json-path.ts";
-import { readTimeout } from "../custom/read-scripts.ts";
+import { checkJsonPath } from "../custom/json-path.ts";
+import { defaultReadTimeout } from "../custom/read-scripts.ts";
 import { scriptSettings } from "../custom/schema.ts";
 
 const methods = ["PUT", "PATCH", "POST"];
 
-const badAddress = (url: string, show: Show): string | undefined =>
+const checkUrl = (url: string, show: Show): string | undefined =>
   checkHttpUrl(url, show, "set an Authorization header in secret_headers instead");
 
 /** RFC 9110, section 5. */
-const badHeaders = (headers: Readonly<Record<string, string>>): string | undefined =>
+const checkHeaders = (headers: Readonly<Record<string, string>>): string | undefined =>
   Object.entries(headers).every(([name, value]) => /^[\w!#$%&'*+.^`|~-]+$/.test(name) && !hasLineBreak(value))
     ? undefined
     : "must have header names without spaces or colons, and values without line breaks";
 
 /** How the server is spoken to is no change of what it has. */
-const transport = { optional: true, hostEffect: false } as const;
+const transportFlags = { optional: true, hostEffect: false } as const;
 
 export type HttpRequestSettings = typeof httpRequestSettings;
 
 export const httpRequestSettings = {
-  url: string({ required: true, identity: true, description: "The URL of the object.", check: badAddress }),
+  url: string({ required: true, identity: true, description: "The URL of the object.", check: checkUrl }),
   body: string({
     required: true,
     observed: true,
@@ -48,38 +48,39 @@ export const httpRequestSettings = {
     optional: true,
     description:
       "The path of the object within the JSON response to `GET`, such as `data`. Set it if the response wraps the object.",
-    check: (path, show) => (/(^|[.[])\*/.test(path) ? "must not contain wildcards" : badPath(path, show)),
+    check: (path, show) =>
+      /(^|[.[])\*/.test(path) ? "must not contain wildcards" : checkJsonPath(path, show),
   }),
   method: oneOf(methods, {
-    ...transport,
+    ...transportFlags,
     description:
       "The HTTP method for updates: `PUT` (the default), `PATCH` or `POST`. Because `PUT` replaces the whole object, its request also includes the current values of ignored and unmanaged keys.",
   }),
   create_url: string({
-    ...transport,
+    ...transportFlags,
     description: "The URL to which the request that creates a missing object is sent. Defaults to `url`.",
-    check: badAddress,
+    check: checkUrl,
   }),
   create_method: oneOf(methods, {
-    ...transport,
+    ...transportFlags,
     description:
       "The HTTP method that creates a missing object. Defaults to `POST` if `create_url` is set, and to `method` otherwise.",
   }),
   headers: stringMap({
-    ...transport,
+    ...transportFlags,
     description:
       "The headers to send with every request. `Content-Type` and `Accept` default to `application/json` unless `compare` is `text`.",
-    check: allOf(rejectNullValues, badHeaders),
+    check: allOf(rejectNullValues, checkHeaders),
   }),
   secret_headers: stringMap({
-    ...transport,
+    ...transportFlags,
     sensitive: true,
     description:
       "Headers that contain secrets, such as tokens. Their values are masked wherever output is shown, but they are stored in the state because a refresh needs them. Use `headers_file` to keep them out of the state.",
-    check: allOf(rejectNullValues, badHeaders),
+    check: allOf(rejectNullValues, checkHeaders),
   }),
   headers_file: string({
-    ...transport,
+    ...transportFlags,
     description:
       "The path of a file on the host that contains additional headers, one `Name: value` per line. Use it for tokens that must not be stored in the state. A `file` step with `secret_content` can write the file. Set `sensitive` if the server echoes these headers.",
     check: checkAbsolutePath,
@@ -91,23 +92,23 @@ export const httpRequestSettings = {
     check: checkAbsolutePath,
   }),
   ca_file: string({
-    ...transport,
+    ...transportFlags,
     description:
       "The path of a file on the host that contains the CA certificates to trust. Conn3x rejects the file if users other than root, the effective user and system accounts can modify it. Defaults to the host's trust store.",
     check: checkAbsolutePath,
   }),
   insecure: bool({
-    ...transport,
+    ...transportFlags,
     description: "Whether to skip verification of the server's TLS certificate. Defaults to `false`.",
   }),
   sensitive: bool({
-    ...transport,
+    ...transportFlags,
     description:
       "Whether responses are sensitive. Sensitive responses are neither shown nor stored. Defaults to `false`.",
   }),
   timeout: {
     ...scriptSettings.timeout,
-    description: `The time limit in seconds for each request. Defaults to ${readTimeout}.`,
+    description: `The time limit in seconds for each request. Defaults to ${defaultReadTimeout}.`,
   },
   on_remove: onRemove,
 };

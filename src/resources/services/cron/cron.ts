@@ -34,7 +34,7 @@ import {
 } from "../../framework/index.ts";
 import { requireUser } from "../shared/users.ts";
 import { type CronFacts, cronFacts, cronFile, crontabFunction } from "./facts.ts";
-import { formatCronFile, formatCrontabLine, isLineOf } from "./job.ts";
+import { formatCronFile, formatCrontabLine, matchesJob } from "./job.ts";
 import { type CronSettings, cronSettings } from "./schema.ts";
 
 export const cronKind = defineStep({
@@ -123,7 +123,7 @@ function writeJob({
   const { name, crontab, enabled, command } = desired;
   if (job !== undefined && findDifferingSettings(cronSettings, desired, job).length === 0) return [];
   if (crontab !== null) {
-    const content = withEntry(table, isLineOf(name), formatCrontabLine(desired));
+    const content = withEntry(table, matchesJob(name), formatCrontabLine(desired));
     return [installCrontab(crontab, content, enabled && literalHash.test(command))];
   }
   // The file is replaced even if only its mode is wrong, because cron reads files again when their directory changes.
@@ -141,7 +141,7 @@ function removeJob({
   if (crontab === null) return removeText(table, { path: cronFile(name), follow: false });
   return job === undefined
     ? []
-    : [installCrontab(crontab, withEntry(table, isLineOf(name), undefined), false)];
+    : [installCrontab(crontab, withEntry(table, matchesJob(name), undefined), false)];
 }
 
 /** Matches a `#` that does not start a comment for the shell. */
@@ -157,15 +157,15 @@ esac`;
  * The table is sent as standard input, which no log shows. It has an end mark, because a lost connection looks like the end of
  * the input.
  *
- * @param mayBeCut whether the new job contains a `#` at which BusyBox's cron would end it
+ * @param mayBeTruncated whether the new job contains a `#` at which BusyBox's cron would end it
  */
-function installCrontab(user: string, content: Buffer, mayBeCut: boolean): Operation {
+function installCrontab(user: string, content: Buffer, mayBeTruncated: boolean): Operation {
   const newline = content.length === 0 || content.at(-1) === 0x0a ? "" : "\n";
   const end = "(end of the crontab)";
   const { text } = script`${crontabFunction}
 LC_ALL=C
 table=$(cat)
-${mayBeCut ? refuseBusyBox : raw("")}
+${mayBeTruncated ? refuseBusyBox : raw("")}
 case $table in
   *${end}) table=\${table%${end}}; printf %s "$table" | c3x_crontab ${user} - ;;
   *) echo 'the crontab was truncated during the transfer' >&2; exit 1 ;;

@@ -49,10 +49,10 @@ for user in ${[...new Set(subjects.map(([, user]) => user))].filter((user) => us
 done`,
   isTidy: true,
   facts([file], sections, [name, user]) {
-    const table = file ?? crontabOf(sections, user);
+    const table = file ?? readCrontab(sections, user);
     return {
       table,
-      job: file === undefined ? parseCrontab(getFileText(table), name) : jobInFile(file),
+      job: file === undefined ? parseCrontab(getFileText(table), name) : readJobFile(file),
       hasCron: sections.hasProgram("crontab"),
       hasDirectory: sections.has("directory"),
     };
@@ -60,7 +60,7 @@ done`,
 });
 
 /** @throws ResponseError for any failure but "no crontab": what is taken for empty would be overwritten */
-function crontabOf(sections: Sections, user: string): TextFile {
+function readCrontab(sections: Sections, user: string): TextFile {
   const error = sections.get(`error ${user}`);
   if (error !== undefined && !/no crontab for|can't open .*No such file/.test(error))
     throw new ResponseError(`is in a crontab that cannot be read: ${error.split("\n")[0]}`);
@@ -68,7 +68,7 @@ function crontabOf(sections: Sections, user: string): TextFile {
   return { content: Buffer.from(text, "latin1") };
 }
 
-function jobInFile(table: TextFile): FoundJob | undefined {
+function readJobFile(table: TextFile): FoundJob | undefined {
   if (table.file === undefined) return undefined;
   const text = getFileText(table);
   const isIgnored = table.file.uid !== 0 || (table.file.mode & 0o022) !== 0 || !text.endsWith("\n");

@@ -8,18 +8,18 @@ const nicknames = splitWords("@reboot @yearly @annually @monthly @weekly @daily 
 
 interface Field {
   readonly name: string;
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
   /** Names that stand for its values, starting at `least`: `jan`, `feb`, … */
   readonly names?: readonly string[];
 }
 
 const fields: readonly Field[] = [
-  { name: "minute", least: 0, most: 59 },
-  { name: "hour", least: 0, most: 23 },
-  { name: "day of the month", least: 1, most: 31 },
-  { name: "month", least: 1, most: 12, names: splitWords("jan feb mar apr may jun jul aug sep oct nov dec") },
-  { name: "day of the week", least: 0, most: 7, names: splitWords("sun mon tue wed thu fri sat") },
+  { name: "minute", min: 0, max: 59 },
+  { name: "hour", min: 0, max: 23 },
+  { name: "day of the month", min: 1, max: 31 },
+  { name: "month", min: 1, max: 12, names: splitWords("jan feb mar apr may jun jul aug sep oct nov dec") },
+  { name: "day of the week", min: 0, max: 7, names: splitWords("sun mon tue wed thu fri sat") },
 ];
 
 export function checkSchedule(schedule: string, show: Show): string | undefined {
@@ -29,17 +29,17 @@ export function checkSchedule(schedule: string, show: Show): string | undefined 
     return `must be five fields (minute, hour, day, month, weekday) such as "30 2 * * *", or one of ${nicknames.join(", ")}`;
   const wrong = fields.findIndex((field, i) => !words[i]!.split(",").every((range) => isRange(range, field)));
   if (wrong < 0) return undefined;
-  const { name, least, most } = fields[wrong]!;
+  const { name, min: least, max: most } = fields[wrong]!;
   return `must have a valid ${name} field (values, ascending ranges or steps from ${least} to ${most})${show(`, not "${words[wrong]}"`)}`;
 }
 
-function isRange(text: string, { least, most, names = [] }: Field): boolean {
+function isRange(text: string, { min: least, max: most, names = [] }: Field): boolean {
   const [whole, from, to, step] = /^(?:\*|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/.exec(text.toLowerCase()) ?? [];
   if (whole === undefined) return false;
   // `*/90` would not run every 90 minutes, and Debian's cron rejects a step after a single value.
   if (step !== undefined && (Number(step) < 1 || Number(step) > most + 1 || (from && !to))) return false;
   if (from === undefined) return true;
-  const numberOf = (word: string) => (/^\d+$/.test(word) ? Number(word) : least + names.indexOf(word));
-  const [first, last] = [numberOf(from), numberOf(to ?? from)];
+  const toNumber = (word: string) => (/^\d+$/.test(word) ? Number(word) : least + names.indexOf(word));
+  const [first, last] = [toNumber(from), toNumber(to ?? from)];
   return least <= first && first <= last && last <= most;
 }

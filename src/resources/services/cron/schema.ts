@@ -13,15 +13,15 @@ import {
   string,
   stringMap,
 } from "../../framework/index.ts";
-import { canQuote, normalSchedule } from "./job.ts";
+import { canQuote, normalizeSchedule } from "./job.ts";
 import { checkSchedule } from "./schedule.ts";
 
 /** Bytes: Debian's cron allows 998, which must have room for the job's name. */
-const longestCommand = 900;
+const maxCommandBytes = 900;
 
 const checkCommand: Check<string> = (command, show) => {
-  if (Buffer.byteLength(command) > longestCommand)
-    return `must be at most ${longestCommand} bytes long. Move a longer command into a script`;
+  if (Buffer.byteLength(command) > maxCommandBytes)
+    return `must be at most ${maxCommandBytes} bytes long. Move a longer command into a script`;
   if (command.trim().endsWith("\\"))
     return "must not end with a backslash, because BusyBox cron would append the next line to it";
   return singleLine(command.trim(), show);
@@ -33,11 +33,11 @@ const checkQuoting: Check<Readonly<Record<string, string>>> = (variables) =>
     : "must not contain a value that cron cannot quote. A value that starts with a quote, or starts or ends with whitespace, cannot contain both single and double quotes. Set that variable in the command instead";
 
 /** Debian's cron silently truncates the line of a variable after 998 bytes. Three of them are for `=` and quotes. */
-const longestVariable = 995;
+const maxVariableBytes = 995;
 
 const checkLengths: Check<Readonly<Record<string, string>>> = (variables) =>
-  Object.entries(variables).some(([name, value]) => Buffer.byteLength(name + value) > longestVariable)
-    ? `must not contain a variable whose name and value together exceed ${longestVariable} bytes, because Debian's cron would truncate it. Set that variable in a script instead`
+  Object.entries(variables).some(([name, value]) => Buffer.byteLength(name + value) > maxVariableBytes)
+    ? `must not contain a variable whose name and value together exceed ${maxVariableBytes} bytes, because Debian's cron would truncate it. Set that variable in a script instead`
     : undefined;
 
 export type CronSettings = typeof cronSettings;
@@ -60,7 +60,7 @@ export const cronSettings = {
     description:
       "The schedule of the job. Use the five cron fields (minute, hour, day, month and weekday), such as `30 2 * * mon-fri`, or a shortcut such as `@daily` or `@reboot`.",
     check: checkSchedule,
-    equivalent: (a, b) => normalSchedule(a) === normalSchedule(b),
+    equivalent: (a, b) => normalizeSchedule(a) === normalizeSchedule(b),
   }),
   command: string({
     required: true,

@@ -20,7 +20,7 @@ export const serviceFacts: FactQuery<ServiceFacts, string, { readonly name: stri
     tidy(
       withInitSystem(
         Object.fromEntries(
-          initSystems.map((init) => [init.name, lines([script`echo ${init.name}`, init.ask(units)])]),
+          initSystems.map((init) => [init.name, lines([script`echo ${init.name}`, init.query(units)])]),
         ),
       ),
     ),
@@ -32,11 +32,11 @@ export const serviceFacts: FactQuery<ServiceFacts, string, { readonly name: stri
       throw new ResponseError("could not be read: the host did not report its init system");
     return init
       .parse(text.slice(end + 1), units)
-      .map((facts, i) => withRealNames({ state: "present", facts }, namedOtherwise(units[i]!, facts)));
+      .map((facts, i) => withRealNames({ state: "present", facts }, findRealName(units[i]!, facts)));
   },
 };
 
-const namedOtherwise = (unit: string, { id }: ServiceFacts): RealNames | undefined =>
+const findRealName = (unit: string, { id }: ServiceFacts): RealNames | undefined =>
   id === undefined || runningServiceKey(id) === runningServiceKey(unit) ? undefined : { [unit]: id };
 
 /**

@@ -32,7 +32,7 @@ export interface ServiceFacts {
   readonly also?: readonly string[];
   /** systemd's word for how its file is installed, `UnitFileState` in systemctl(1): `static`, `generated` … */
   readonly fileState?: string;
-  /** The output of {@link InitSystem.askLastRun}. It is only read if a service is not running after it was started. */
+  /** The output of {@link InitSystem.queryLastRun}. It is only read if a service is not running after it was started. */
   readonly lastRun?: string;
 }
 
@@ -40,17 +40,17 @@ export interface ServiceFacts {
 export interface InitSystem {
   readonly name: InitName;
   /** Prints what {@link parse} reads, about all of them at once. */
-  readonly ask: (units: readonly string[]) => Script;
+  readonly query: (units: readonly string[]) => Script;
   /**
-   * @param answer what `ask` printed
+   * @param output what `ask` printed
    * @returns one for each unit, in their order
    * @throws ResponseError
    */
-  readonly parse: (answer: string, units: readonly string[]) => readonly ServiceFacts[];
+  readonly parse: (output: string, units: readonly string[]) => readonly ServiceFacts[];
   /** Prints names of units that are to be enabled instead of one that cannot be. Absent where there is no such thing. */
-  readonly askAlso?: (unit: string) => Script;
+  readonly queryAlso?: (unit: string) => Script;
   /** Prints the properties of the service's last run, an empty line, and its last log lines. */
-  readonly askLastRun?: (unit: string) => Script;
+  readonly queryLastRun?: (unit: string) => Script;
   readonly start: (unit: string) => Script;
   readonly stop: (unit: string) => Script;
   readonly restart: (unit: string) => Script;
@@ -63,9 +63,9 @@ export interface InitSystem {
    */
   readonly settle?: (unit: string) => Script;
   /** What is left of {@link settle} for one that {@link ServiceFacts.hasNoSocket}: a look, which fails where it has died. */
-  readonly stillRuns?: (unit: string) => Script;
+  readonly checkRunning?: (unit: string) => Script;
   /** {@link restart} and {@link settle} without watching that the service stays up, and that by itself. */
-  readonly inParts?: Readonly<Record<"restart" | "settle" | "watch", (unit: string) => Script>>;
+  readonly phases?: Readonly<Record<"restart" | "settle" | "watch", (unit: string) => Script>>;
   readonly enable: (unit: string) => Script;
   readonly disable: (unit: string) => Script;
   /** Absent where services cannot be masked. */

@@ -13,7 +13,9 @@ export const initSystems: readonly InitSystem[] = [systemd, openrc, sysv];
 export function withInitSystem(scripts: Readonly<Record<string, Script>>): Script {
   return script`${detectInitSystem}
 c3x_init >/dev/null
-${buildCaseStatement(raw("$c3x_init"), Object.entries(scripts), noneKnown)}`;
+${buildCaseStatement(raw("$c3x_init"), Object.entries(scripts), failUnsupported)}`;
 }
 
-const noneKnown = raw("echo 'no supported init system was found (systemd, OpenRC or SysV init)' >&2; false");
+const failUnsupported = raw(
+  "echo 'no supported init system was found (systemd, OpenRC or SysV init)' >&2; false",
+);

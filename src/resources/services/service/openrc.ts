@@ -4,16 +4,16 @@
  */
 import { raw, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
-import { stillRuns } from "./stays-up.ts";
-import { parseWords } from "./words.ts";
+import { requireStillRunning } from "./stays-up.ts";
+import { parseStatusLines } from "./words.ts";
 
 /** `inactive` (8) is one that waits for something: started, and nothing has died. */
-const staysUp = (unit: string) =>
-  stillRuns(unit, script`rc-service ${unit} status || [ $? = 8 ]`, raw("true"));
+const verifyStaysUp = (unit: string) =>
+  requireStillRunning(unit, script`rc-service ${unit} status || [ $? = 8 ]`, raw("true"));
 
 export const openrc: InitSystem = {
   name: "openrc",
-  ask: (units) => script`crashed=$(rc-status --crashed 2>/dev/null)
+  query: (units) => script`crashed=$(rc-status --crashed 2>/dev/null)
 for u in ${units}; do
   if [ -e "/etc/init.d/$u" ]; then e=exists; else e=missing; fi
   if [ -e "/run/openrc/started/$u" ]; then r=running; else r=stopped; fi
@@ -26,18 +26,18 @@ $u
   for f in /etc/runlevels/*/"$u"; do if [ -e "$f" ]; then b=enabled; fi; done
   echo "$e $r $b"
 done`,
-  parse: (answer, units) => parseWords("openrc", answer, units),
+  parse: (output, units) => parseStatusLines("openrc", output, units),
   // One that has died (32) counts as started there until its state is taken back.
   start: (unit) => script`rc-service ${unit} status >/dev/null 2>&1
 [ $? != 32 ] || rc-service ${unit} zap
 rc-service ${unit} start || exit
-${staysUp(unit)}`,
+${verifyStaysUp(unit)}`,
   stop: (unit) => script`rc-service ${unit} stop`,
   restart: (unit) => script`rc-service ${unit} restart || exit
-${staysUp(unit)}`,
+${verifyStaysUp(unit)}`,
   reload: (unit) => script`[ ! -e /etc/init.d/${unit} ] || [ -e /run/openrc/started/${unit} ] || exit 0
 rc-service ${unit} reload || exit
-${staysUp(unit)}`,
+${verifyStaysUp(unit)}`,
   enable: (unit) => script`rc-update add ${unit} default`,
   disable: (unit) => script`rc-update -a del ${unit}`,
 };

@@ -23,24 +23,24 @@ export type ServiceState = Pick<Planned<ServiceSettings>, "name" | "running" | "
 type PriorState = { readonly running: boolean | null } | undefined;
 
 /** Why what is wanted cannot be had: reported while planning, and again by an apply that finds it so. */
-interface Obstacle {
+interface PreconditionError {
   readonly attribute: string;
   readonly code: string;
   readonly summary: string;
   readonly detail: string;
 }
 
-export const noSuchService = (name: string, { similar }: ServiceFacts): string =>
+export const describeMissingService = (name: string, { similar }: ServiceFacts): string =>
   `The service ${name} does not exist on the host.${similar === undefined ? "" : ` ${suggestName(similar)}`} Check the name with \`systemctl list-unit-files\`, or install the service in an earlier step.`;
 
-function obstacle(desired: ServiceState, facts: ServiceFacts): Obstacle | undefined {
+function findPreconditionError(desired: ServiceState, facts: ServiceFacts): PreconditionError | undefined {
   const { name } = desired;
   if (!facts.exists && (desired.running === true || desired.enabled === true)) {
     return {
       attribute: "name",
       code: "service-not-found",
       summary: "Service not found",
-      detail: noSuchService(name, facts),
+      detail: describeMissingService(name, facts),
     };
   }
   const staysMasked = desired.masked === true || (facts.masked && desired.masked !== false);
@@ -67,10 +67,10 @@ function obstacle(desired: ServiceState, facts: ServiceFacts): Obstacle | undefi
       attribute: "enabled",
       code: "service-enable-unsupported",
       summary: "Service cannot be enabled",
-      detail: `${name} cannot be enabled because ${whyNotEnabled(facts)}. Remove "enabled" from this step.`,
+      detail: `${name} cannot be enabled because ${explainCannotEnable(facts)}. Remove "enabled" from this step.`,
     };
   }
-  if (desired.masked === true && systemOf(facts).mask === undefined) {
+  if (desired.masked === true && getInitSystem(facts).mask === undefined) {
     return {
       attribute: "masked",
       code: "service-masking-unsupported",
@@ -82,7 +82,7 @@ function obstacle(desired: ServiceState, facts: ServiceFacts): Obstacle | undefi
 }
 
 /** By systemd's word for how the unit's file is installed (systemctl(1), "is-enabled"). */
-function whyNotEnabled({ fileState, also = [] }: ServiceFacts): string {
+function explainCannotEnable({ fileState, also = [] }: ServiceFacts): string {
   switch (fileState) {
     case "static":
       return "it has no [Install] section. Such a unit is started on demand by other units";
@@ -103,14 +103,14 @@ function whyNotEnabled({ fileState, also = [] }: ServiceFacts): string {
 
 /** Returns an error if the service cannot be brought into the state. */
 export function checkService(desired: ServiceState, facts: ServiceFacts): readonly Diagnostic[] {
-  const problem = obstacle(desired, facts);
+  const problem = findPreconditionError(desired, facts);
   if (problem === undefined) return [];
   return [
     errorDiagnostic(problem.code, problem.summary, problem.detail, { attribute: at(problem.attribute) }),
   ];
 }
 
-const systemOf = ({ init }: ServiceFacts): InitSystem => initSystems.find(({ name }) => name === init)!;
+const getInitSystem = ({ init }: ServiceFacts): InitSystem => initSystems.find(({ name }) => name === init)!;
 
 /** Returns the operations that bring a service into a state that {@link checkService} has accepted. */
 export function changeService(
@@ -119,12 +119,12 @@ export function changeService(
   prior?: PriorState,
 ): readonly Operation[] {
   const { name } = desired;
-  const system = systemOf(facts);
+  const system = getInitSystem(facts);
   const operations: Operation[] = [];
   const differs = (setting: "running" | "enabled" | "masked") =>
     desired[setting] !== null && desired[setting] !== facts[setting];
-  const add = (verb: string, make: ((unit: string) => Script) | undefined) => {
-    if (make !== undefined) operations.push(operation(verb, name, make(name)));
+  const add = (verb: string, buildScript: ((unit: string) => Script) | undefined) => {
+    if (buildScript !== undefined) operations.push(serviceOperation(verb, name, buildScript(name)));
   };
   if (differs("masked") && desired.masked === false) add("unmask", system.unmask);
   if (differs("enabled")) {
@@ -134,7 +134,7 @@ export function changeService(
   // What is starting is waited for by starting it.
   if (
     desired.running === true &&
-    ((differs("running") && !isDone(facts, prior)) || facts.starting === true)
+    ((differs("running") && !isCompletedOneshot(facts, prior)) || facts.starting === true)
   ) {
     add("start", system.start);
   } else if (desired.running === false && differs("running")) add("stop", system.stop);
@@ -143,22 +143,22 @@ export function changeService(
 }
 
 /** What was started once has done its work. */
-const isDone = (facts: ServiceFacts, prior: PriorState): boolean =>
+const isCompletedOneshot = (facts: ServiceFacts, prior: PriorState): boolean =>
   facts.idle === true && prior?.running === true;
 
 /** One that is starting may have read already what was changed meanwhile. */
-export function startsService(
+export function detectServiceStart(
   desired: ServiceState,
   before: ServiceFacts,
   after: ServiceFacts,
   prior?: PriorState,
 ): ServiceStart | undefined {
   if (desired.running !== true) return undefined;
-  if (before.running || before.starting || isDone(before, prior)) return undefined;
+  if (before.running || before.starting || isCompletedOneshot(before, prior)) return undefined;
   return { what: runningServiceKey(desired.name), isComplete: after.hasNoSocket === true };
 }
 
-const operation = (verb: string, name: string, script: Script): Operation => ({
+const serviceOperation = (verb: string, name: string, script: Script): Operation => ({
   do: "script",
   script,
   purpose: `${verb} the service ${name}`,

@@ -3,14 +3,14 @@
  */
 import { type Script, script } from "../../framework/index.ts";
 
-export interface LinkedNames {
+export interface RunLevelLinks {
   /** Services that have an init script. */
   readonly scripts: ReadonlySet<string>;
   /** Services that are started in one of the run levels 2 to 5. */
   readonly started: ReadonlySet<string>;
 }
 
-/** Prints a paragraph for {@link linkedNames}. No process is started. */
+/** Prints a paragraph for {@link parseRunLevelLinks}. No process is started. */
 export const printLinks = (units: readonly string[]): Script => script`echo links
 for u in ${units}; do
   u=\${u%.service}
@@ -22,7 +22,7 @@ done
 echo`;
 
 /** @param text what {@link printLinks} printed */
-export function linkedNames(text: string): LinkedNames {
+export function parseRunLevelLinks(text: string): RunLevelLinks {
   const names = (word: string) =>
     new Set(
       text

@@ -45,9 +45,9 @@ describe("what systemd tells (captured on Debian 12)", () => {
     ["systemd-tmpfiles-clean", { running: true, enabled: false, canEnable: false }],
     ["systemd-tmpfiles-clean.timer", { running: true, canEnable: false }],
   ] as const;
-  const answer = readFileSync(join(import.meta.dirname, "fixtures/systemd.txt"));
+  const output = readFileSync(join(import.meta.dirname, "fixtures/systemd.txt"));
   const found = parse(
-    answer,
+    output,
     units.map(([name]) => name),
   );
 
@@ -103,8 +103,8 @@ test("what is still starting is waited for", () => {
 });
 
 test.each(["openrc", "sysv"])("what %s tells", (init) => {
-  const answer = Buffer.from(`${init}\nexists running enabled\nmissing stopped disabled\n`);
-  expect(parse(answer, ["a", "b"])).toMatchObject([
+  const output = Buffer.from(`${init}\nexists running enabled\nmissing stopped disabled\n`);
+  expect(parse(output, ["a", "b"])).toMatchObject([
     { facts: { init, exists: true, running: true, enabled: true, masked: false } },
     { facts: { exists: false, running: false, enabled: false } },
   ]);
@@ -115,8 +115,8 @@ test("a unit's other names are told", () => {
   const shown = (id: string) => `Id=${id}\nLoadState=loaded\nActiveState=active\nUnitFileState=enabled\n`;
   const units = ["dbus", "messagebus", "messagebus.service", "dbus.service", "syslog", "a.timer"];
   const ids = ["dbus.service", "dbus.service", "dbus.service", "dbus.service", "rsyslog.service", "a.timer"];
-  const answer = Buffer.from(`systemd\nlinks\n\n${ids.map(shown).join("\n")}`);
-  expect(serviceFacts.parse(answer, units).map(({ realNames }) => realNames)).toEqual([
+  const output = Buffer.from(`systemd\nlinks\n\n${ids.map(shown).join("\n")}`);
+  expect(serviceFacts.parse(output, units).map(({ realNames }) => realNames)).toEqual([
     undefined,
     { messagebus: "dbus.service" },
     { "messagebus.service": "dbus.service" },

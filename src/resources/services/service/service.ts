@@ -22,7 +22,7 @@ import type { ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
 import { explainStoppedService, isDown } from "./last-run.ts";
 import { findSshLockout } from "./lockout.ts";
-import { changeService, checkService, startsService, stoppedState } from "./operate.ts";
+import { changeService, checkService, detectServiceStart, stoppedState } from "./operate.ts";
 import { type ServiceSettings, serviceSettings } from "./schema.ts";
 
 /**
@@ -34,12 +34,12 @@ const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
     const { init, enabled, canEnable, fileState } = facts;
     const system = initSystems.find(({ name }) => name === init);
     if (purpose === "verify" && isDown(facts, settings)) {
-      const script = system?.askLastRun?.(settings.name);
+      const script = system?.queryLastRun?.(settings.name);
       return script && { type: "script", script, hidesResponse: true };
     }
     if (!isPlanRead(purpose) && purpose !== "act") return undefined;
     if (settings.enabled !== true || enabled || canEnable || fileState !== "indirect") return undefined;
-    const script = system?.askAlso?.(settings.name);
+    const script = system?.queryAlso?.(settings.name);
     return script === undefined ? undefined : { type: "script", script };
   },
   parse({ response, facts }) {
@@ -99,7 +99,7 @@ export const serviceKind = defineStep({
   removal: { keepsByDefault: true, asSettings: () => stoppedState },
   import: nameImport,
   execution: {
-    started: ({ settings, before, after, prior }) => startsService(settings, before, after, prior),
+    started: ({ settings, before, after, prior }) => detectServiceStart(settings, before, after, prior),
     explainMismatch: ({ settings, after, show }) =>
       after.state === "present" && isDown(after.facts, settings)
         ? explainStoppedService(settings.name, after.facts, show)

@@ -21,7 +21,7 @@ describe("restart", () => {
    *
    * @param shown `UNIT PROPERTY=VALUE`, as `systemctl show` tells it
    */
-  function restarted(
+  function recordRestart(
     unit: string,
     shown: readonly string[],
     { failing = "none", found = noneNewer }: { readonly failing?: string; readonly found?: string } = {},
@@ -54,7 +54,7 @@ exit 0`;
   const word = ["word TriggeredBy=word.socket", "word.socket Triggers=word.service"];
 
   test("of a service that nothing else starts", () => {
-    expect(restarted("word", ["word TriggeredBy="])).toEqual(["restart -- word"]);
+    expect(recordRestart("word", ["word TriggeredBy="])).toEqual(["restart -- word"]);
   });
 
   test.each([
@@ -63,7 +63,7 @@ exit 0`;
     ["the manager says so", "word", ["word NeedDaemonReload=yes"], noneNewer],
     ["the manager does not know the unit", "new", ["new LoadState=not-found"], noneNewer],
   ])("reads the unit files first where %s", (_, unit, shown, found) => {
-    expect(restarted(unit, shown, { found })).toEqual(["daemon-reload", `restart -- ${unit}`]);
+    expect(recordRestart(unit, shown, { found })).toEqual(["daemon-reload", `restart -- ${unit}`]);
   });
 
   const loaded = "word.socket FragmentPath=/etc/passwd";
@@ -71,20 +71,20 @@ exit 0`;
     ["is as it was", noneNewer, "word.socket ActiveState=active"],
     ["is not listening", allNewer, "word.socket ActiveState=inactive"],
   ])("of a service alone where its socket %s", (_, found, socket) => {
-    expect(restarted("word", [...word, loaded, socket], { found })).not.toContainEqual(
+    expect(recordRestart("word", [...word, loaded, socket], { found })).not.toContainEqual(
       expect.stringContaining("socket"),
     );
   });
 
   test("of a service and its changed socket: the socket is closed first and opened first", () => {
     const shown = [...word, loaded, "word.socket ActiveState=active"];
-    expect(restarted("word", shown, { found: allNewer })).toEqual([
+    expect(recordRestart("word", shown, { found: allNewer })).toEqual([
       "daemon-reload",
       "stop -- word.socket word",
       "start -- word.socket word",
     ]);
     // It goes on with its old files although the manager has read the new ones since.
-    expect(restarted("word", shown, { found: "*-newerct*) echo /etc/passwd ;;" })).toEqual([
+    expect(recordRestart("word", shown, { found: "*-newerct*) echo /etc/passwd ;;" })).toEqual([
       "stop -- word.socket word",
       "start -- word.socket word",
     ]);
@@ -92,7 +92,7 @@ exit 0`;
 
   test("a timer that starts a service has nothing to do with it", () => {
     expect(
-      restarted(
+      recordRestart(
         "word",
         [
           "word TriggeredBy=word.timer",
@@ -110,7 +110,7 @@ exit 0`;
     ["inactive", false],
     ["failed", false],
   ])("of a socket whose service is %s", (state, together) => {
-    expect(restarted("word.socket", [...word, `word.service ActiveState=${state}`])).toEqual(
+    expect(recordRestart("word.socket", [...word, `word.service ActiveState=${state}`])).toEqual(
       together
         ? ["stop -- word.socket word.service", "start -- word.socket word.service"]
         : ["restart -- word.socket"],
@@ -119,6 +119,8 @@ exit 0`;
 
   test("names are taken as they are, and what could not be stopped is not started", () => {
     const shown = ["a.socket Triggers=a\\x2db.service", "a\\\\x2db.service ActiveState=active"];
-    expect(restarted("a.socket", shown, { failing: "stop" })).toEqual(["stop -- a.socket a\\x2db.service"]);
+    expect(recordRestart("a.socket", shown, { failing: "stop" })).toEqual([
+      "stop -- a.socket a\\x2db.service",
+    ]);
   });
 });

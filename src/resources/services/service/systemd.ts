@@ -12,8 +12,8 @@ import {
   type UnitProperties,
 } from "../../framework/index.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
-import { linkedNames, printLinks } from "./run-levels.ts";
-import { current, outlived } from "./unit-files.ts";
+import { parseRunLevelLinks, printLinks } from "./run-levels.ts";
+import { oldFilesFunction, reloadUnitsIfChanged } from "./unit-files.ts";
 
 const directories = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
 
@@ -28,7 +28,7 @@ for name in ${units.filter((unit) => !unit.includes("@"))}; do
 done`;
 
 /** @param text has what {@link printUnitFiles} printed */
-function similarUnit(unit: string, text: string): string | undefined {
+function findSimilarUnit(unit: string, text: string): string | undefined {
   const short = (name: string) => name.replace(/\.service$/, "");
   const files = [...text.matchAll(/^unit .*\/([\w:.-]+)$/gm)].map(([, name = ""]) => name);
   const near = findClosestName(short(unit), files.map(short));
@@ -51,13 +51,13 @@ const properties = [
 ];
 
 /** systemctl changes no links by another name of a unit. */
-const byItsName = (verb: string) => (unit: string) =>
-  script`${current(unit)}
+const withCanonicalName = (verb: string) => (unit: string) =>
+  script`${reloadUnitsIfChanged(unit)}
 id=$(systemctl show -p Id -- ${unit})
 systemctl ${verb} -- "\${id#Id=}"`;
 
 /** How many of the last journal lines of a failed unit are reported. */
-const linesOfJournal = 10;
+const journalLineCount = 10;
 
 const lastRunProperties = [
   "ExecMainCode",
@@ -69,7 +69,7 @@ const lastRunProperties = [
 ];
 
 /** What failed before, or too often, is no reason any more not to start when that is wanted. */
-const forgiven = (units: Script | string): Script =>
+const resetFailed = (units: Script | string): Script =>
   script`systemctl reset-failed -- ${units} 2>/dev/null || true`;
 
 /**
@@ -79,46 +79,46 @@ const forgiven = (units: Script | string): Script =>
  */
 const restart = (unit: string): Script =>
   lines([
-    current(unit),
-    unit.endsWith(".socket") ? withServices(unit) : withSockets(unit),
-    forgiven(all),
-    script`if [ $# = 1 ]; then systemctl restart -- ${all}; else ${together}; fi`,
+    reloadUnitsIfChanged(unit),
+    unit.endsWith(".socket") ? selectSocketAndServices(unit) : selectServiceAndSockets(unit),
+    resetFailed(selectedUnits),
+    script`if [ $# = 1 ]; then systemctl restart -- ${selectedUnits}; else ${stopAndStart}; fi`,
   ]);
 
 /** Units that are the script's arguments. */
-const all = raw('"$@"');
+const selectedUnits = raw('"$@"');
 const hasSockets = raw("[ $# != 1 ]");
-const together = script`systemctl stop -- ${all} && systemctl start -- ${all}`;
+const stopAndStart = script`systemctl stop -- ${selectedUnits} && systemctl start -- ${selectedUnits}`;
 
 /** It was started with its own file as it is now; a socket of it may still have an old one. */
 const settle = (unit: string): Script =>
   lines([
-    current(unit),
-    unit.endsWith(".socket") ? script`set -- ${unit}` : withSockets(unit),
+    reloadUnitsIfChanged(unit),
+    unit.endsWith(".socket") ? script`set -- ${unit}` : selectServiceAndSockets(unit),
     script`if ${hasSockets}; then
-  ${together}
+  ${stopAndStart}
 fi`,
   ]);
 
 /** Makes the arguments a socket and, where they run, the services that it starts. */
-const withServices = (socket: string): Script => script`set -- ${socket}
+const selectSocketAndServices = (socket: string): Script => script`set -- ${socket}
 triggers=$(systemctl show -p Triggers -- ${socket})
 for s in \${triggers#*=}; do
   case $(systemctl show -p ActiveState -- "$s") in *=inactive | *=failed) ;; *) set -- "$@" "$s" ;; esac
 done`;
 
 /** Makes the arguments the sockets of a service that listen by older files than there are now, and the service. */
-const withSockets = (service: string): Script => script`set --
+const selectServiceAndSockets = (service: string): Script => script`set --
 triggers=$(systemctl show -p TriggeredBy -- ${service})
 for s in \${triggers#*=}; do
   case $s in *.socket) ;; *) continue ;; esac
-  ${outlived}
+  ${oldFilesFunction}
   if c3x_runs_with_old_files "$s"; then set -- "$@" "$s"; fi
 done
 set -- "$@" ${service}`;
 
 /** How often a service is looked at in the second after an action. systemd's default pause before a restart is as long as one interval. */
-const looks = 10;
+const pollCount = 10;
 
 /**
  * Fails where a service that was just acted on has died: for most types `systemctl` answers before anything of them has
@@ -130,7 +130,7 @@ const looks = 10;
  *
  * @param isWatched shell condition; where it is false the service is looked at once
  */
-const staysUp = (unit: string, isWatched = raw("true")): Script => script`n=0
+const verifyStaysUp = (unit: string, isWatched = raw("true")): Script => script`n=0
 while :; do
   now=$(systemctl show -p ActiveState -p SubState -p Result -p Type -p Restart -p NRestarts -p MainPID -p Id -- ${unit})
   again=\${now#*NRestarts=}
@@ -149,7 +149,7 @@ while :; do
   if [ -n "$failed" ]; then
     printf '%s\n' ${`${unit} failed within a second:`} "$now" >&2
     id=$(printf '%s\n' "$now" | sed -n 's/^Id=//p')
-    { journalctl --sync; journalctl -q --no-pager -o cat -n ${linesOfJournal} -u "$id"; } >&2 2>/dev/null
+    { journalctl --sync; journalctl -q --no-pager -o cat -n ${journalLineCount} -u "$id"; } >&2 2>/dev/null
     exit 1
   fi
   case $now in
@@ -159,15 +159,15 @@ while :; do
   esac
   case $now in *ActiveState=inactive*) break ;; esac
   # shellcheck disable=SC2015 # The loop goes on only if both conditions hold.
-  ${isWatched} && [ "$n" -lt ${looks} ] || break
+  ${isWatched} && [ "$n" -lt ${pollCount} ] || break
   main=\${now#*MainPID=}
   main=\${main%%[!0-9]*}
-  while n=$((n + 1)); sleep ${1 / looks}; [ -e "/proc/\${main:-0}" ]; do [ "$n" -lt ${looks} ] || break 2; done
+  while n=$((n + 1)); sleep ${1 / pollCount}; [ -e "/proc/\${main:-0}" ]; do [ "$n" -lt ${pollCount} ] || break 2; done
 done`;
 
 export const systemd: InitSystem = {
   name: "systemd",
-  ask: (units) =>
+  query: (units) =>
     lines([
       printUnitFiles(units),
       printLinks(units),
@@ -175,55 +175,59 @@ export const systemd: InitSystem = {
     ]),
   parse: parseSystemd,
   // Also where a drop-in is; systemd takes nothing for the installation from those (systemd.unit(5)).
-  askAlso: (unit) => script`f=$(systemctl show -p FragmentPath -- ${unit})
+  queryAlso: (unit) => script`f=$(systemctl show -p FragmentPath -- ${unit})
 sed -n 's/^[[:space:]]*Also[[:space:]]*=//p' "\${f#*=}"`,
-  askLastRun: (
+  queryLastRun: (
     unit,
   ) => script`systemctl show ${lastRunProperties.map((name) => `--property=${name}`)} -- ${unit}
 echo
 id=$(systemctl show -p Id -- ${unit})
-{ journalctl --sync; journalctl -q --no-pager -o cat -n ${linesOfJournal} -u "\${id#Id=}"; } 2>/dev/null`,
-  start: (unit) => script`${current(unit)}
-${forgiven(unit)}
+{ journalctl --sync; journalctl -q --no-pager -o cat -n ${journalLineCount} -u "\${id#Id=}"; } 2>/dev/null`,
+  start: (unit) => script`${reloadUnitsIfChanged(unit)}
+${resetFailed(unit)}
 systemctl start -- ${unit} || exit
-${staysUp(unit)}`,
+${verifyStaysUp(unit)}`,
   stop: (unit) => script`systemctl stop -- ${unit}`,
   restart: (unit) => script`${restart(unit)} || exit
-${staysUp(unit)}`,
+${verifyStaysUp(unit)}`,
   // The step that started it has watched it already.
   settle: (unit) => script`${settle(unit)} || exit
-${staysUp(unit, hasSockets)}`,
-  stillRuns: (unit) => staysUp(unit, raw("false")),
-  inParts: { restart, settle, watch: staysUp },
+${verifyStaysUp(unit, hasSockets)}`,
+  checkRunning: (unit) => verifyStaysUp(unit, raw("false")),
+  phases: { restart, settle, watch: verifyStaysUp },
   // One that there is not is not running either: systemctl itself says so, rather than nothing being done.
-  reload: (unit) => script`${current(unit)}
+  reload: (unit) => script`${reloadUnitsIfChanged(unit)}
 systemctl is-active -- ${unit} >/dev/null ||
   case $(systemctl show -p LoadState -- ${unit}) in *=not-found*) ;; *) exit 0 ;; esac
 systemctl reload -- ${unit} || exit
-${staysUp(unit)}`,
-  enable: byItsName("enable"),
-  disable: byItsName("disable"),
-  mask: byItsName("mask"),
-  unmask: byItsName("unmask"),
+${verifyStaysUp(unit)}`,
+  enable: withCanonicalName("enable"),
+  disable: withCanonicalName("disable"),
+  mask: withCanonicalName("mask"),
+  unmask: withCanonicalName("unmask"),
 };
 
-function parseSystemd(answer: string, units: readonly string[]): readonly ServiceFacts[] {
-  const [links, ...rest] = answer.split("\n\n");
+function parseSystemd(output: string, units: readonly string[]): readonly ServiceFacts[] {
+  const [links, ...rest] = output.split("\n\n");
   const blocks = rest.map((block) => block.trim());
   if (links === undefined || blocks.length !== units.length || blocks.some((block) => block === "")) {
     throw new ResponseError(
       `could not be read: systemctl reported ${blocks.length} units instead of ${units.length}`,
     );
   }
-  const linked = linkedNames(links);
+  const linked = parseRunLevelLinks(links);
   return units.map((unit, i) => {
-    const facts = factsOf(parseUnitProperties(blocks[i]!), linked, unit.replace(/\.service$/, ""));
-    const similar = facts.exists ? undefined : similarUnit(unit, links);
+    const facts = toServiceFacts(parseUnitProperties(blocks[i]!), linked, unit.replace(/\.service$/, ""));
+    const similar = facts.exists ? undefined : findSimilarUnit(unit, links);
     return similar === undefined ? facts : { ...facts, similar };
   });
 }
 
-function factsOf(show: UnitProperties, linked: ReturnType<typeof linkedNames>, name: string): ServiceFacts {
+function toServiceFacts(
+  show: UnitProperties,
+  linked: ReturnType<typeof parseRunLevelLinks>,
+  name: string,
+): ServiceFacts {
   const loadState = show.get("LoadState");
   if (loadState === undefined)
     throw new ResponseError("could not be read: systemctl did not report its LoadState");

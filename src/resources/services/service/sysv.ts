@@ -4,15 +4,15 @@
  */
 import { raw, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
-import { stillRuns } from "./stays-up.ts";
+import { requireStillRunning } from "./stays-up.ts";
 import sysvLibrary from "./sysv.sh";
-import { parseWords } from "./words.ts";
+import { parseStatusLines } from "./words.ts";
 
-const enable = raw(sysvLibrary);
+const startAtBootFunction = raw(sysvLibrary);
 
 /** The failure of a script that does not know `status` says nothing of the service. */
-const staysUp = (unit: string) =>
-  stillRuns(
+const verifyStaysUp = (unit: string) =>
+  requireStillRunning(
     unit,
     script`/etc/init.d/${unit} status`,
     script`grep -Eq '(^|[|("[:blank:]])status[|)"]' /etc/init.d/${unit}`,
@@ -23,7 +23,7 @@ const runlevelScripts = raw("rc | rcS | rcK");
 
 export const sysv: InitSystem = {
   name: "sysv",
-  ask: (units) => script`for u in ${units}; do
+  query: (units) => script`for u in ${units}; do
   e=missing r=stopped b=disabled
   case $u in ${runlevelScripts}) ;; *)
     if [ -e "/etc/init.d/$u" ]; then
@@ -34,19 +34,19 @@ export const sysv: InitSystem = {
   for f in /etc/rc[2345].d/S[0-9][0-9]"$u"; do if [ -e "$f" ]; then b=enabled; fi; done
   echo "$e $r $b"
 done`,
-  parse: (answer, units) => parseWords("sysv", answer, units),
+  parse: (output, units) => parseStatusLines("sysv", output, units),
   start: (unit) => script`/etc/init.d/${unit} start || exit
-${staysUp(unit)}`,
+${verifyStaysUp(unit)}`,
   stop: (unit) => script`/etc/init.d/${unit} stop`,
   restart: (unit) => script`/etc/init.d/${unit} restart || exit
-${staysUp(unit)}`,
+${verifyStaysUp(unit)}`,
   reload: (unit) => script`if [ -e /etc/init.d/${unit} ]; then
   /etc/init.d/${unit} status >/dev/null 2>&1 || exit 0
 fi
 /etc/init.d/${unit} reload || exit
-${staysUp(unit)}`,
-  enable: (unit) => script`${enable}
+${verifyStaysUp(unit)}`,
+  enable: (unit) => script`${startAtBootFunction}
 c3x_start_at_boot ${unit} on`,
-  disable: (unit) => script`${enable}
+  disable: (unit) => script`${startAtBootFunction}
 c3x_start_at_boot ${unit} off`,
 };

@@ -8,7 +8,7 @@ import { raw, type Script, script } from "../../framework/index.ts";
 import unitFilesLibrary from "./unit-files.sh";
 
 /** Where unit files and what generators make units of are written, without what the manager writes there itself. */
-const sources = [
+const unitSources = [
   "/etc/systemd/system",
   "/etc/systemd/system.attached",
   "/run/systemd/system",
@@ -25,7 +25,7 @@ const sources = [
  * Written whenever the manager has read all units: the first one since version 250, the directories of its generators
  * are made anew before that.
  */
-const stamps = [
+const reloadStamps = [
   "/run/systemd/systemd-units-load",
   "/run/systemd/generator",
   "/run/systemd/generator.late",
@@ -37,9 +37,9 @@ const stamps = [
  * would act by the old ones and only warn. The time of a change counts, not that of a content, which may be an old one
  * that was put there. Where neither is known the files are read.
  */
-export const current = (unit: string): Script => script`set --
-for f in ${sources}; do if [ -e "$f" ]; then set -- "$@" "$f"; fi; done
-for f in ${stamps}; do if [ -e "$f" ]; then break; fi; done
+export const reloadUnitsIfChanged = (unit: string): Script => script`set --
+for f in ${unitSources}; do if [ -e "$f" ]; then set -- "$@" "$f"; fi; done
+for f in ${reloadStamps}; do if [ -e "$f" ]; then break; fi; done
 if changed=$(find -L "$@" -maxdepth 2 '(' -type f -o -type d ')' -cnewer "$f" 2>/dev/null) && [ -z "$changed" ]; then
   changed=$(systemctl show -p NeedDaemonReload -p LoadState -- ${unit})
 else changed='=yes'
@@ -47,4 +47,4 @@ fi
 case $changed in *=yes* | *=not-found*) systemctl daemon-reload ;; esac`;
 
 /** Defines `c3x_runs_with_old_files`. */
-export const outlived: Script = raw(unitFilesLibrary);
+export const oldFilesFunction: Script = raw(unitFilesLibrary);

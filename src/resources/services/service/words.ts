@@ -5,12 +5,12 @@ import { ResponseError, splitNonEmptyLines } from "../../framework/index.ts";
 import type { InitName, ServiceFacts } from "./init-system.ts";
 
 /** @throws ResponseError */
-export function parseWords(
+export function parseStatusLines(
   init: InitName,
-  answer: string,
+  output: string,
   units: readonly string[],
 ): readonly ServiceFacts[] {
-  const reported = splitNonEmptyLines(answer);
+  const reported = splitNonEmptyLines(output);
   if (reported.length !== units.length) {
     throw new ResponseError(
       `could not be read: the host reported ${reported.length} services instead of ${units.length}`,

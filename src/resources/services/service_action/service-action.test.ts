@@ -30,8 +30,14 @@ describe("on a host with systemd", () => {
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
   /** Runs an action where `systemctl show` tells one of `states` after another, the last one for ever. */
-  function act(action: string, states: readonly string[], more = "", load = "loaded", fresh?: ServiceStart) {
-    const said = states.map((state, i) => `${i + 1}) echo '${state.replaceAll(" ", "\n")}' ;;`);
+  function runAction(
+    action: string,
+    states: readonly string[],
+    more = "",
+    load = "loaded",
+    fresh?: ServiceStart,
+  ) {
+    const cases = states.map((state, i) => `${i + 1}) echo '${state.replaceAll(" ", "\n")}' ;;`);
     const last = states.at(-1)!.replaceAll(" ", "\n");
     const systemctl = `#!/bin/sh
 case $1 in
@@ -39,7 +45,7 @@ case $1 in
   show)
     case $* in *ActiveState*) ;; *) echo LoadState=${load}; exit 0 ;; esac
     echo >>${root}/asked
-    case $(wc -l <${root}/asked | tr -d ' ') in ${said.join("\n")} *) echo '${last}' ;; esac ;;
+    case $(wc -l <${root}/asked | tr -d ' ') in ${cases.join("\n")} *) echo '${last}' ;; esac ;;
   *) echo "$1" >>${root}/done; ${more} ;;
 esac`;
     writeFileSync(join(root, "systemctl"), systemctl, { mode: 0o755 });
@@ -63,19 +69,26 @@ esac`;
     };
   }
   const fresh = (action: string, state: string, more?: string) =>
-    act(action, [state], more, "loaded", started);
+    runAction(action, [state], more, "loaded", started);
   const up = "Type=simple Result=success ActiveState=active SubState=running Restart=on-failure NRestarts=0";
 
   test.each(["restart", "reload"])("a %s after a complete start is one look", (action) => {
-    const look = (state: string) => act(action, [state], "", "loaded", { ...started, isComplete: true });
-    expect(look(up)).toMatchObject({ status: 0, asked: 1, done: [] });
-    expect(look("Type=simple Result=exit-code ActiveState=failed")).toMatchObject({ status: 1, done: [] });
+    const runAfterStart = (state: string) =>
+      runAction(action, [state], "", "loaded", { ...started, isComplete: true });
+    expect(runAfterStart(up)).toMatchObject({ status: 0, asked: 1, done: [] });
+    expect(runAfterStart("Type=simple Result=exit-code ActiveState=failed")).toMatchObject({
+      status: 1,
+      done: [],
+    });
   });
 
   test("systemd is asked once while the main process lives, and again when it is gone", () => {
-    expect(act("restart", [`${up} MainPID=${process.pid}`])).toMatchObject({ status: 0, asked: 1 });
+    expect(runAction("restart", [`${up} MainPID=${process.pid}`])).toMatchObject({ status: 0, asked: 1 });
     const gone = `${up} MainPID=${spawnSync("true").pid}`;
-    expect(act("restart", [gone, "Type=simple ActiveState=failed"])).toMatchObject({ status: 1, asked: 2 });
+    expect(runAction("restart", [gone, "Type=simple ActiveState=failed"])).toMatchObject({
+      status: 1,
+      asked: 2,
+    });
   });
 
   test.each([
@@ -89,14 +102,14 @@ esac`;
   ])("a service that soon %s is a failure of the action", (_, state) => {
     for (const action of ["restart", "reload"]) {
       rmSync(join(root, "asked"), { force: true });
-      const { status, stderr, asked } = act(action, [up, up, state]);
+      const { status, stderr, asked } = runAction(action, [up, up, state]);
       expect({ status, asked }).toEqual({ status: 1, asked: 3 });
       expect(stderr).toContain(state.split(" ")[1]);
     }
   });
 
   test("one that stays up is looked at for a second", () => {
-    expect(act("restart", [up])).toEqual({ status: 0, stderr: "", asked: 11, done: ["restart"] });
+    expect(runAction("restart", [up])).toEqual({ status: 0, stderr: "", asked: 11, done: ["restart"] });
   });
 
   test.each([
@@ -108,30 +121,30 @@ esac`;
     ["what ended well at once", "Type=simple Result=success ActiveState=inactive SubState=dead"],
     ["a target, which has no type", "ActiveState=active SubState=active"],
   ])("%s is fine, without waiting", (_, state) => {
-    expect(act("restart", [state])).toMatchObject({ status: 0, asked: 1 });
+    expect(runAction("restart", [state])).toMatchObject({ status: 0, asked: 1 });
   });
 
   test("one that has forked and has no main process is watched", () => {
     const forked = "MainPID=0 Type=forking Result=success ActiveState=active";
-    expect(act("restart", [forked, "Type=forking ActiveState=failed"]).status).toBe(1);
+    expect(runAction("restart", [forked, "Type=forking ActiveState=failed"]).status).toBe(1);
   });
 
   test("one that is started again although it ended well is fine", () => {
     const often = up.replace("on-failure", "always");
-    expect(act("restart", [often, often.replace("NRestarts=0", "NRestarts=1")]).status).toBe(0);
+    expect(runAction("restart", [often, often.replace("NRestarts=0", "NRestarts=1")]).status).toBe(0);
   });
 
   test("a restart that was refused is not looked at any more", () => {
-    expect(act("restart", [up], "exit 5")).toMatchObject({ status: 5, asked: 0 });
+    expect(runAction("restart", [up], "exit 5")).toMatchObject({ status: 5, asked: 0 });
   });
 
   test("nothing is reloaded where nothing runs", () => {
-    expect(act("reload", [up], "exit 3")).toMatchObject({ status: 0, asked: 0, done: ["is-active"] });
+    expect(runAction("reload", [up], "exit 3")).toMatchObject({ status: 0, asked: 0, done: ["is-active"] });
   });
 
   test("a service that there is not cannot be reloaded", () => {
     const missing = `if [ "$1" = reload ]; then echo 'Unit web.service not found.' >&2; exit 5; fi; exit 3`;
-    expect(act("reload", [up], missing, "not-found")).toMatchObject({
+    expect(runAction("reload", [up], missing, "not-found")).toMatchObject({
       status: 5,
       stderr: "Unit web.service not found.\n",
       done: ["daemon-reload", "is-active", "reload"],

@@ -30,7 +30,7 @@ import { serviceFacts } from "../service/facts.ts";
 import type { InitSystem, ServiceFacts } from "../service/init-system.ts";
 import { initSystems, withInitSystem } from "../service/init-systems.ts";
 import { serviceName } from "../service/name.ts";
-import { noSuchService } from "../service/operate.ts";
+import { describeMissingService } from "../service/operate.ts";
 
 type ActionSettings = typeof actionSettings;
 
@@ -88,16 +88,16 @@ function checkReload({ config: { name, action } }: ValidateRequest<ActionSetting
     const { exists, running, canReload } = found.facts;
     if (!exists)
       return [
-        errorDiagnostic("service-not-found", "Service not found", noSuchService(name, found.facts), {
+        errorDiagnostic("service-not-found", "Service not found", describeMissingService(name, found.facts), {
           attribute: at("name"),
         }),
       ];
-    return running && canReload === false ? [cannotReload(name)] : [];
+    return running && canReload === false ? [reloadUnsupportedWarning(name)] : [];
   };
   return defineHostCheck({ type: about, facts: serviceFacts }, { object: { name }, about, evaluate });
 }
 
-const cannotReload = (name: string): Diagnostic =>
+const reloadUnsupportedWarning = (name: string): Diagnostic =>
   warningDiagnostic(
     "service-reload-unsupported",
     "Service cannot be reloaded",
@@ -105,14 +105,15 @@ const cannotReload = (name: string): Diagnostic =>
     { attribute: at("action") },
   );
 
-const nothing = () => script`:`;
+const noOp = () => script`:`;
 
-const wholeAction = (init: InitSystem, settings: Action, fresh: ServiceStart | undefined) =>
+const selectActionScript = (init: InitSystem, settings: Action, fresh: ServiceStart | undefined) =>
   (fresh ? init.settle : undefined) ?? init[settings.action];
 
 function runAction(settings: Action, fresh?: ServiceStart): readonly Operation[] {
-  if (fresh?.isComplete) return [{ ...operation(settings, (init) => init.stillRuns ?? nothing), own: false }];
-  return [operation(settings, (init) => wholeAction(init, settings, fresh))];
+  if (fresh?.isComplete)
+    return [{ ...actionOperation(settings, (init) => init.checkRunning ?? noOp), own: false }];
+  return [actionOperation(settings, (init) => selectActionScript(init, settings, fresh))];
 }
 
 /** Not a reload: whether there is anything to watch after that is only known on the host. */
@@ -120,20 +121,24 @@ function runInParts(settings: Action, fresh: ServiceStart | undefined) {
   if (settings.action === "reload" || fresh?.isComplete) return undefined;
   const verb = fresh ? "settle" : "restart";
   return {
-    run: [operation(settings, (init) => init.inParts?.[verb] ?? wholeAction(init, settings, fresh))],
-    watch: [operation(settings, (init) => init.inParts?.watch ?? nothing)],
+    run: [
+      actionOperation(settings, (init) => init.phases?.[verb] ?? selectActionScript(init, settings, fresh)),
+    ],
+    watch: [actionOperation(settings, (init) => init.phases?.watch ?? noOp)],
   };
 }
 
 /** The init system is found out by the script itself: an action asks nothing before it acts. */
-function operation(
+function actionOperation(
   settings: Action,
-  scriptOf: (init: InitSystem) => (unit: string) => Script,
+  selectScript: (init: InitSystem) => (unit: string) => Script,
 ): ScriptOperation {
   const unit = settings.name;
   return {
     do: "script",
-    script: withInitSystem(Object.fromEntries(initSystems.map((init) => [init.name, scriptOf(init)(unit)]))),
+    script: withInitSystem(
+      Object.fromEntries(initSystems.map((init) => [init.name, selectScript(init)(unit)])),
+    ),
     purpose: `${settings.action} the service ${unit}`,
     own: true,
     work: `service ${unit}`,

@@ -22,7 +22,7 @@ export const isTemplate = (unit: string): boolean => /@\.\w+$/.test(unit);
 /** systemd only loads instances of a template. */
 export const loadableName = (unit: string): string => unit.replace(/@(?=\.\w+$)/, "@instance");
 
-const namesOf = (subjects: readonly UnitSubject[]) => subjects.map(([unit]) => loadableName(unit));
+const loadableNames = (subjects: readonly UnitSubject[]) => subjects.map(([unit]) => loadableName(unit));
 
 export const unitFacts = <O>(subject: (settings: O) => UnitSubject): FactQuery<UnitFacts, UnitSubject, O> =>
   defineTextQuery<UnitFacts, UnitSubject, ServiceFacts | undefined, O>({
@@ -30,11 +30,11 @@ export const unitFacts = <O>(subject: (settings: O) => UnitSubject): FactQuery<U
     files: ([, ...names]) => names.map((name) => [`${unitDirectory}/${name}`, true]),
     extraQuery: {
       buildScript: (subjects) =>
-        tidy(script`if [ -d /run/systemd/system ]; then ${systemd.ask(namesOf(subjects))}; fi`),
+        tidy(script`if [ -d /run/systemd/system ]; then ${systemd.query(loadableNames(subjects))}; fi`),
       parse: (stdout, subjects) =>
         stdout.length === 0
           ? subjects.map(() => undefined)
-          : systemd.parse(stdout.toString("utf8"), namesOf(subjects)),
+          : systemd.parse(stdout.toString("utf8"), loadableNames(subjects)),
     },
     // The file of a masked unit is a link to /dev/null.
     advice: ([unit]) => `If the unit is masked, run \`systemctl unmask ${unit}\``,

@@ -14,11 +14,11 @@ import {
   type TextFile,
   writeText,
 } from "../../framework/index.ts";
-import { current } from "../service/unit-files.ts";
+import { reloadUnitsIfChanged } from "../service/unit-files.ts";
 import { loadableName, type UnitFacts, unitDirectory } from "./facts.ts";
 
 /** What keeps unit files from being written. */
-export function unitObstacle(name: string, { unit, files }: UnitFacts): Diagnostic | undefined {
+export function checkUnitFiles(name: string, { unit, files }: UnitFacts): Diagnostic | undefined {
   if (unit === undefined)
     return errorAt(
       "name",
@@ -66,7 +66,7 @@ export const reloadUnits = slowScript("reload the systemd configuration", script
 
 /** For files that are as wanted: an interrupted run may have written them, and not reloaded. */
 export const reloadIfStale = (unit: string): Operation =>
-  slowScript("reload the systemd configuration", current(loadableName(unit)));
+  slowScript("reload the systemd configuration", reloadUnitsIfChanged(loadableName(unit)));
 
 /**
  * Stops and disables units while they still have their files, and removes those. A unit that a package also provides goes on

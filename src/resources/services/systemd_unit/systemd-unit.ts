@@ -33,13 +33,13 @@ import {
 import { observeService } from "../service/facts.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
 import { findSshLockout } from "../service/lockout.ts";
-import { changeService, checkService, startsService } from "../service/operate.ts";
+import { changeService, checkService, detectServiceStart } from "../service/operate.ts";
 import { isTemplate, type UnitFacts, unitDirectory, unitFacts } from "./facts.ts";
 import {
+  checkUnitFiles,
   reloadIfStale,
   reloadUnits,
   removeUnits,
-  unitObstacle,
   verifyUnit,
   writeUnitFile,
 } from "./operations.ts";
@@ -121,12 +121,12 @@ handler "restart" {
   },
   execution: {
     started: ({ settings, before, after, prior }) =>
-      before.unit && after.unit && startsService(serviceState(settings), before.unit, after.unit, prior),
+      before.unit && after.unit && detectServiceStart(serviceState(settings), before.unit, after.unit, prior),
   },
 });
 
 /** The settings of the `[Install]` section, which decide what enabling does. */
-const installation = (content: string): string =>
+const extractInstallSettings = (content: string): string =>
   (content.match(/^[ \t]*(?:WantedBy|RequiredBy|UpheldBy|Alias)[ \t]*=.*/gm) ?? []).join("\n");
 
 function validateUnit({
@@ -141,7 +141,12 @@ function validateUnit({
       'A template unit cannot be started or enabled without an instance name. Remove "enabled" and "running", and manage each instance with a service step.';
     return [errorAt("name", "template-unit-requires-instance", "Template unit requires an instance", detail)];
   }
-  if (enabled !== true || drop_in !== null || typeof content !== "string" || installation(content) !== "")
+  if (
+    enabled !== true ||
+    drop_in !== null ||
+    typeof content !== "string" ||
+    extractInstallSettings(content) !== ""
+  )
     return [];
   const detail =
     "The unit file does not specify when the unit starts. Add an [Install] section, for example with WantedBy=multi-user.target.";
@@ -154,12 +159,12 @@ type Unit = Omit<Stored<UnitSettings>, "content">;
 const serviceState = ({ name, running, enabled }: Unit) => ({ name, running, enabled, masked: null });
 
 /** Returns the facts of the unit as they will be once its file is written. */
-const onceWritten = ({ drop_in }: Unit, unit: ServiceFacts): ServiceFacts =>
+const predictUnitFacts = ({ drop_in }: Unit, unit: ServiceFacts): ServiceFacts =>
   drop_in === null ? { ...unit, exists: true, canEnable: true } : unit;
 
 function checkUnit(settings: Unit, facts: UnitFacts): Problems {
-  const error = unitObstacle(settings.name, facts);
-  return error ? [error] : checkService(serviceState(settings), onceWritten(settings, facts.unit!));
+  const error = checkUnitFiles(settings.name, facts);
+  return error ? [error] : checkService(serviceState(settings), predictUnitFacts(settings, facts.unit!));
 }
 
 function warnOfUnknownUnit(
@@ -201,9 +206,9 @@ function installUnit({
     operations.push(verifyUnit(name, { [fileName(desired)]: content }), ...write, reloadUnits);
   else if (prior !== undefined) operations.push(reloadIfStale(name));
   const staysEnabled = desired.drop_in === null && unit!.enabled && desired.enabled !== false;
-  if (staysEnabled && installation(content) !== installation(getFileText(file!)))
+  if (staysEnabled && extractInstallSettings(content) !== extractInstallSettings(getFileText(file!)))
     operations.push(slowScript(`re-enable ${name}`, script`systemctl reenable -- ${name}`));
-  return [...operations, ...changeService(serviceState(desired), onceWritten(desired, unit!), prior)];
+  return [...operations, ...changeService(serviceState(desired), predictUnitFacts(desired, unit!), prior)];
 }
 
 function removeUnit(prior: Unit, { files: [file] }: UnitFacts): readonly Operation[] {

@@ -33,9 +33,9 @@ import {
 import { requireUser } from "../shared/users.ts";
 import { type UnitFacts, unitDirectory, unitFacts } from "../systemd_unit/facts.ts";
 import {
+  checkUnitFiles,
   reloadIfStale,
   removeUnits,
-  unitObstacle,
   verifyUnit,
   writeUnitFile,
 } from "../systemd_unit/operations.ts";
@@ -99,7 +99,7 @@ export const timerKind = defineStep({
     onFailure: reportReadFailure("timer"),
   },
   preconditions({ known, facts }) {
-    const error = known && unitObstacle(unitNames(known)[0], facts);
+    const error = known && checkUnitFiles(unitNames(known)[0], facts);
     return error && [error];
   },
   plan: {

@@ -34,7 +34,7 @@ export interface FilesystemFacts extends DeviceFacts {
 export type FilesystemSubject = readonly [device: string, measured: string];
 
 /** File systems leave a remainder unused that is too small for another block group. Bytes. */
-const remainder = 64 * mebibyte;
+const growthThreshold = 64 * mebibyte;
 
 export const filesystemFacts: FactQuery<FilesystemFacts, FilesystemSubject, Planned<FilesystemSettings>> = {
   subject: ({ device, type, grow }) => [device, grow === true && typeof type === "string" ? type : ""],
@@ -43,7 +43,7 @@ export const filesystemFacts: FactQuery<FilesystemFacts, FilesystemSubject, Plan
 c3x_probe_devices ${subjects.map(([device]) => device)}
 c3x_show ${fstabPath}
 c3x_programs ${Object.keys(formats).map((type) => `mkfs.${type}`)}
-${lines(subjects.flatMap(measure))}`),
+${lines(subjects.flatMap(buildSizeQuery))}`),
   parse(stdout, subjects) {
     const sections = parseSections(stdout);
     const available = Object.keys(formats).filter((type) => sections.hasProgram(`mkfs.${type}`));
@@ -51,18 +51,19 @@ ${lines(subjects.flatMap(measure))}`),
     return subjects.map(([path, measured]) => {
       const device = parseDevice(sections, path);
       if (device.state === "unknown") return { state: "unreadable", why: device.why };
-      const room = device.state === "used" && device.type === measured ? roomOn(sections, path, measured) : 0;
+      const room =
+        device.state === "used" && device.type === measured ? getUnusedBytes(sections, path, measured) : 0;
       if (Number.isNaN(room))
         return {
           state: "unreadable",
           why: `has a file system whose size could not be read. Check that ${formats[measured]!.package} is installed`,
         };
-      return { state: "present", facts: { device, available, hasRoom: room > remainder, fstab } };
+      return { state: "present", facts: { device, available, hasRoom: room > growthThreshold, fstab } };
     });
   },
 };
 
-function measure([device, type]: FilesystemSubject): readonly Script[] {
+function buildSizeQuery([device, type]: FilesystemSubject): readonly Script[] {
   const growth = formats[type]?.growth;
   if (growth === undefined) return [];
   return [
@@ -77,7 +78,7 @@ fi`,
 }
 
 /** Bytes of the device beyond its file system; NaN when a tool gave no answer. */
-function roomOn(sections: Sections, device: string, type: string): number {
+function getUnusedBytes(sections: Sections, device: string, type: string): number {
   const output = sections.get(`size ${device}`) ?? "";
   const factors = formats[type]?.growth?.factors.map((pattern) => Number(pattern.exec(output)?.[1]));
   if (factors === undefined) return 0;

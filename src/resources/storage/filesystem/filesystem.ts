@@ -34,7 +34,7 @@ import {
 import { warnIfInFstab } from "../mount/fstab.ts";
 import { type Device, requireBlank, requireTrustedPath } from "../shared/block-devices.ts";
 import { describeUuidMismatch, requireSameUuid, searchForUuid, uuidAlias } from "../shared/device-uuid.ts";
-import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
+import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { brokenEntryWarnings } from "./broken-entry-warnings.ts";
 import { type FilesystemFacts, filesystemFacts } from "./facts.ts";
 import { formats } from "./formats.ts";
@@ -102,7 +102,7 @@ export const filesystemKind = defineStorageStep(
     setting: "device",
     mismatch: (facts, { device, uuid }) => describeUuidMismatch(device, uuid, facts),
     isDetached: ({ device }) => device.state === "missing",
-    findObstacle,
+    findPreconditionError,
   },
 );
 
@@ -118,8 +118,8 @@ function readValues({
 function checkFormatLimits({ config: { type, label, grow } }: ValidateRequest<FilesystemSettings>): Problems {
   const format = typeof type === "string" ? formats[type] : undefined;
   if (format === undefined) return [];
-  if (typeof label === "string" && label.length > format.longestLabel) {
-    const detail = `Labels for this file system type are limited to ${format.longestLabel} characters. Choose a shorter label.`;
+  if (typeof label === "string" && label.length > format.maxLabelLength) {
+    const detail = `Labels for this file system type are limited to ${format.maxLabelLength} characters. Choose a shorter label.`;
     return [errorAt("label", "label-too-long", "Label is too long", detail)];
   }
   if (grow !== true || format.growth !== undefined) return [];
@@ -133,11 +133,11 @@ function checkFormatLimits({ config: { type, label, grow } }: ValidateRequest<Fi
   ];
 }
 
-function findObstacle({
+function findPreconditionError({
   desired,
   facts: { device, available },
   prior,
-}: ObstacleRequest<FilesystemSettings, FilesystemFacts>): Diagnostic | undefined {
+}: DevicePreconditionRequest<FilesystemSettings, FilesystemFacts>): Diagnostic | undefined {
   const { device: path, type } = desired;
   if (device.state === "missing")
     return errorAt(
@@ -174,13 +174,13 @@ function applyFilesystem({
 }: ApplyRequest<FilesystemSettings, FilesystemFacts>): readonly Operation[] {
   const path = desired.device;
   if (device.state !== "used" || device.type !== desired.type)
-    return [onDevice(path, device, "create", create(desired, device.state === "used"))];
+    return [deviceOperation(path, device, "create", buildMkfsScript(desired, device.state === "used"))];
   const format = formats[device.type];
   const operations: Operation[] = [];
   if (format !== undefined && desired.label !== null && desired.label !== device.label)
-    operations.push(onDevice(path, device, "label", format.relabel(desired.label)));
+    operations.push(deviceOperation(path, device, "label", format.relabel(desired.label)));
   if (format?.growth !== undefined && desired.grow === true && hasRoom)
-    operations.push(onDevice(path, device, "grow", format.growth.grow));
+    operations.push(deviceOperation(path, device, "grow", format.growth.grow));
   return operations;
 }
 
@@ -193,7 +193,7 @@ const requireZeros = script`if [ -f "$device" ] && [ "$(head -c 512 "$device" | 
   exit 1
 fi`;
 
-function create(
+function buildMkfsScript(
   { device, type, label, mkfs_options }: Desired<FilesystemSettings>,
   overwrites: boolean,
 ): Script {
@@ -215,10 +215,10 @@ function eraseFilesystem({
   const isSame = device.uuid !== "" && device.uuid === prior.uuid;
   if (!isSame) return [quickScript("keep the file system", reportKept)];
   const path = prior.device;
-  return [warnIfInFstab(path), onDevice(path, device, "erase", erase)];
+  return [warnIfInFstab(path), deviceOperation(path, device, "erase", erase)];
 }
 
-const onDevice = (path: string, probed: Device, verb: string, body: Script): Operation =>
+const deviceOperation = (path: string, probed: Device, verb: string, body: Script): Operation =>
   slowScript(
     `${verb} the file system on ${path}`,
     script`${requireTrustedPath(path)}

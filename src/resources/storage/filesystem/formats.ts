@@ -9,7 +9,7 @@ export interface Format {
   /** The option of mkfs that sets the label. */
   readonly labelOption: string;
   /** Bytes. */
-  readonly longestLabel: number;
+  readonly maxLabelLength: number;
   readonly relabel: (label: string) => Script;
   /** Unset: it cannot grow. */
   readonly growth?: {
@@ -25,7 +25,7 @@ const requireMounted = script`[ -n "$point" ] || { echo 'this file system must b
 const ext: Format = {
   package: "e2fsprogs",
   labelOption: "-L",
-  longestLabel: 16,
+  maxLabelLength: 16,
   relabel: (label) => script`tune2fs -L ${label} "$device"`,
   growth: {
     measure: script`dumpe2fs -h "$device"`,
@@ -43,7 +43,7 @@ export const formats: Readonly<Record<string, Format>> = {
   xfs: {
     package: "xfsprogs",
     labelOption: "-L",
-    longestLabel: 12,
+    maxLabelLength: 12,
     relabel: (
       label,
     ) => script`if [ -n "$point" ]; then xfs_io -c ${label === "" ? "label -c" : `label -s ${label}`} "$point"
@@ -58,7 +58,7 @@ fi`,
   btrfs: {
     package: "btrfs-progs",
     labelOption: "-L",
-    longestLabel: 255,
+    maxLabelLength: 255,
     relabel: (label) => script`btrfs filesystem label "\${point:-$device}" ${label}`,
     growth: {
       measure: script`btrfs inspect-internal dump-super "$device"`,
@@ -71,7 +71,7 @@ btrfs filesystem resize "$id:max" "$point" && btrfs filesystem sync "$point"`,
   vfat: {
     package: "dosfstools",
     labelOption: "-n",
-    longestLabel: 11,
+    maxLabelLength: 11,
     relabel: (label) => (label === "" ? script`fatlabel -r "$device"` : script`fatlabel "$device" ${label}`),
   },
 };

@@ -45,7 +45,7 @@ export interface LvmFacts {
   readonly devices: ReadonlyMap<string, Device | PhysicalVolume>;
 }
 
-const report = ["--noheadings", "--nosuffix", "--units", "b", "--separator", "|", "-o"];
+const reportOptions = ["--noheadings", "--nosuffix", "--units", "b", "--separator", "|", "-o"];
 
 /** The subject is the list of devices: all groups are read anyway. */
 export const lvmFacts: FactQuery<LvmFacts, readonly string[], Planned<LvmSettings>> = {
@@ -55,9 +55,9 @@ export const lvmFacts: FactQuery<LvmFacts, readonly string[], Planned<LvmSetting
 export LVM_SUPPRESS_FD_WARNINGS=1
 physical=
 if c3x_has pvs; then
-  physical=$(pvs ${report} pv_name,vg_name,vg_size,vg_free,vg_extent_size,vg_uuid,pv_uuid) || exit
+  physical=$(pvs ${reportOptions} pv_name,vg_name,vg_size,vg_free,vg_extent_size,vg_uuid,pv_uuid) || exit
   c3x_section pvs; printf '%s\n' "$physical"
-  c3x_section lvs; lvs ${report} vg_name,lv_name,lv_size,lv_uuid || exit
+  c3x_section lvs; lvs ${reportOptions} vg_name,lv_name,lv_size,lv_uuid || exit
 fi
 set -f --
 for device in ${subjects.flat()}; do

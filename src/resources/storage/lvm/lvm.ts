@@ -32,11 +32,11 @@ import {
 } from "../../framework/index.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
 import { formatSize } from "../shared/block-devices.ts";
-import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
+import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { type LvmFacts, lvmFacts, type VolumeGroup } from "./facts.ts";
 import { describeLvmMismatch, recordUuids, requireLvmUuid } from "./identity.ts";
 import { type LvmSettings, lvmSettings } from "./schema.ts";
-import { leastSize, lvmScript, volumeOperations } from "./volumes.ts";
+import { lvmScript, minimumSize, volumeOperations } from "./volumes.ts";
 
 export const lvmKind = defineStorageStep(
   {
@@ -81,14 +81,15 @@ export const lvmKind = defineStorageStep(
     resolvedBy: ["name"],
     mismatch: describeLvmMismatch,
     isDetached,
-    findObstacle,
+    findPreconditionError,
   },
 );
 
 /** A missing group only counts as deleted if all its configured devices are present and unused. */
 function isDetached(facts: LvmFacts, { name, devices }: Planned<LvmSettings>): boolean {
   const paths = knownStrings(devices);
-  const isDeleted = paths.length > 0 && paths.every((path) => whyUnusable(path, facts) === undefined);
+  const isDeleted =
+    paths.length > 0 && paths.every((path) => explainUnusableDevice(path, facts) === undefined);
   return !facts.groups.has(name) && !isDeleted;
 }
 
@@ -105,7 +106,7 @@ function readValues({ settings, facts }: ReadRequest<LvmSettings, LvmFacts>): Pa
   const missing = new Set(newDevices(settings, facts));
   const volumes = knownEntries(settings.volumes).flatMap(([name, size]) => {
     const bytes = group.volumes.get(name)?.size;
-    return bytes === undefined ? [] : [[name, bytes < leastSize(size, group) ? formatSize(bytes) : size]];
+    return bytes === undefined ? [] : [[name, bytes < minimumSize(size, group) ? formatSize(bytes) : size]];
   });
   return {
     ...recordUuids(settings, group, facts),
@@ -114,10 +115,13 @@ function readValues({ settings, facts }: ReadRequest<LvmSettings, LvmFacts>): Pa
   };
 }
 
-function findObstacle({ desired, facts }: ObstacleRequest<LvmSettings, LvmFacts>): Diagnostic | undefined {
+function findPreconditionError({
+  desired,
+  facts,
+}: DevicePreconditionRequest<LvmSettings, LvmFacts>): Diagnostic | undefined {
   if (!facts.installed) return missingProgramError("name", "pvs", "lvm2");
   const added = newDevices(desired, facts);
-  const unusable = added.flatMap((path) => whyUnusable(path, facts) ?? []);
+  const unusable = added.flatMap((path) => explainUnusableDevice(path, facts) ?? []);
   if (unusable.length > 0)
     return errorAt(
       "devices",
@@ -137,14 +141,14 @@ function findObstacle({ desired, facts }: ObstacleRequest<LvmSettings, LvmFacts>
     );
   }
   const needed = knownEntries(desired.volumes)
-    .map(([volume, size]) => Math.max(0, leastSize(size, group) - (group.volumes.get(volume)?.size ?? 0)))
+    .map(([volume, size]) => Math.max(0, minimumSize(size, group) - (group.volumes.get(volume)?.size ?? 0)))
     .reduce((a, b) => a + b, 0);
   if (needed <= group.free) return undefined;
   const detail = `The logical volumes need an additional ${formatSize(needed)}, but the volume group ${name} has only ${formatSize(group.free)} free. Add a device, or reduce the volume sizes.`;
   return errorAt("volumes", "insufficient-space", "Not enough space", detail);
 }
 
-function whyUnusable(path: string, { devices }: LvmFacts): string | undefined {
+function explainUnusableDevice(path: string, { devices }: LvmFacts): string | undefined {
   const device = devices.get(path) ?? { state: "missing" };
   switch (device.state) {
     case "blank":
@@ -165,7 +169,7 @@ function warnOfLargerVolumes(desired: Settings<LvmSettings>, { groups }: LvmFact
   if (group === undefined) return [];
   return knownEntries(desired.volumes).flatMap(([volume, size]) => {
     const bytes = group.volumes.get(volume)?.size ?? 0;
-    if (size.includes("%") || bytes <= leastSize(size, group)) return [];
+    if (size.includes("%") || bytes <= minimumSize(size, group)) return [];
     const detail = `The logical volume ${volume} is ${formatSize(bytes)}, which is larger than the configured ${size}. Conn3x does not shrink volumes, because that can destroy data. Configure the current size, or run \`lvreduce --resizefs\` on the host.`;
     return [warningAt("volumes", "volume-shrink-refused", "Logical volume will not be shrunk", detail)];
   });
@@ -177,12 +181,12 @@ function applyGroup({ desired, facts }: ApplyRequest<LvmSettings, LvmFacts>): re
   const added = newDevices(desired, facts);
   const verb = group === undefined ? "create" : "extend";
   // Without --yes, LVM itself refuses a device that has got a signature since it was probed.
-  const joining = lvmScript(
+  const addDevices = lvmScript(
     `${verb} the volume group ${name}`,
     script`${group === undefined ? [] : requireLvmUuid(name, group)}
 ${`vg${verb}`} ${name} ${added} </dev/null`,
   );
-  return [...(added.length > 0 ? [joining] : []), ...volumeOperations(desired, group, added.length > 0)];
+  return [...(added.length > 0 ? [addDevices] : []), ...volumeOperations(desired, group, added.length > 0)];
 }
 
 function removeGroup({ prior, facts }: DeleteRequest<LvmSettings, LvmFacts>): readonly Operation[] {

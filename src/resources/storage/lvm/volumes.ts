@@ -16,7 +16,7 @@ import { requireLvmUuid } from "./identity.ts";
 import type { LvmSettings } from "./schema.ts";
 
 /** Bytes that a volume must have. LVM rounds sizes up to whole extents, and shares down; `%FREE` asks for none. */
-export function leastSize(size: string, { extent, size: total }: VolumeGroup): number {
+export function minimumSize(size: string, { extent, size: total }: VolumeGroup): number {
   if (size.endsWith("%VG")) return Math.floor(((total / extent) * Number.parseInt(size, 10)) / 100) * extent;
   return Math.ceil((parseSize(size) ?? 0) / extent) * extent;
 }
@@ -39,13 +39,13 @@ export function volumeOperations(
     .toSorted(([, a], [, b]) => takesRest(a) - takesRest(b))
     .flatMap(([volume, size]) => {
       const present = group?.volumes.get(volume)?.size;
-      if (group === undefined || present === undefined) return [create(desired, volume, size, group)];
-      const mayGrow = present < leastSize(size, group) || (groupGrows && size.endsWith("%VG"));
-      return mayGrow ? [extend(name, volume, size, group)] : [];
+      if (group === undefined || present === undefined) return [createVolume(desired, volume, size, group)];
+      const mayGrow = present < minimumSize(size, group) || (groupGrows && size.endsWith("%VG"));
+      return mayGrow ? [extendVolume(name, volume, size, group)] : [];
     });
 }
 
-function create(
+function createVolume(
   { name, lvcreate_options }: Desired<LvmSettings>,
   volume: string,
   size: string,
@@ -59,10 +59,10 @@ lvcreate --yes -n ${volume} ${amount} ${lvcreate_options ?? []} ${name}`,
   );
 }
 
-function extend(name: string, volume: string, size: string, group: VolumeGroup): Operation {
+function extendVolume(name: string, volume: string, size: string, group: VolumeGroup): Operation {
   const extents = size.endsWith("%VG")
     ? script`$(($(vgs --noheadings -o vg_extent_count ${name}) * ${Number.parseInt(size, 10)} / 100))`
-    : leastSize(size, group) / group.extent;
+    : minimumSize(size, group) / group.extent;
   const path = `${name}/${volume}`;
   const present = group.volumes.get(volume)!;
   return lvmScript(

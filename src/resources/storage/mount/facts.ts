@@ -62,7 +62,7 @@ export type MountSubject = readonly [
 ];
 
 /** The path of a source that is on the host; undefined for shares and for names such as `tmpfs`. */
-function nodeOf(source: string): string | undefined {
+function getSourceNode(source: string): string | undefined {
   const [, tag, value] = /^(UUID|LABEL|PARTUUID|PARTLABEL|ID)=(.*)/.exec(source) ?? [];
   if (tag !== undefined) return `/dev/disk/by-${tag.toLowerCase()}/${value}`;
   return /^\/(?!\/)/.test(source) ? source : undefined;
@@ -71,8 +71,8 @@ function nodeOf(source: string): string | undefined {
 /** Adds the source to the positional parameters, so that one `blkid` probes all sources. */
 const collectSource = script`if [ -b "$node" ] || [ -f "$node" ]; then set -- "$@" "$node"; fi`;
 
-function askAbout([path, source, type, bind, hasOffset]: MountSubject) {
-  const node = type.startsWith("fuse.") ? undefined : nodeOf(source);
+function buildMountQuery([path, source, type, bind, hasOffset]: MountSubject) {
+  const node = type.startsWith("fuse.") ? undefined : getSourceNode(source);
   return lines([
     script`c3x_read_mount_point ${[path, escapeField(path)]}`,
     ...(node === undefined ? [] : [script`c3x_resolve_source ${[source, node]}`]),
@@ -87,7 +87,7 @@ if ! [ -b ${source} ] && [ ${source} -ef ${path} ]; then c3x_section ${`bound ${
   ]);
 }
 
-const mountsIn = memoizeParser((sections: Sections) => parseMountinfo(sections.get("mountinfo") ?? ""));
+const readMounts = memoizeParser((sections: Sections) => parseMountinfo(sections.get("mountinfo") ?? ""));
 
 export const mountFacts = defineSystemQuery<MountFacts, MountSubject, Planned<MountSettings>>({
   subject: ({ path, source, type, options }) => [
@@ -103,7 +103,7 @@ export const mountFacts = defineSystemQuery<MountFacts, MountSubject, Planned<Mo
       raw(mountLibrary),
       probeFunction,
       script`c3x_show /proc/filesystems; set --`,
-      ...subjects.map(askAbout),
+      ...subjects.map(buildMountQuery),
       script`c3x_probe_devices "$@"`,
     ]),
   isTidy: true,
@@ -111,12 +111,12 @@ export const mountFacts = defineSystemQuery<MountFacts, MountSubject, Planned<Mo
     const [path, source, type] = subject;
     if (!sections.get("mountinfo"))
       throw new ResponseError("could not be read: the host has no /proc/self/mountinfo");
-    const mounts = mountsIn(sections);
+    const mounts = readMounts(sections);
     const resolve = (point: string) => sections.get(`real ${point}`) ?? point;
     const real = resolve(path);
     const own = fstabEntries(fstab!).filter((entry) => entry.path === path);
     const layers = mounts.filter((mount) => mount.path === real && mount.type !== "autofs");
-    const ours = layers.findLastIndex((mount) => isOfSource(mount, subject, sections));
+    const liveIndex = layers.findLastIndex((mount) => matchesSource(mount, subject, sections));
     const names = splitNonEmptyLines(sections.get(`names ${source}`));
     return {
       fstab: fstab!,
@@ -127,8 +127,8 @@ export const mountFacts = defineSystemQuery<MountFacts, MountSubject, Planned<Mo
       mountPointMissing: sections.has(`absent ${path}`),
       realPath: real,
       entries: own.length > 0 ? own : fstabEntries(fstab!).filter((entry) => resolve(entry.path) === real),
-      live: layers[ours],
-      foreign: layers.slice(ours + 1),
+      live: layers[liveIndex],
+      foreign: layers.slice(liveIndex + 1),
       elsewhere: mounts
         .filter((mount) => mount.path !== real && names.includes(mount.source))
         .map((mount) => mount.path),
@@ -148,7 +148,7 @@ function findDevice([, source, , bind, hasOffset]: MountSubject, sections: Secti
   return node !== undefined && sections.has(`node ${node}`) ? parseDevice(sections, node) : undefined;
 }
 
-function isOfSource(mount: LiveMount, subject: MountSubject, sections: Sections): boolean {
+function matchesSource(mount: LiveMount, subject: MountSubject, sections: Sections): boolean {
   const [path, source, wantedType, bind] = subject;
   const type = wantedType || mount.type;
   // An import knows no source yet, and the kernel may call the root device /dev/root, which does not exist.

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { fstabEntries, parseMountinfo, writeFstab } from "./fstab.ts";
-import { misspelledOptions, optionsOfLive, remountOptions, sameOptions } from "./options.ts";
+import { areSameOptions, findMisspelledOptions, observeLiveOptions, remountOptions } from "./options.ts";
 
 const list = (text: string) => (text === "" ? [] : text.split(","));
 const live = (type: string, options: string) => ({ path: "/a", source: "a", type, options: list(options) });
@@ -49,7 +49,7 @@ test.each([
   ["ro,rw", "rw,ro", false],
   ["atime", "strictatime", false],
   ["nofail", "", false],
-])("%j means %j: %s", (a, b, same) => expect(sameOptions(list(a), list(b))).toBe(same));
+])("%j means %j: %s", (a, b, same) => expect(areSameOptions(list(a), list(b))).toBe(same));
 
 test.each([
   ["", "ext4", "rw,relatime,ro", "ro"],
@@ -63,7 +63,7 @@ test.each([
   ["size=1G", "tmpfs", "rw,size=2048k", "size=2048k"],
   ["size=10%", "tmpfs", "rw,size=2048k", "size=10%"],
 ])("%j on %s with %s is observed as %j", (wanted, type, has, observed) => {
-  expect(optionsOfLive(list(wanted), live(type, has))).toEqual(list(observed));
+  expect(observeLiveOptions(list(wanted), live(type, has))).toEqual(list(observed));
 });
 
 test("a remount of a bind mount drops the flag that was configured, and keeps the one that it inherited", () => {
@@ -76,7 +76,7 @@ test("only near misses count as misspelled", () => {
   const options = list(
     "default,netdev,inode46,nouuid,nolock,intr,tcp,sec=krb5,ssd,data=ordered,nfsvers=4,x-mine,noac,port=1,ip=a,bg",
   );
-  expect(misspelledOptions(options, [live("xfs", "inode64")])).toEqual([
+  expect(findMisspelledOptions(options, [live("xfs", "inode64")])).toEqual([
     ["default", "defaults"],
     ["netdev", "_netdev"],
     ["inode46", "inode64"],

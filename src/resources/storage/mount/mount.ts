@@ -32,20 +32,20 @@ import {
   warningAt,
 } from "../../framework/index.ts";
 import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../shared/device-uuid.ts";
-import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
+import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { commonTypes, findBootError, findEntryError } from "./boot-check.ts";
 import { type MountFacts, mountFacts } from "./facts.ts";
 import type { LiveMount } from "./fstab.ts";
 import {
   applyMount,
+  desiredMountState,
   entryValues,
   type MountRequest,
   needsFreshMount,
   plannedEntry,
   removeMount,
-  wantsMounted,
 } from "./operate.ts";
-import { isBind, misspelledOptions, optionsOfLive, sameOptions } from "./options.ts";
+import { areSameOptions, findMisspelledOptions, isBind, observeLiveOptions } from "./options.ts";
 import { type MountSettings, mountSettings } from "./schema.ts";
 
 export const mountKind = defineStorageStep(
@@ -107,7 +107,7 @@ export const mountKind = defineStorageStep(
       source === facts.source && type === facts.type
         ? describeUuidMismatch(facts.source, uuid, facts)
         : undefined,
-    findObstacle,
+    findPreconditionError,
   },
 );
 
@@ -160,14 +160,15 @@ function readValues({
     settings,
     ...entries.map((entry) => entryValues(entry, settings)),
   );
-  const shouldBeMounted = wantsMounted({
+  const shouldBeMounted = desiredMountState({
     mounted: settings.mounted,
     options: inFstab.options ?? settings.options,
   });
   const isMounted = live !== undefined || foreign.length > 0;
   const other = foreign.at(-1);
   return {
-    ...(live && driftedValues(mountSettings, settings, { options: optionsOfLive(settings.options, live) })),
+    ...(live &&
+      driftedValues(mountSettings, settings, { options: observeLiveOptions(settings.options, live) })),
     ...inFstab,
     uuid: keepsUuid ? undefined : uuid,
     boot_error: entries.flatMap((entry) => findBootError(entry, facts) ?? [])[0] ?? null,
@@ -185,7 +186,9 @@ function foreignMountValues(
   return type === settings.type ? { source: `${source} (another mount)` } : { type };
 }
 
-function findObstacle(request: ObstacleRequest<MountSettings, MountFacts>): Diagnostic | undefined {
+function findPreconditionError(
+  request: DevicePreconditionRequest<MountSettings, MountFacts>,
+): Diagnostic | undefined {
   const { desired, facts, prior } = request;
   const other = facts.foreign.at(-1);
   if (other !== undefined && (prior === undefined || desired.path === "/")) {
@@ -196,7 +199,7 @@ function findObstacle(request: ObstacleRequest<MountSettings, MountFacts>): Diag
 }
 
 const mustBeMountable = (request: MountRequest): boolean =>
-  wantsMounted(request.desired) === true ||
+  desiredMountState(request.desired) === true ||
   request.facts.live !== undefined ||
   isRequiredAtBoot(plannedEntry(request));
 
@@ -204,7 +207,7 @@ function findWarnings(request: MountRequest & { readonly desired: Settings<Mount
   const { facts } = request;
   const { source, type, options }: Settings<MountSettings> = request.desired;
   const { live, elsewhere, mounts, types } = facts;
-  const found = misspelledOptions(options, mounts).map(([name, near]) =>
+  const found = findMisspelledOptions(options, mounts).map(([name, near]) =>
     warningAt(
       "options",
       "unknown-mount-option",
@@ -236,12 +239,12 @@ function describeSideEffects(desired: Settings<MountSettings>, facts: MountFacts
   const hides =
     facts.hasContent &&
     facts.live === undefined &&
-    wantsMounted(desired) === true &&
+    desiredMountState(desired) === true &&
     desired.source !== desired.path;
-  const ofRoot = (options: readonly string[]) => options.filter((one) => /^(?:mode|uid|gid)=/.test(one));
+  const rootOptions = (options: readonly string[]) => options.filter((one) => /^(?:mode|uid|gid)=/.test(one));
   const keepsRoot =
     facts.live?.type === "tmpfs" &&
-    !sameOptions(ofRoot(desired.options), ofRoot(facts.entries[0]?.options ?? []));
+    !areSameOptions(rootOptions(desired.options), rootOptions(facts.entries[0]?.options ?? []));
   return [
     ...(keepsRoot
       ? [

@@ -20,7 +20,13 @@ import {
 import { findBootError, testMount, testOverlay } from "./boot-check.ts";
 import type { MountFacts } from "./facts.ts";
 import { writeFstab } from "./fstab.ts";
-import { effectiveOptions, optionsOfLive, ownOptions, remountOptions, sameOptions } from "./options.ts";
+import {
+  areSameOptions,
+  effectiveOptions,
+  filesystemOptions,
+  observeLiveOptions,
+  remountOptions,
+} from "./options.ts";
 import { type MountSettings, mountSettings } from "./schema.ts";
 import { mountScript, refuseReplaceablePaths, remountScript, unmountScript } from "./scripts.ts";
 
@@ -28,7 +34,7 @@ import { mountScript, refuseReplaceablePaths, remountScript, unmountScript } fro
 export type MountRequest = Pick<ApplyRequest<MountSettings, MountFacts>, "desired" | "facts" | "isIgnored">;
 
 /** Returns whether the file system is to be mounted, or undefined if it is mounted on demand and either state is right. */
-export function wantsMounted({
+export function desiredMountState({
   mounted,
   options,
 }: Pick<Desired<MountSettings>, "mounted" | "options">): boolean | undefined {
@@ -73,8 +79,8 @@ export function needsFreshMount(
   if (live === undefined || old === undefined) return false;
   const hasFixedOptions = /^(?:nfs|cifs|smb|fuse|overlay|vfat|exfat)/.test(live.type);
   const fixed = (all: readonly string[]) =>
-    ownOptions(all).filter((one) => hasFixedOptions || /^(?:subvol|offset=|r?bind$)/.test(one));
-  return !sameOptions(fixed(definiteValue(options) ?? []), fixed(old.options));
+    filesystemOptions(all).filter((one) => hasFixedOptions || /^(?:subvol|offset=|r?bind$)/.test(one));
+  return !areSameOptions(fixed(definiteValue(options) ?? []), fixed(old.options));
 }
 
 /** The live mount comes first: an entry that cannot be mounted would stop the next boot. */
@@ -103,21 +109,21 @@ export function applyMount(request: MountRequest): readonly Operation[] {
 const writeEntry = ({ fstab, entries }: MountFacts, entry: FstabEntry | undefined): readonly Operation[] =>
   writeFstab(fstab, ({ path }) => entries.some((old) => old.path === path), entry);
 
-function endsMounted(
+function willBeMounted(
   { desired, facts: { live, foreign }, isIgnored }: MountRequest,
   { options }: FstabEntry,
 ): boolean {
   const isMounted = live !== undefined || foreign.length > 0;
   return isIgnored("mounted")
     ? isMounted
-    : (wantsMounted({ mounted: desired.mounted, options }) ?? isMounted);
+    : (desiredMountState({ mounted: desired.mounted, options }) ?? isMounted);
 }
 
 /** Tests an entry that the boot depends on, unless the apply mounts it anyway. */
 function bootTest(request: MountRequest, entry: FstabEntry): readonly Operation[] {
   const { desired, facts } = request;
   if (!isRequiredAtBoot(entry)) return [];
-  if (!endsMounted(request, entry)) return [testMount(entry)];
+  if (!willBeMounted(request, entry)) return [testMount(entry)];
   const { live, device } = facts;
   if (live?.type === "overlay" && entry.type === "overlay") return [testOverlay(entry)];
   // No remount checks the options if only "nofail" or "noauto" is removed.
@@ -142,14 +148,14 @@ function liveOperations(request: MountRequest, entry: FstabEntry): readonly Oper
   } = facts;
   const unmountOne = unmount(old ?? entry);
   const uncover = foreign.map(() => unmountOne);
-  if (!endsMounted(request, entry)) return live === undefined ? uncover : [...uncover, unmountOne];
+  if (!willBeMounted(request, entry)) return live === undefined ? uncover : [...uncover, unmountOne];
   if (live === undefined) return [...uncover, mount(entry, foreign.length > 0 ? old : undefined)];
   if (request.isIgnored("options")) return uncover;
   if (needsFreshMount(desired, facts)) return [...uncover, unmountOne, mount(entry, old)];
   const previous = old?.options ?? [];
   const isCurrent =
-    sameOptions(effectiveOptions(entry.options), effectiveOptions(previous)) &&
-    sameOptions(entry.options, optionsOfLive(entry.options, live));
+    areSameOptions(effectiveOptions(entry.options), effectiveOptions(previous)) &&
+    areSameOptions(entry.options, observeLiveOptions(entry.options, live));
   if (isCurrent) return uncover;
   const remount = remountScript(entry, remountOptions(entry.options, previous, live));
   return [...uncover, slowScript(`remount ${entry.path}`, remount, { advice, work: `mount ${entry.path}` })];

@@ -19,7 +19,7 @@ const flags: Readonly<Record<string, Options>> = {
 
 const flagOptions = new Set(Object.entries(flags).flat(2));
 
-const implied = new Map([
+const impliedFlags = new Map([
   ["user", ["noexec", "nosuid", "nodev"]],
   ["users", ["noexec", "nosuid", "nodev"]],
   ["owner", ["nosuid", "nodev"]],
@@ -27,9 +27,9 @@ const implied = new Map([
 ]);
 
 /** Whether the options set a flag or clear it: the last one counts. Undefined if they do not mention it. */
-export function flagIn(options: Options, flag: string): boolean | undefined {
+export function getFlag(options: Options, flag: string): boolean | undefined {
   const last = options
-    .flatMap((one) => implied.get(one) ?? one)
+    .flatMap((one) => impliedFlags.get(one) ?? one)
     .findLast((one) => one === flag || flags[flag]!.includes(one));
   return last === undefined ? undefined : last === flag;
 }
@@ -41,9 +41,9 @@ export const effectiveOptions = (options: Options): Options =>
   options.filter((one) => !/^(?:defaults|auto|noauto|nofail|x-systemd\..*|comment=.*)$/.test(one));
 
 /** Whether both mean the same: order only matters among options that contradict each other. */
-export function sameOptions(a: Options, b: Options): boolean {
+export function areSameOptions(a: Options, b: Options): boolean {
   const meaning = (options: Options) => [
-    ...Object.keys(flags).map((flag) => flagIn(options, flag)),
+    ...Object.keys(flags).map((flag) => getFlag(options, flag)),
     ...options
       .filter((one) => one === "strictatime" || (one !== "defaults" && !flagOptions.has(one)))
       .toSorted(),
@@ -52,27 +52,27 @@ export function sameOptions(a: Options, b: Options): boolean {
 }
 
 /** The options of the file system itself. */
-export const ownOptions = (options: Options): Options =>
+export const filesystemOptions = (options: Options): Options =>
   effectiveOptions(options).filter((one) => !flagOptions.has(one) && one !== "_netdev");
 
 /** Whether a mount may have the flag unasked: a bind mount inherits it, FUSE adds it, the format cannot be written. */
-const comesUnasked = (flag: string, options: Options, { type }: LiveMount): boolean =>
+const isImplicitFlag = (flag: string, options: Options, { type }: LiveMount): boolean =>
   isBind(options) ||
   type.startsWith("fuse") ||
   (flag === "ro" && /^(?:squashfs|iso9660|erofs|udf|cramfs|overlay)$/.test(type));
 
 /** The kernel rounds the size of a tmpfs up to pages, which have up to this many bytes. */
-const largestPage = 64 * 1024;
+const maxPageBytes = 64 * 1024;
 
 /**
  * The wanted options, changed where the live mount contradicts them. Only the flags and the size of a tmpfs are compared: file
  * systems rename, add and omit their own options.
  */
-export function optionsOfLive(wanted: Options, live: LiveMount): Options {
+export function observeLiveOptions(wanted: Options, live: LiveMount): Options {
   let options = wanted;
   for (const [flag, opposites] of Object.entries(flags)) {
     const isSet = live.options.includes(flag);
-    const expected = flagIn(wanted, flag) ?? (isSet && comesUnasked(flag, wanted, live));
+    const expected = getFlag(wanted, flag) ?? (isSet && isImplicitFlag(flag, wanted, live));
     if (isSet === expected) continue;
     options = [
       ...options.filter((one) => one !== flag && !opposites.includes(one)),
@@ -83,7 +83,7 @@ export function optionsOfLive(wanted: Options, live: LiveMount): Options {
     list.findLast((one) => one.startsWith("size=")),
   );
   const bytes = (option = "") => parseSize(option.slice("size=".length)) ?? Number.NaN;
-  const isResized = live.type === "tmpfs" && Math.abs(bytes(size) - bytes(liveSize)) >= largestPage;
+  const isResized = live.type === "tmpfs" && Math.abs(bytes(size) - bytes(liveSize)) >= maxPageBytes;
   return isResized ? options.map((one) => (one === size ? liveSize! : one)) : options;
 }
 
@@ -94,9 +94,9 @@ export function optionsOfLive(wanted: Options, live: LiveMount): Options {
  */
 export function remountOptions(wanted: Options, previous: Options, live: LiveMount): Options {
   const stays = (flag: string) =>
-    live.options.includes(flag) && comesUnasked(flag, wanted, live) && flagIn(previous, flag) !== true;
+    live.options.includes(flag) && isImplicitFlag(flag, wanted, live) && getFlag(previous, flag) !== true;
   const named = Object.entries(flags).map(([flag, [opposite]]) =>
-    (flagIn(wanted, flag) ?? stays(flag)) ? flag : opposite!,
+    (getFlag(wanted, flag) ?? stays(flag)) ? flag : opposite!,
   );
   // Without a word about access times the kernel keeps `noatime`.
   const atime = wanted.includes("strictatime")
@@ -104,14 +104,14 @@ export function remountOptions(wanted: Options, previous: Options, live: LiveMou
     : named.includes("atime")
       ? ["relatime"]
       : [];
-  const own = ownOptions(wanted)
+  const own = filesystemOptions(wanted)
     .filter((one) => one !== "loop")
     .map((one) => (one === "rbind" ? "bind" : one));
   return ["remount", ...own, ...named, ...atime];
 }
 
 /** Common options that no mount of a host may happen to show. */
-const common =
+const commonOptions =
   splitWords(`defaults auto noauto nofail _netdev bind rbind loop user users nouser owner group relatime norelatime
   lazytime nolazytime sync async dirsync nosymfollow shared rshared slave rslave private rprivate discard nodiscard acl noacl
   errors commit size mode uid gid umask dmask fmask nr_inodes subvol subvolid compress credentials username vers hard soft
@@ -122,13 +122,17 @@ const lookalikes =
   /^(?:cruid|nouuid|grpid|noac|nocto|noload|nolock|ac|ver|wsync|guest|.*quota|.size|.*context)$/;
 
 /** Pairs of an unknown option and the known one that it nearly spells, by the common options and those in use on the host. */
-export function misspelledOptions(
+export function findMisspelledOptions(
   options: Options,
   mounts: readonly LiveMount[],
 ): readonly (readonly [string, string])[] {
-  const nameOf = (option: string) => option.split("=")[0]!;
-  const known = new Set([...flagOptions, ...common, ...mounts.flatMap((mount) => mount.options.map(nameOf))]);
-  return options.map(nameOf).flatMap((name) => {
+  const optionName = (option: string) => option.split("=")[0]!;
+  const known = new Set([
+    ...flagOptions,
+    ...commonOptions,
+    ...mounts.flatMap((mount) => mount.options.map(optionName)),
+  ]);
+  return options.map(optionName).flatMap((name) => {
     const isKnown = known.has(name) || known.has(name.replace(/^no/, "")) || lookalikes.test(name);
     const near = isKnown ? undefined : findClosestName(name, known);
     return near === undefined ? [] : [[name, near] as const];

@@ -16,7 +16,7 @@ import {
   stringList,
 } from "../../framework/index.ts";
 import { identityError } from "../shared/identity-check.ts";
-import { sameOptions } from "./options.ts";
+import { areSameOptions } from "./options.ts";
 
 const path = absolutePath(() => ({ what: "anything", followsLinks: true }));
 
@@ -66,7 +66,7 @@ export const mountSettings = {
     description:
       "The mount options. Changing them remounts the file system. Drift detection compares all options with `/etc/fstab`. For the active mount, it compares only `ro`, `nosuid`, `nodev`, `noexec`, `noatime`, `nodiratime` and the `size` of a tmpfs.",
     check: each(checkOption),
-    equivalent: sameOptions,
+    equivalent: areSameOptions,
   }),
   pass: number({
     optional: true,

@@ -16,10 +16,10 @@ import {
   script,
   walkFunctions,
 } from "../../framework/index.ts";
-import { effectiveOptions, flagIn, isBind } from "./options.ts";
+import { effectiveOptions, getFlag, isBind } from "./options.ts";
 
 /** Sets the variable to a name of the path that nobody else can redirect, and `$exact` where mount(8) must take it as it is. */
-const pin = (path: string, variable: "source" | "target", descriptor: number): Script =>
+const pinPath = (path: string, variable: "source" | "target", descriptor: number): Script =>
   path === "/"
     ? raw(`${variable}=/`)
     : script`${exitOnRefusal(path)}
@@ -61,14 +61,14 @@ export function refuseReplaceablePaths(configured: FstabEntry): Script {
   return lines([
     walkFunctions,
     ...paths.map((path) => requireTrustedLocation(path, reason)),
-    refuseUsersImage(entry),
+    refuseUntrustedImage(entry),
   ]);
 }
 
 /** Fails if a user can modify an image file, and so add set-id programs or devices that the options do not disable. */
-function refuseUsersImage(entry: FstabEntry): Script {
+function refuseUntrustedImage(entry: FstabEntry): Script {
   const { source, options } = entry;
-  const isHarmless = ["nosuid", "nodev"].every((flag) => flagIn(options, flag));
+  const isHarmless = ["nosuid", "nodev"].every((flag) => getFlag(options, flag));
   if (isHarmless || isBind(options) || !hasLocalSource(entry)) return raw("");
   return script`[ ! -f ${source} ] || ( ${requireTrustedTrees([source])} ) ||
   { echo 'To mount an image that another user can modify, add the options "nosuid" and "nodev".' >&2; exit 1; }`;
@@ -86,11 +86,11 @@ export function mountScript(entry: FstabEntry): Script {
   return lines([
     walkFunctions,
     script`exact=`,
-    hasLocalSource(entry) ? pin(source, "source", 6) : script`source=${source}`,
+    hasLocalSource(entry) ? pinPath(source, "source", 6) : script`source=${source}`,
     exitOnRefusal(path),
     script`[ -f ${path} ] || c3x_cd_create ${path} || c3x_refuse "$c3x_reason"
 made=$c3x_created`,
-    pin(path, "target", 7),
+    pinPath(path, "target", 7),
     ...(isTag ? [script`[ -z "$exact" ] || source=$(findfs "$source") || exit`] : []),
     script`options=${options.join(",") || "defaults"}`,
     ...(isSplit ? [script`[ -z "$exact" ] || options=${bind.join(",")}`] : []),
@@ -113,7 +113,7 @@ export const remountScript = (
   options: readonly string[],
 ): Script => script`${walkFunctions}
 exact=
-${pin(path, "target", 7)}
+${pinPath(path, "target", 7)}
 # shellcheck disable=SC2086 # The variable holds options, or is empty.
 mount $exact -o ${options.join(",")} ${source} "$target"`;
 

@@ -50,8 +50,11 @@ export const deviceMissing = bool({
 
 type IdentitySettings = { readonly uuid: Attribute<string>; readonly identity_error: Attribute<string> };
 
-/** The input of {@link DeviceChecks.findObstacle}. */
-export type ObstacleRequest<S, F> = Pick<ApplyRequest<S, F>, "desired" | "facts" | "prior" | "isIgnored">;
+/** The input of {@link DeviceChecks.findPreconditionError}. */
+export type DevicePreconditionRequest<S, F> = Pick<
+  ApplyRequest<S, F>,
+  "desired" | "facts" | "prior" | "isIgnored"
+>;
 
 /** The checks that protect the device of a storage kind. */
 export interface DeviceChecks<S, F> {
@@ -77,13 +80,13 @@ export interface DeviceChecks<S, F> {
    * Returns the reason why the object cannot be applied. It takes the place of `preconditions`, which would run before the identity
    * check: advice such as "erase it" must not be given about the wrong disk.
    */
-  readonly findObstacle: (request: ObstacleRequest<S, F>) => Diagnostic | undefined;
+  readonly findPreconditionError: (request: DevicePreconditionRequest<S, F>) => Diagnostic | undefined;
 }
 
 const code = "device-identity-mismatch";
 const summary = "Device identity does not match the state";
-const forget = "`conn3x state rm ADDRESS` (or `tofu state rm`)";
-const removalAdvice = `Nothing was removed. Remove this step from the state with ${forget}, which leaves the disks and /etc/fstab unchanged.`;
+const stateRmCommand = "`conn3x state rm ADDRESS` (or `tofu state rm`)";
+const removalAdvice = `Nothing was removed. Remove this step from the state with ${stateRmCommand}, which leaves the disks and /etc/fstab unchanged.`;
 
 /** Defines a step kind whose refreshes, plans, applies and removals first compare the device with the identity in the state. */
 export function defineStorageStep<
@@ -93,10 +96,16 @@ export function defineStorageStep<
   N extends string = never,
 >(
   definition: StepDefinition<S, F, Q, never, N> & { readonly preconditions?: never },
-  { setting, resolvedBy = [], mismatch, isDetached, findObstacle }: DeviceChecks<NoInfer<S>, NoInfer<F>>,
+  {
+    setting,
+    resolvedBy = [],
+    mismatch,
+    isDetached,
+    findPreconditionError: findObstacle,
+  }: DeviceChecks<NoInfer<S>, NoInfer<F>>,
 ): ReturnType<typeof defineStep> {
   const { settings, occupies, read, plan } = definition;
-  const changeAdvice = `If the disk has a new name, update "${setting}", preferably to a stable path in /dev/disk/by-id. If you replaced the disk or volume on purpose, remove this step from the state with ${forget}. The next apply will then use the replacement.`;
+  const changeAdvice = `If the disk has a new name, update "${setting}", preferably to a stable path in /dev/disk/by-id. If you replaced the disk or volume on purpose, remove this step from the state with ${stateRmCommand}. The next apply will then use the replacement.`;
 
   function checkIdentity(
     facts: F,

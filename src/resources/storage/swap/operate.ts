@@ -56,15 +56,15 @@ export function applySwap({
   const isNewFile = size !== undefined && size !== facts.size;
   const staysInUse = active && !isNewFile && facts.livePriority === priority;
   const operations: Operation[] = [];
-  if (isNewFile) operations.push(onArea(path, "create", createFile(path, size, isInUse), true));
+  if (isNewFile) operations.push(swapOperation(path, "create", createFile(path, size, isInUse), true));
   else if (!isSwap(facts))
-    operations.push(onArea(path, "format", script`${requireBlank(path)}; mkswap ${path}`));
+    operations.push(swapOperation(path, "format", script`${requireBlank(path)}; mkswap ${path}`));
   else if (isInUse && !staysInUse) operations.push(deactivate(path, facts));
   if (active && !staysInUse)
     operations.push(
-      onArea(path, "activate", lines([requireSameDevice(path, facts), activate(path, priority)])),
+      swapOperation(path, "activate", lines([requireSameDevice(path, facts), activate(path, priority)])),
     );
-  return [...operations, ...store(stored, path, facts, isNewFile)];
+  return [...operations, ...updateFstab(stored, path, facts, isNewFile)];
 }
 
 /**
@@ -72,7 +72,7 @@ export function applySwap({
  *
  * @param isNewFile whether the file is created again, so that its previous UUID and label no longer exist
  */
-function store(
+function updateFstab(
   { active, priority }: SwapOptions,
   path: string,
   facts: SwapFacts,
@@ -127,9 +127,9 @@ const requireSameDevice = (path: string, { device, size }: SwapFacts): Script =>
   size === undefined ? requireSameUuid(path, device) : raw("");
 
 const deactivate = (path: string, facts: SwapFacts): Operation =>
-  onArea(path, "deactivate", lines([requireSameDevice(path, facts), script`swapoff ${path}`]));
+  swapOperation(path, "deactivate", lines([requireSameDevice(path, facts), script`swapoff ${path}`]));
 
-const onArea = (path: string, verb: string, body: Script, parents = false): Operation =>
+const swapOperation = (path: string, verb: string, body: Script, parents = false): Operation =>
   slowScript(
     `${verb} the swap space ${path}`,
     script`${requireTrustedPath(path, parents)}

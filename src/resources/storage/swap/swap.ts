@@ -25,7 +25,7 @@ import {
 } from "../../framework/index.ts";
 import { formatSize } from "../shared/block-devices.ts";
 import { describeUuidMismatch, searchForUuid, uuidAlias, uuidToRecord } from "../shared/device-uuid.ts";
-import { defineStorageStep, type ObstacleRequest } from "../shared/identity-check.ts";
+import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { type SwapFacts, swapFacts } from "./facts.ts";
 import { applySwap, isSwap, parseSwapOptions, removeSwap } from "./operate.ts";
 import { type SwapSettings, swapSettings } from "./schema.ts";
@@ -65,7 +65,7 @@ export const swapKind = defineStorageStep(
     setting: "path",
     mismatch: (facts, { path, uuid }) => describeUuidMismatch(path, uuid, facts),
     isDetached: ({ device }) => device.state === "missing",
-    findObstacle,
+    findPreconditionError,
   },
 );
 
@@ -88,7 +88,10 @@ function readValues({
   });
 }
 
-function findObstacle({ desired, facts }: ObstacleRequest<SwapSettings, SwapFacts>): Diagnostic | undefined {
+function findPreconditionError({
+  desired,
+  facts,
+}: DevicePreconditionRequest<SwapSettings, SwapFacts>): Diagnostic | undefined {
   const { device } = facts;
   const refuse = (problem: string) =>
     errorAt("path", "unusable-swap-space", "Cannot use path as swap space", `${desired.path} ${problem}.`);

@@ -38,12 +38,12 @@ import {
   writeText,
 } from "../../framework/index.ts";
 import { type ApparmorFacts, apparmorFacts, linkDirectories, policyDirectory, securityfs } from "./facts.ts";
-import { declaredProfiles } from "./profiles.ts";
+import { parseDeclaredProfiles } from "./profiles.ts";
 import { type ProfileSettings, profileSettings } from "./schema.ts";
 
-type Named = { readonly name: string };
+type NamedProfile = { readonly name: string };
 
-const pathOf = ({ name }: Named): string => `${policyDirectory}/${name}`;
+const policyPath = ({ name }: NamedProfile): string => `${policyDirectory}/${name}`;
 
 export const apparmorProfileKind = defineStep({
   name: "apparmor_profile",
@@ -65,7 +65,7 @@ export const apparmorProfileKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     paths: [{ pattern: `${policyDirectory}/{name}`, occupies: sharedFile }],
-    lock: ({ settings }) => pathOf(settings),
+    lock: ({ settings }) => policyPath(settings),
   },
   read: {
     query: apparmorFacts,
@@ -96,7 +96,7 @@ function readValues({
 
 /** Of each profile of the file. One that is loaded as `kill` or `unconfined` because it says so is in force. */
 const liveModes = ({ file, loaded }: ApparmorFacts): readonly string[] =>
-  declaredProfiles(getFileText(file)).map(({ name, mode }) => {
+  parseDeclaredProfiles(getFileText(file)).map(({ name, mode }) => {
     const live = loaded?.get(name) ?? "disabled";
     return live === mode && live !== "complain" ? "enforce" : live;
   });
@@ -109,7 +109,7 @@ function checkProfile(
   if (!facts.hasParser) return [missingProgramError("name", "apparmor_parser", "apparmor")];
   if (desired.content === null && facts.file.content === undefined) {
     const hint = didYouMean(desired.name, facts.names);
-    const detail = `${pathOf(desired)} does not exist on the host.${hint} Set "content" to create it.`;
+    const detail = `${policyPath(desired)} does not exist on the host.${hint} Set "content" to create it.`;
     return [
       markPersistentIfMisspelled(
         hint !== "",
@@ -126,7 +126,7 @@ function checkProfile(
         "The running kernel cannot load AppArmor profiles. To write the files without loading them, set live = false.",
       ),
     ];
-  const complains = declaredProfiles(desired.content ?? getFileText(facts.file)).some(
+  const complains = parseDeclaredProfiles(desired.content ?? getFileText(facts.file)).some(
     ({ mode }) => mode === "complain",
   );
   if (!complains || ignoresMode || desired.mode !== "enforce") return undefined;
@@ -149,7 +149,7 @@ function configureProfile({
   const mode = desired.mode === ignored || isIgnored("mode") ? facts.linked : desired.mode;
   const content = desired.content ?? undefined;
   const file = {
-    ...systemFile(pathOf(desired)),
+    ...systemFile(policyPath(desired)),
     validate: "apparmor_parser --skip-kernel-load --skip-cache <%s",
   };
   const stored = [
@@ -165,31 +165,31 @@ function configureProfile({
 }
 
 /** The parser follows the links of the mode by itself. */
-const load = (profile: Named): Operation =>
+const load = (profile: NamedProfile): Operation =>
   slowScript(
-    `load ${pathOf(profile)}`,
-    script`apparmor_parser --replace --skip-read-cache --write-cache ${pathOf(profile)}`,
+    `load ${policyPath(profile)}`,
+    script`apparmor_parser --replace --skip-read-cache --write-cache ${policyPath(profile)}`,
   );
 
 /** Unloads the profiles of the file as it was found, but for those that the policy `kept` declares. */
-function unload({ file, loaded }: ApparmorFacts, kept = ""): readonly Operation[] {
-  const staying = new Set(declaredProfiles(kept).map(({ name }) => name));
-  return declaredProfiles(getFileText(file))
+function unload({ file, loaded }: ApparmorFacts, newPolicy = ""): readonly Operation[] {
+  const staying = new Set(parseDeclaredProfiles(newPolicy).map(({ name }) => name));
+  return parseDeclaredProfiles(getFileText(file))
     .filter(({ name }) => loaded?.has(name) && !staying.has(name))
     .map(({ name }) =>
       quickScript(`unload the profile ${name}`, script`printf %s ${name} >${securityfs}/.remove`),
     );
 }
 
-function linkMode(profile: Named, mode: string): Operation {
+function linkMode(profile: NamedProfile, mode: string): Operation {
   const links = Object.entries(linkDirectories).map(([linked, name]) => {
     const directory = `${policyDirectory}/${name}`;
     const link = `${directory}/${profile.name}`;
     return linked === mode
-      ? script`mkdir -p ${directory} && ln -sfn ${pathOf(profile)} ${link} || exit`
+      ? script`mkdir -p ${directory} && ln -sfn ${policyPath(profile)} ${link} || exit`
       : script`rm -f ${link} || exit`;
   });
-  return quickScript(`set the mode of ${pathOf(profile)}`, lines(links));
+  return quickScript(`set the mode of ${policyPath(profile)}`, lines(links));
 }
 
 /** The file of a package stays, and is enforced again. */
@@ -200,6 +200,6 @@ function removeProfile(prior: Stored<ProfileSettings>, facts: ApparmorFacts): re
   return [
     ...(isLive ? unload(facts) : []),
     ...unlink,
-    ...removeText(facts.file, { path: pathOf(prior), follow: false }),
+    ...removeText(facts.file, { path: policyPath(prior), follow: false }),
   ];
 }

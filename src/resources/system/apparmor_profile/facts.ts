@@ -10,7 +10,7 @@ import {
   splitNonEmptyLines,
   type TextFile,
 } from "../../framework/index.ts";
-import { loadedProfiles } from "./profiles.ts";
+import { parseLoadedProfiles } from "./profiles.ts";
 
 export const policyDirectory = "/etc/apparmor.d";
 export const securityfs = "/sys/kernel/security/apparmor";
@@ -29,8 +29,8 @@ export interface ApparmorFacts {
   readonly names: readonly string[];
 }
 
-const loadedIn = memoizeParser((sections: Sections) =>
-  sections.has("loaded") ? loadedProfiles(sections.get("loaded")!) : undefined,
+const readLoadedProfiles = memoizeParser((sections: Sections) =>
+  sections.has("loaded") ? parseLoadedProfiles(sections.get("loaded")!) : undefined,
 );
 
 export const apparmorFacts = defineSystemQuery<ApparmorFacts, string, { readonly name: string }>({
@@ -51,7 +51,7 @@ fi`,
     linked:
       (["disabled", "complain"] as const).find((mode) => sections.has(`${linkDirectories[mode]}/${name}`)) ??
       "enforce",
-    loaded: loadedIn(sections),
+    loaded: readLoadedProfiles(sections),
     hasParser: sections.hasProgram("apparmor_parser"),
     names: splitNonEmptyLines(sections.get("names")),
   }),

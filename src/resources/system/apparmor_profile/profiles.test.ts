@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { declaredProfiles, loadedProfiles } from "./profiles.ts";
+import { parseDeclaredProfiles, parseLoadedProfiles } from "./profiles.ts";
 
 test.each([
   [
@@ -14,9 +14,9 @@ test.each([
   ["profile a /bin/a flags=(unconfined) {\n userns,\n}", ["a unconfined"]],
   ["# profile a {\n", []],
 ])("%j", (policy, expected) => {
-  expect(declaredProfiles(policy).map(({ name, mode }) => `${name} ${mode}`)).toEqual(expected);
+  expect(parseDeclaredProfiles(policy).map(({ name, mode }) => `${name} ${mode}`)).toEqual(expected);
 });
 
 test("a loaded profile may have parentheses in its name", () => {
-  expect([...loadedProfiles("a (b) (complain)\n")]).toEqual([["a (b)", "complain"]]);
+  expect([...parseLoadedProfiles("a (b) (complain)\n")]).toEqual([["a (b)", "complain"]]);
 });

@@ -10,7 +10,7 @@ export interface Profile {
 }
 
 /** Top-level profiles only. A brace opens a block where it stands alone; inside a word it is a pattern or a variable. */
-export function declaredProfiles(policy: string): readonly Profile[] {
+export function parseDeclaredProfiles(policy: string): readonly Profile[] {
   const profiles: Profile[] = [];
   let depth = 0;
   let head = "";
@@ -18,7 +18,7 @@ export function declaredProfiles(policy: string): readonly Profile[] {
     if (depth === 0 && /^\s*(?:profile\s|"?\/)/.test(line)) head = "";
     for (const word of line.match(/(?:"[^"]*"|\S)+/g) ?? []) {
       if (depth === 0 && /\{\}?$/.test(word))
-        profiles.push(...profileOf(`${head} ${word.replace(/\{\}?$/, "")}`));
+        profiles.push(...parseProfileHeader(`${head} ${word.replace(/\{\}?$/, "")}`));
       if (depth === 0) head += ` ${word}`;
       const bare = word.replace(/\\.|"[^"]*"/g, "");
       depth += bare.split("{").length - bare.split("}").length;
@@ -27,7 +27,7 @@ export function declaredProfiles(policy: string): readonly Profile[] {
   return profiles;
 }
 
-function profileOf(head: string): readonly Profile[] {
+function parseProfileHeader(head: string): readonly Profile[] {
   const [, quoted, bare] = /^\s*(?:profile\s+|(?="?\/))(?:"([^"]+)"|(\S+))/.exec(head) ?? [];
   const name = quoted ?? bare;
   // A name with a variable is known to the parser only.
@@ -36,7 +36,7 @@ function profileOf(head: string): readonly Profile[] {
 }
 
 /** Modes by name, from the lines `NAME (MODE)` of securityfs. */
-export const loadedProfiles = (text: string): ReadonlyMap<string, string> =>
+export const parseLoadedProfiles = (text: string): ReadonlyMap<string, string> =>
   new Map(
     splitNonEmptyLines(text).map((row) => [
       row.slice(0, row.lastIndexOf(" (")),

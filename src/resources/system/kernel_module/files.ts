@@ -21,13 +21,13 @@ export const kernelName = (name: string): string => name.replaceAll("-", "_");
 const quoteOption = (value: string): string => (/^[\w,.:/=+@%-]+$/.test(value) ? value : `"${value}"`);
 
 /** `blacklist` alone only ignores the module's aliases: by its name, or as a dependency, it would still load. */
-const blocking = (name: string) => [`blacklist ${name}`, `install ${name} /bin/false`];
+const blockingLines = (name: string) => [`blacklist ${name}`, `install ${name} /bin/false`];
 
 export function formatOptionsFile(name: string, { state, options }: ModuleConfig): string {
   const words = knownEntries(options).map(([key, value]) => `${key}=${quoteOption(value)}`);
   return [
     "# Managed by Conn3x.",
-    ...(state === "blocked" ? blocking(name) : []),
+    ...(state === "blocked" ? blockingLines(name) : []),
     ...(words.length === 0 ? [] : [`options ${name} ${words.join(" ")}`]),
     "",
   ].join("\n");
@@ -41,7 +41,7 @@ export function parseModuleFiles(name: string, load: string, options: string): M
     .flatMap((line) => [...line.matchAll(/([\w.-]+)=(?:"([^"]*)"|(\S*))/g)]);
   const unblocked = load.split("\n").includes(name) ? "loaded" : "on_demand";
   return {
-    state: blocking(name).every((line) => lines.includes(line)) ? "blocked" : unblocked,
+    state: blockingLines(name).every((line) => lines.includes(line)) ? "blocked" : unblocked,
     options: Object.fromEntries(assignments.map(([, key, quoted, bare]) => [key, quoted ?? bare])),
   };
 }

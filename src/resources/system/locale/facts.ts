@@ -9,7 +9,7 @@ import {
   splitNonEmptyLines,
   type TextFile,
 } from "../../framework/index.ts";
-import { definitionOf, generates, isBuiltIn, normalLocale } from "./names.ts";
+import { definitionName, isBuiltIn, isEntryForLocale, normalizeLocale } from "./names.ts";
 
 export const listPath = "/etc/locale.gen";
 
@@ -36,23 +36,23 @@ export const localeFacts = defineSystemQuery<LocaleFacts, string, { readonly nam
   buildScript: (names) => script`c3x_section available; locale -a 2>/dev/null
 c3x_show ${supportedPath}
 if [ -e /etc/debian_version ]; then c3x_section debian; fi
-for name in ${names.map(definitionOf)}; do
+for name in ${names.map(definitionName)}; do
   if [ -f "/usr/share/i18n/locales/$name" ]; then c3x_section "definition $name"; fi
 done`,
   facts([list, debian, systemd], sections, name) {
-    const isIt = (other: string) => normalLocale(other) === normalLocale(name);
+    const isSameLocale = (other: string) => normalizeLocale(other) === normalizeLocale(name);
     const settings = sections.has("debian")
       ? { path: debianSettings, file: debian! }
       : { path: systemdSettings, file: systemd! };
-    const isListed = splitNonEmptyLines(getFileText(list!)).some((line) => generates(line, name));
+    const isListed = splitNonEmptyLines(getFileText(list!)).some((line) => isEntryForLocale(line, name));
     return {
-      available: isBuiltIn(name) || splitNonEmptyLines(sections.get("available")).some(isIt),
+      available: isBuiltIn(name) || splitNonEmptyLines(sections.get("available")).some(isSameLocale),
       list: list!,
       unlisted: list!.content !== undefined && !isBuiltIn(name) && !isListed,
-      hasDefinition: sections.has(`definition ${definitionOf(name)}`),
+      hasDefinition: sections.has(`definition ${definitionName(name)}`),
       supported: splitNonEmptyLines(sections.get(supportedPath)),
       settings,
-      isDefault: isIt(readShellVariable(settings.file, "LANG") ?? ""),
+      isDefault: isSameLocale(readShellVariable(settings.file, "LANG") ?? ""),
     };
   },
 });

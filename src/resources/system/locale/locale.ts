@@ -33,7 +33,7 @@ import {
   writeText,
 } from "../../framework/index.ts";
 import { type LocaleFacts, listPath, localeFacts } from "./facts.ts";
-import { definitionOf, generates, isBuiltIn, normalLocale } from "./names.ts";
+import { definitionName, isBuiltIn, isEntryForLocale, normalizeLocale } from "./names.ts";
 
 type LocaleSettings = typeof localeSettings;
 
@@ -43,7 +43,7 @@ const localeSettings = {
     identity: true,
     description: "The name of the locale, such as `de_DE.UTF-8`.",
     check: matching(/^[A-Za-z]\w*(?:\.[\w-]+)?(?:@\w+)?$/, 'the name of a locale such as "en_US.UTF-8"'),
-    equivalent: (a, b) => normalLocale(a) === normalLocale(b),
+    equivalent: (a, b) => normalizeLocale(a) === normalizeLocale(b),
   }),
   default: bool({
     optional: true,
@@ -83,15 +83,16 @@ export const localeKind = defineStep({
 });
 
 /** The name and the character map that generate it; undefined if neither the host's list nor the name has a character map. */
-function recipe(name: string, { supported }: LocaleFacts): readonly string[] | undefined {
-  const line = supported.find((one) => generates(one, name));
+function findLocaleEntry(name: string, { supported }: LocaleFacts): readonly string[] | undefined {
+  const line = supported.find((one) => isEntryForLocale(one, name));
   if (line !== undefined) return splitWords(line);
   const codeset = /\.([^@]+)/.exec(name)?.[1];
   return codeset === undefined ? undefined : [name, codeset.toUpperCase().replace(/^UTF8$/, "UTF-8")];
 }
 
 function checkCanGenerate(name: string, facts: LocaleFacts): Problems {
-  if ((facts.available && !facts.unlisted) || (facts.hasDefinition && recipe(name, facts))) return undefined;
+  if ((facts.available && !facts.unlisted) || (facts.hasDefinition && findLocaleEntry(name, facts)))
+    return undefined;
   const hint = didYouMean(
     name,
     facts.supported.flatMap((line) => splitWords(line).slice(0, 1)),
@@ -115,11 +116,11 @@ function checkCanGenerate(name: string, facts: LocaleFacts): Problems {
 
 function generateLocale({ desired, facts }: ApplyRequest<LocaleSettings, LocaleFacts>): readonly Operation[] {
   const { name } = desired;
-  const [listed = name, charmap = ""] = recipe(name, facts) ?? [];
+  const [listed = name, charmap = ""] = findLocaleEntry(name, facts) ?? [];
   const operations: Operation[] = [];
   if (!facts.available) {
     // Status 1 of localedef(1): there were warnings, and the locale was written.
-    const generate = script`localedef -c -i ${definitionOf(name)} -f ${charmap} ${listed} || [ $? = 1 ]`;
+    const generate = script`localedef -c -i ${definitionName(name)} -f ${charmap} ${listed} || [ $? = 1 ]`;
     const check = script`locale -m | grep -qxF ${charmap} || { echo ${`the character map ${charmap} is not installed`} >&2; exit 1; }`;
     operations.push(
       slowScript(`generate the locale ${name}`, script`${check}; ${generate}`, { work: "locales" }),
@@ -135,7 +136,7 @@ function generateLocale({ desired, facts }: ApplyRequest<LocaleSettings, LocaleF
 const writeList = (name: string, line: string, { list }: LocaleFacts): readonly Operation[] =>
   writeText(
     list,
-    withEntry(list, (one) => generates(one.replace(/^# ?(?=\S)/, ""), name), line),
+    withEntry(list, (one) => isEntryForLocale(one.replace(/^# ?(?=\S)/, ""), name), line),
     systemFile(listPath),
   );
 
@@ -150,13 +151,13 @@ function removeLocale({
   createdContainer: wasGenerated,
 }: DeleteRequest<LocaleSettings, LocaleFacts>): readonly Operation[] {
   const { name } = prior;
-  const [listed = name, charmap = ""] = recipe(name, facts) ?? [];
+  const [listed = name, charmap = ""] = findLocaleEntry(name, facts) ?? [];
   const deletes = wasGenerated || prior.on_remove === "delete";
   const operations = facts.isDefault && deletes ? [...writeDefault(undefined, facts)] : [];
   if (isBuiltIn(name)) return operations;
   if (facts.list.content !== undefined && !facts.unlisted)
     operations.push(...writeList(name, `# ${listed} ${charmap}`, facts));
-  const names = [...new Set([name, listed].map(normalLocale))];
+  const names = [...new Set([name, listed].map(normalizeLocale))];
   if (facts.available && deletes)
     operations.push(
       slowScript(`delete the locale ${name}`, script`localedef --delete-from-archive ${names}`, {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { generates } from "./names.ts";
+import { isEntryForLocale } from "./names.ts";
 
 test.each([
   ["de_DE.UTF-8 UTF-8", "de_DE.utf8", true],
@@ -8,4 +8,4 @@ test.each([
   ["de_DE ISO-8859-1", "de_DE.UTF-8", false],
   ["de_DE.UTF-8 UTF-8", "de_DE", false],
   ["# de_DE.UTF-8 UTF-8", "de_DE.UTF-8", false],
-])("%s generates %s: %s", (line, name, expected) => expect(generates(line, name)).toBe(expected));
+])("%s generates %s: %s", (line, name, expected) => expect(isEntryForLocale(line, name)).toBe(expected));

@@ -36,7 +36,7 @@ export interface SelinuxFacts {
 /** Empty texts for what is not set. */
 export type SelinuxSubject = readonly [boolean: string, rule: string];
 
-const kernel = "/sys/fs/selinux";
+const selinuxfs = "/sys/fs/selinux";
 
 export const selinuxFacts = defineSystemQuery<SelinuxFacts, SelinuxSubject, Planned<SelinuxSettings>>({
   subject: ({ boolean, files, port }) => [
@@ -45,13 +45,13 @@ export const selinuxFacts = defineSystemQuery<SelinuxFacts, SelinuxSubject, Plan
   ],
   files: () => [configPath],
   buildScript: (subjects) => script`c3x_programs semanage
-c3x_show ${kernel}/enforce /var/lib/selinux/*/active/*.local /etc/selinux/*/active/*.local
+c3x_show ${selinuxfs}/enforce /var/lib/selinux/*/active/*.local /etc/selinux/*/active/*.local
 for store in /var/lib/selinux/* /var/lib/selinux/*/active /etc/selinux/*/active; do
   if [ -d "$store" ] && ! [ -r "$store" ]; then c3x_section denied; fi
 done
 for name in ${subjects.flatMap(([name]) => name || [])}; do
-  if [ -f ${kernel}/booleans/"$name" ]; then c3x_show ${kernel}/booleans/"$name"
-  elif cd ${kernel}/booleans 2>/dev/null; then c3x_section booleans; printf '%s\n' *
+  if [ -f ${selinuxfs}/booleans/"$name" ]; then c3x_show ${selinuxfs}/booleans/"$name"
+  elif cd ${selinuxfs}/booleans 2>/dev/null; then c3x_section booleans; printf '%s\n' *
   fi
 done`,
   facts([config], sections, [boolean, rule]) {
@@ -63,7 +63,7 @@ done`,
         sections.get(`/var/lib/selinux/${policy}/active/${name}.local`) ??
           sections.get(`/etc/selinux/${policy}/active/${name}.local`),
       );
-    const enforces = sections.get(`${kernel}/enforce`)?.startsWith("1");
+    const enforces = sections.get(`${selinuxfs}/enforce`)?.startsWith("1");
     const liveMode = enforces ? "enforcing" : "permissive";
     return {
       config: config!,
@@ -72,23 +72,23 @@ done`,
       storedBoolean: local("booleans")
         .find((row) => row.startsWith(`${boolean}=`))
         ?.endsWith("=1"),
-      liveBoolean: sections.get(`${kernel}/booleans/${boolean}`)?.startsWith("1"),
+      liveBoolean: sections.get(`${selinuxfs}/booleans/${boolean}`)?.startsWith("1"),
       booleans: splitNonEmptyLines(sections.get("booleans")),
-      type: typeIn(local(rule.startsWith("/") ? "file_contexts" : "ports"), rule),
+      type: findRuleType(local(rule.startsWith("/") ? "file_contexts" : "ports"), rule),
       hasSemanage: sections.hasProgram("semanage"),
     };
   },
 });
 
 /** @param rows `PATTERN CONTEXT`, or `portcon tcp 6000 - 6010 CONTEXT`; a context is `user:role:type:level` */
-function typeIn(rows: readonly string[], rule: string): string | undefined {
-  const keyOf = ([first, protocol, ...ports]: readonly string[]) => {
+function findRuleType(rows: readonly string[], rule: string): string | undefined {
+  const ruleKey = ([first, protocol, ...ports]: readonly string[]) => {
     if (first === "portcon") return `${ports.join("")}/${protocol}`;
     return protocol === undefined ? first : undefined;
   };
   const context = rows
     .map(splitWords)
-    .find((words) => keyOf(words.slice(0, -1)) === rule)
+    .find((words) => ruleKey(words.slice(0, -1)) === rule)
     ?.at(-1);
   return context?.split(":")[2] ?? context;
 }

@@ -32,7 +32,7 @@ export function configureSelinux(desired: Setting, facts: SelinuxFacts): readonl
     // -P rebuilds the policy, which takes seconds.
     const persist = facts.storedBoolean === enabled ? [] : ["-P"];
     return [
-      onPolicy(
+      policyOperation(
         `set the SELinux boolean ${boolean}`,
         script`setsebool ${persist} ${boolean} ${enabled ? "on" : "off"}`,
       ),
@@ -43,13 +43,13 @@ export function configureSelinux(desired: Setting, facts: SelinuxFacts): readonl
   // What the policy itself defines cannot be added, only modified.
   const change =
     facts.type === undefined ? script`${semanage(desired, ["-a", "-t", type])} || ${modify}` : modify;
-  return [onPolicy("set the SELinux type", change), ...relabel(desired)];
+  return [policyOperation("set the SELinux type", change), ...relabel(desired)];
 }
 
 export function removeSelinux(prior: Setting, { type }: SelinuxFacts): readonly Operation[] {
   return type === undefined
     ? []
-    : [onPolicy("remove the SELinux rule", semanage(prior, ["-d"])), ...relabel(prior)];
+    : [policyOperation("remove the SELinux rule", semanage(prior, ["-d"])), ...relabel(prior)];
 }
 
 function setMode(mode: string, facts: SelinuxFacts): readonly Operation[] {
@@ -81,7 +81,7 @@ function semanage({ files, port }: Setting, action: readonly string[]): Script {
 }
 
 /** The deepest path that holds all that a pattern matches; empty for the root directory. */
-function rootOf(pattern: string): string {
+function findPatternRoot(pattern: string): string {
   const [, literal = "", rest = ""] = /^((?:[^\\.*+?()[\]{}|^$]|\\\W)*)(.*)/.exec(pattern)!;
   const path = literal.replace(/\\(.)/g, "$1");
   return rest === "" || rest.startsWith("(/") ? path : path.slice(0, path.lastIndexOf("/"));
@@ -89,7 +89,7 @@ function rootOf(pattern: string): string {
 
 function relabel({ files }: Setting): readonly Operation[] {
   if (typeof files !== "string") return [];
-  const root = rootOf(files);
+  const root = findPatternRoot(files);
   const body =
     root === ""
       ? script`echo 'The pattern does not start with a fixed directory. Run restorecon on the matching files.' >&2`
@@ -101,5 +101,5 @@ function relabel({ files }: Setting): readonly Operation[] {
   ];
 }
 
-const onPolicy = (purpose: string, body: Script): Operation =>
+const policyOperation = (purpose: string, body: Script): Operation =>
   slowScript(purpose, body, { work: "selinux policy" });

@@ -71,7 +71,7 @@ step "content" {
     onFailure: reportReadFailure("SELinux setting"),
   },
   preconditions({ known, facts }) {
-    const error = known && findObstacle(known, facts);
+    const error = known && findPreconditionError(known, facts);
     return error && [error];
   },
   plan: { check: ({ known, facts }) => known && warnOfReboot(known, facts) },
@@ -132,7 +132,10 @@ function readValues({
   );
 }
 
-function findObstacle(desired: Desired<SelinuxSettings>, facts: SelinuxFacts): Diagnostic | undefined {
+function findPreconditionError(
+  desired: Desired<SelinuxSettings>,
+  facts: SelinuxFacts,
+): Diagnostic | undefined {
   const { mode, boolean } = desired;
   const subject = (["boolean", "files", "port"] as const).find((name) => desired[name] !== null) ?? "mode";
   if (facts.config.content === undefined && mode !== "disabled")

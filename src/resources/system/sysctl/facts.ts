@@ -15,7 +15,7 @@ import {
   type TextFile,
 } from "../../framework/index.ts";
 import { configPath, type SysctlSettings } from "./schema.ts";
-import { dottedName, normalValue, parseAssignments, procPath } from "./syntax.ts";
+import { dottedName, normalizeValue, parseAssignments, procPath } from "./syntax.ts";
 
 export interface SysctlFacts {
   readonly file: TextFile;
@@ -57,24 +57,24 @@ grep -s '' /dev/null "$@"`,
   facts([file], sections, [name, path]) {
     const siblings = sections.get(`missing ${procPath(name)}`);
     const files = bootFiles(sections);
-    const last = files.findLast((one) => one.values.has(name) && rank(one.path) > rank(path));
+    const last = files.findLast((one) => one.values.has(name) && sortKey(one.path) > sortKey(path));
     return {
       file: file!,
       stored: files.find((one) => one.path === path)?.values.get(name),
       exists: siblings === undefined,
       live: liveValues(sections).get(procPath(name)),
-      similar: corrected(procPath(name), splitNonEmptyLines(siblings)),
+      similar: suggestParameterName(procPath(name), splitNonEmptyLines(siblings)),
       override: last && { path: last.path, value: last.values.get(name)! },
     };
   },
 });
 
 /** Files are read in the order of their names, and by sysctl(8) `/etc/sysctl.conf` after all of them. */
-const rank = (path: string): string => (path === "/etc/sysctl.conf" ? "~" : posix.basename(path));
+const sortKey = (path: string): string => (path === "/etc/sysctl.conf" ? "~" : posix.basename(path));
 
 const bootFiles = memoizeParser((sections: Sections) => {
   const paths = sections.names.filter((name) => name.startsWith("/"));
-  return [...new Map(paths.map((path) => [rank(path), path]))]
+  return [...new Map(paths.map((path) => [sortKey(path), path]))]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([, path]) => ({ path, values: parseAssignments(sections.get(path)!) }));
 });
@@ -84,13 +84,13 @@ const liveValues = memoizeParser((sections: Sections) => {
   return new Map(
     [...byPath].map(([path, rows]) => [
       path,
-      normalValue(rows.map((row) => row.slice(path.length + 1)).join(" ")),
+      normalizeValue(rows.map((row) => row.slice(path.length + 1)).join(" ")),
     ]),
   );
 });
 
 /** @param siblings the entries of the deepest directory of the path that exists */
-function corrected(path: string, siblings: readonly string[]): string | undefined {
+function suggestParameterName(path: string, siblings: readonly string[]): string | undefined {
   if (siblings.length === 0) return undefined;
   const parts = path.split("/");
   const wrong = siblings[0]!.split("/").length - 1;

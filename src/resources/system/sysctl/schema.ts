@@ -3,7 +3,7 @@
  */
 
 import { bool, definiteValue, matching, onRemove, type Planned, string } from "../../framework/index.ts";
-import { dottedName, normalValue } from "./syntax.ts";
+import { dottedName, normalizeValue } from "./syntax.ts";
 
 const defaultFile = "zz-conn3x.conf";
 
@@ -36,7 +36,7 @@ export const sysctlSettings = {
         ? "must be 1 or 0, because the kernel does not accept true or false"
         : // BusyBox's sysctl joins a line that ends with a backslash to the next one.
           matching(/^.*(?<!\\\s*)$/, "one line that does not end with a backslash")(value, show),
-    equivalent: (a, b) => normalValue(a) === normalValue(b),
+    equivalent: (a, b) => normalizeValue(a) === normalizeValue(b),
   }),
   file: string({
     optional: true,

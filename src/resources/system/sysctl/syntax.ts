@@ -11,7 +11,7 @@ export const dottedName = (name: string): string => (/^[^.]*\//.test(name) ? swa
 export const procPath = (name: string): string => `/proc/sys/${swapSeparators(dottedName(name))}`;
 
 /** The kernel prints tabs between numbers that were written with spaces. */
-export const normalValue = (value: string): string => splitWords(value).join(" ");
+export const normalizeValue = (value: string): string => splitWords(value).join(" ");
 
 /** @returns the dotted name and the value; undefined for a comment */
 export function parseAssignment(line: string): readonly [name: string, value: string] | undefined {

@@ -42,7 +42,7 @@ import {
 } from "../../framework/index.ts";
 import { type SysctlFacts, sysctlFacts } from "./facts.ts";
 import { configPath, type SysctlSettings, sysctlSettings } from "./schema.ts";
-import { dottedName, normalValue, parseAssignment, procPath } from "./syntax.ts";
+import { dottedName, normalizeValue, parseAssignment, procPath } from "./syntax.ts";
 
 export const sysctlKind = defineStep({
   name: "sysctl",
@@ -146,7 +146,7 @@ function checkParameterExists(
 }
 
 function warnOfOverride({ name, value }: Settings<SysctlSettings>, { override }: SysctlFacts): Problems {
-  if (override === undefined || normalValue(override.value) === normalValue(value)) return [];
+  if (override === undefined || normalizeValue(override.value) === normalizeValue(value)) return [];
   const detail = `${override.path} sets ${name} to a different value, and takes precedence because \`sysctl --system\` reads it later. Remove the parameter from that file.`;
   return [warningAt("value", "kernel-parameter-overridden", "Another file overrides the parameter", detail)];
 }
@@ -157,7 +157,7 @@ function describeLiveChange(
   facts: SysctlFacts,
 ): readonly string[] {
   if (facts.stored !== undefined || !live || facts.live === undefined) return [];
-  return facts.live === normalValue(value) ? [] : ["changes the value in the running kernel"];
+  return facts.live === normalizeValue(value) ? [] : ["changes the value in the running kernel"];
 }
 
 /** Sets the live value first, so that a value which the kernel rejects never reaches the file. */
@@ -165,10 +165,10 @@ function setParameter({ desired, facts }: ApplyRequest<SysctlSettings, SysctlFac
   if (desired.value === ignored) return [];
   const value = desired.value.trim();
   const name = dottedName(desired.name);
-  const isStored = facts.stored !== undefined && normalValue(facts.stored) === normalValue(value);
+  const isStored = facts.stored !== undefined && normalizeValue(facts.stored) === normalizeValue(value);
   const isLive =
-    facts.live === undefined ? isStored : [normalValue(value), desired.effective].includes(facts.live);
-  const content = withEntry(facts.file, assigns(name), `${name} = ${value}`);
+    facts.live === undefined ? isStored : [normalizeValue(value), desired.effective].includes(facts.live);
+  const content = withEntry(facts.file, matchesAssignment(name), `${name} = ${value}`);
   const restore = facts.isStale && facts.live !== undefined ? [setLive(name, value, facts.live)] : [];
   const live = isLive ? restore : [setLive(name, value)];
   return [
@@ -177,7 +177,7 @@ function setParameter({ desired, facts }: ApplyRequest<SysctlSettings, SysctlFac
   ];
 }
 
-const assigns = (name: string) => (line: string) => parseAssignment(line)?.[0] === name;
+const matchesAssignment = (name: string) => (line: string) => parseAssignment(line)?.[0] === name;
 
 const exitIfLive = (name: string, value: string): Script =>
   script`set -f
@@ -199,7 +199,7 @@ set -f
 # shellcheck disable=SC2086 # The value is compared word by word, and pathname expansion is off.
 set -- $now
 printf '%s\n' "$*"
-[ "$*" = ${normalValue(value)} ] || printf '%s was set to %s, but the kernel reports %s\n' ${[name, value]} "$*" >&2`,
+[ "$*" = ${normalizeValue(value)} ] || printf '%s was set to %s, but the kernel reports %s\n' ${[name, value]} "$*" >&2`,
     {
       warns: "Kernel adjusted the value",
       advice:
@@ -213,7 +213,7 @@ function recordEffectiveValue({
   responses,
 }: ResultRequest<SysctlSettings>): ApplyResult<SysctlSettings> {
   const printed = responses[0]?.stdout.toString("utf8");
-  const effective = normalValue(printed || String(settings.value ?? prior?.value));
+  const effective = normalizeValue(printed || String(settings.value ?? prior?.value));
   return { attributes: { effective }, changed: true };
 }
 
@@ -222,7 +222,7 @@ function removeLine({
   facts: { file },
   isSet,
 }: DeleteRequest<SysctlSettings, SysctlFacts>): readonly Operation[] {
-  const rest = withEntry(file, assigns(dottedName(prior.name)), undefined);
+  const rest = withEntry(file, matchesAssignment(dottedName(prior.name)), undefined);
   // Only the default file is deleted when it is empty. An empty file of another name may exist to mask a vendor's file.
   return writeRemainder(file, rest, systemFile(configPath(prior)), !isSet("file"));
 }
