@@ -4,8 +4,8 @@
  */
 import { raw, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
+import { parseStatusLines } from "./status-lines.ts";
 import { requireStillRunning } from "./stays-up.ts";
-import { parseStatusLines } from "./words.ts";
 
 /** `inactive` (8) is one that waits for something: started, and nothing has died. */
 const verifyStaysUp = (unit: string) =>

@@ -4,9 +4,9 @@
  */
 import { raw, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
+import { parseStatusLines } from "./status-lines.ts";
 import { requireStillRunning } from "./stays-up.ts";
 import sysvLibrary from "./sysv.sh";
-import { parseStatusLines } from "./words.ts";
 
 const startAtBootFunction = raw(sysvLibrary);
 
