@@ -1,6 +1,6 @@
 /**
- * The examples of the language's description are circuits that compile, in canonical form. One that is a part of a
- * circuit stands for a circuit with just that part.
+ * Checks that the HCL examples in the language documentation compile and are formatted canonically. An example that
+ * contains only steps or handlers is wrapped in a circuit first.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,11 +10,10 @@ import { SourceFile } from "../../src/diagnostics/source.ts";
 import { formatText } from "../../src/lang/hcl/format/format.ts";
 import { kinds } from "../../src/resources/index.ts";
 
-const text = readFileSync(join(import.meta.dirname, "../../docs/reference/language.md"), "utf8");
-const examples = [...text.matchAll(/^```hcl\n([\s\S]*?)^```$/gm)].map(([, example]) => example!);
+const readPage = (page: string): string => readFileSync(join(import.meta.dirname, "../..", page), "utf8");
 
 const hosts = `hosts = { web1 = "10.0.1.5" }\n`;
-/** What the example of a compiled resource refers to. */
+/** The local value that the example of a compiled resource refers to. */
 const locals = `locals {\n  conn3x_web_hosts = {}\n}\n`;
 
 function configurationWith(example: string): string {
@@ -22,7 +21,9 @@ function configurationWith(example: string): string {
   return /^(step|handler)/.test(example) ? `circuit "web" {\n${hosts}${example}}\n` : example;
 }
 
-describe("examples of docs/reference/language.md", () => {
+describe.each(["docs/concepts/circuits.md", "docs/reference/language.md"])("examples of %s", (page) => {
+  const examples = [...readPage(page).matchAll(/^```hcl\n([\s\S]*?)^```$/gm)].map(([, example]) => example!);
+
   it("are found", () => {
     expect(examples.length).toBeGreaterThan(8);
   });
@@ -40,9 +41,10 @@ describe("examples of docs/reference/language.md", () => {
 });
 
 describe("names in docs/reference/language.md", () => {
-  /** First column of the table under a heading. */
+  const text = readPage("docs/reference/language.md");
+  /** Returns the names in the first column of the tables in a section. */
   const namesUnder = (heading: string): readonly string[] => {
-    const section = text.split(`### ${heading}\n`)[1]!.split("\n### ")[0]!;
+    const section = text.split(`\n## ${heading}\n`)[1]!.split("\n## ")[0]!;
     return [...section.matchAll(/^\| `([a-z_]+)/gm)].map(([, name]) => name!);
   };
 

@@ -1,4 +1,4 @@
-/** The table "One change, followed through" of docs/concepts/how-it-works.md is what the state and the handler show. */
+/** Checks the table of revisions in docs/concepts/how-it-works.md against the state and the handler runs of real applies. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -34,7 +34,7 @@ interface Stored {
   }[];
 }
 
-test("one change, followed through", { tags: ["exhaustive"], timeout: 120_000 }, async () => {
+test("matches the documented revisions", { tags: ["exhaustive"], timeout: 120_000 }, async () => {
   const program = await bundleProgram();
   const cwd = mkdtempSync(join(tmpdir(), "conn3x-revisions-"));
   onTestFinished(() => rmSync(cwd, { recursive: true }));

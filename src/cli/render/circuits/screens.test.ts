@@ -341,9 +341,10 @@ test("a long text begins with its first lines, and -expand shows all of it", () 
   expect(shown(true)).toContain("      + line 8\n      + line 9\n");
 });
 
-test("the documentation shows one of them", () => {
+test("the documentation quotes the current screens", () => {
   const documentation = readFileSync(join(import.meta.dirname, "../../../../docs/concepts/plans.md"), "utf8");
-  expect(documentation).toContain(readFileSync(join(screens, "everything/120.txt"), "utf8").trim());
+  for (const screen of ["drift-on-one-of-sixty/100.txt", "everything/120.txt"])
+    expect(documentation).toContain(readFileSync(join(screens, screen), "utf8").trim());
 });
 
 test("of a large map only what changes is shown", () => {
