@@ -1,0 +1,138 @@
+/**
+ * Checks the how-to guides. Guides with named files are followed on a host inside this process, and standalone HCL
+ * examples are validated.
+ */
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { formatText } from "../../../src/lang/hcl/format/format.ts";
+import { bundleProgram, type Program } from "../../support/program.ts";
+import { followPage } from "./follow-page.ts";
+
+vi.setConfig({ testTimeout: 180_000 });
+
+const root = join(import.meta.dirname, "../../..");
+const secrets = { TF_VAR_api_key: "example-api-key", TF_VAR_vault_password: "fixture" };
+
+let program: Program;
+let host: DemoHost;
+let workspace: string;
+
+beforeAll(async () => {
+  program = await bundleProgram();
+  host = await startDemoHost({ units: ["nginx.service", "shop.service"] });
+  workspace = mkdtempSync(join(tmpdir(), "conn3x-guides-"));
+}, 180_000);
+
+afterAll(async () => {
+  await host?.close();
+  if (workspace !== undefined) rmSync(workspace, { recursive: true, force: true });
+});
+
+function write(path: string, content: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, content, { mode: 0o644 });
+}
+
+/** Returns the code blocks of a guide that have exactly the given info string. */
+function readBlocks(guide: string, info: string): readonly string[] {
+  const text = readFileSync(join(root, "docs/guides", `${guide}.md`), "utf8");
+  const blocks = [...text.matchAll(/^```(.+)\n([\s\S]*?)^```$/gm)];
+  return blocks.filter((block) => block[1] === info).map((block) => block[2]!);
+}
+
+interface Guide {
+  readonly name: string;
+  /** The expected exit status of each command. */
+  readonly statuses: readonly number[];
+  /** Creates the files that the guide assumes, in the configuration directory and under the host's root. */
+  readonly prepare?: (directory: string, hostRoot: string) => void;
+}
+
+const guides: readonly Guide[] = [
+  {
+    name: "inventory",
+    statuses: [0],
+    prepare(directory) {
+      const [inventory] = readBlocks("inventory", "ini inventory/hosts.ini");
+      write(join(directory, "inventory/hosts.ini"), inventory!.replace("10.0.1.5", host.address));
+    },
+  },
+  {
+    name: "secrets",
+    statuses: [0, 0],
+    prepare(directory) {
+      const variables = join(root, "test/fixtures/inventories/vault/group_vars");
+      cpSync(variables, join(directory, "inventory/group_vars"), { recursive: true });
+      write(join(directory, "inventory/hosts"), `web1 ansible_host=${host.address}\n`);
+    },
+  },
+  {
+    name: "import",
+    statuses: [0, 0, 0],
+    prepare: (_, hostRoot) => write(join(hostRoot, "etc/shop/app.conf"), "workers = 2\n"),
+  },
+  { name: "rollout-and-rollback", statuses: [0, 1, 0] },
+  { name: "modules", statuses: [0, 0, 0, 0] },
+];
+
+test.each(guides)("the commands in $name.md print the documented output", async (guide) => {
+  const directory = join(workspace, guide.name);
+  const hostRoot = join(host.root, guide.name);
+  write(
+    join(directory, "login.tf"),
+    `provider "conn3x" {
+      ssh {
+        port        = ${host.port}
+        user        = "${host.user}"
+        host_key    = "${host.hostKey}"
+        private_key = ${JSON.stringify(host.privateKey)}
+        agent       = false
+      }
+    }\n`,
+  );
+  guide.prepare?.(directory, hostRoot);
+  const statuses: number[] = [];
+  await followPage(`guides/${guide.name}.md`, {
+    directory,
+    ours: (text) =>
+      text
+        .replace(/10\.0\.1\.\d/g, host.address)
+        // All hosts of the rollout share one file system, and only release 1.4 is healthy.
+        .replace("/opt/shop/healthcheck", "grep -q 1.4 /srv/shop/release")
+        .replaceAll("/srv/shop/release", `/srv/shop/\${host.name}`)
+        .replace(/\/(etc|srv)\//g, `${hostRoot}/$1/`),
+    async run(args) {
+      const { status, stdout, stderr } = await program.run(args, { cwd: directory, env: secrets });
+      expect(status, stdout + stderr).toBe(guide.statuses[statuses.push(status!) - 1]);
+      return stdout;
+    },
+  });
+  expect(statuses).toEqual(guide.statuses);
+});
+
+const examples = [
+  "bastion",
+  "change-ssh-access",
+  "inventory",
+  "migrate-from-ansible",
+  "modules",
+  "secrets",
+  "select-hosts-and-steps",
+].flatMap((name) => readBlocks(name, "hcl").map((example, index) => ({ name, index, example })));
+
+test.each(examples)("example $index in $name.md is valid and formatted", async ({ name, index, example }) => {
+  const directory = join(workspace, `${name}-${index}`);
+  const configuration = example.startsWith("step")
+    ? `circuit "web" {\nhosts = { web1 = "10.0.1.5" }\n${example}}\n`
+    : example.replace("~/.ssh/config", "ssh_config");
+  write(join(directory, "main.circuit.hcl"), configuration);
+  write(join(directory, "inventory"), "web1\n");
+  write(join(directory, "ssh_config"), "Host web1\n");
+  write(join(directory, "keys/backup.pub"), `${host.hostKey}\n`);
+  const { status, stdout, stderr } = await program.run(["validate"], { cwd: directory });
+  expect(status, stdout + stderr).toBe(0);
+  expect(formatText(example)).toBe(example);
+});
