@@ -1,10 +1,11 @@
 /**
- * @module `conn3x_assert`: stops a host on which a condition does not hold.
+ * @module The `conn3x_assert` step, which stops the run on each host where a condition is false.
  *
- * Faults of its peers that it avoids: any text that is not empty counts as true (here the condition is a boolean); one unfit
- * host ends the run for all, as a `precondition` does.
+ * It avoids these problems of similar tools:
+ * - Any non-empty string counts as true. Here, the condition must be a boolean.
+ * - A failure on one host ends the run for all hosts, as with a `precondition`.
  *
- * Reported in grafana/grafana-ansible-collection#398.
+ * See grafana/grafana-ansible-collection#398.
  */
 
 import { bool, defineStep, definiteValue, emptyQuery, string } from "../../framework/index.ts";

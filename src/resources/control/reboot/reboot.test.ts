@@ -18,7 +18,7 @@ const found = (facts: PlainObject = {}) =>
   ({ state: "present", facts: { bootId: id, isRoot: true, isRequired: false, ...facts } }) as const;
 
 describe("operate", () => {
-  test("a new one reboots, and waits for another boot", () => {
+  test("reboots when the step is first applied and waits for a new boot ID", () => {
     const operations = rebootKind.operate(want({}), found());
     expect(operations).toMatchObject([
       { do: "script", own: true, endsConnection: true },
@@ -30,25 +30,30 @@ describe("operate", () => {
   });
 
   test.each<[string, PlainObject, PlainObject | undefined, number]>([
-    ["once is enough", {}, {}, 0],
-    ["a trigger changed", { triggers: { a: "2" } }, { triggers: { a: "1" } }, 2],
-    ["the same trigger", { triggers: { a: "1" } }, { triggers: { a: "1" } }, 0],
-    ["another time limit", { timeout: 9 }, { timeout: 8 }, 0],
-    ["it is not required", { only_if_required: true }, undefined, 0],
+    ["does not reboot again if nothing changed", {}, {}, 0],
+    ["reboots again if a trigger changed", { triggers: { a: "2" } }, { triggers: { a: "1" } }, 2],
+    ["does not reboot if the triggers are unchanged", { triggers: { a: "1" } }, { triggers: { a: "1" } }, 0],
+    ["does not reboot if only the timeout changed", { timeout: 9 }, { timeout: 8 }, 0],
+    [
+      "does not reboot with only_if_required if no reboot is required",
+      { only_if_required: true },
+      undefined,
+      0,
+    ],
   ])("%s", (_, settings, prior, operations) => {
     const before = prior === undefined ? undefined : want(prior);
     expect(rebootKind.operate(want(settings), found(), before)).toHaveLength(operations);
   });
 
-  test("it is required", () => {
+  test("reboots with only_if_required if the host requires a reboot", () => {
     expect(rebootKind.operate(want({ only_if_required: true }), found({ isRequired: true }))).toHaveLength(2);
   });
 
-  test("only root can", () => {
+  test("refuses to reboot without root privileges", () => {
     expect(rebootKind.operate(want({}), found({ isRoot: false }))).toMatchObject([{ do: "refuse" }]);
   });
 
-  test("needs the boot id only if an update has to reboot", () => {
+  test("requires the boot ID only if an update causes a reboot", () => {
     const unreadable = { state: "unreadable", why: "has no boot id" } as const;
     expect(rebootKind.operate(want({ timeout: 9 }), unreadable, want({ timeout: 8 }))).toEqual([]);
     expect(rebootKind.operate(want({ triggers: { a: "2" } }), unreadable, want({}))).toMatchObject([
@@ -56,22 +61,22 @@ describe("operate", () => {
     ]);
   });
 
-  test("a boot that cannot be told from another is not ended", () => {
+  test("refuses to reboot if the boot ID cannot be read", () => {
     expect(rebootKind.operate(want({}), { state: "unreadable", why: "has no boot id" })).toMatchObject([
       { do: "refuse" },
     ]);
   });
 });
 
-describe("the closer look", () => {
-  test("is taken only to act", () => {
+describe("follow-up query", () => {
+  test("queries the host only immediately before an apply", () => {
     for (const look of ["refresh", "plan_check", "verify"] as const) {
       expect(rebootKind.followUp?.buildProbe({}, want({}), look)).toBeUndefined();
     }
     expect(rebootKind.followUp?.buildProbe({}, want({}), "act")).toMatchObject({ type: "script" });
     expect(rebootKind.facts.buildScript([null]).text).toBe("");
   });
-  test("tells of this boot", () => {
+  test("parses the boot ID, the user ID and whether a reboot is required", () => {
     expect(rebootKind.followUp?.parse(answer(`${id}\n0\nrequired\n`), {})).toEqual({
       bootId: id,
       isRoot: true,
@@ -81,14 +86,14 @@ describe("the closer look", () => {
       isRoot: false,
     });
   });
-  test("takes no other words for a boot id", () => {
+  test("rejects output that is not a boot ID", () => {
     expect(() => rebootKind.followUp?.parse(answer("cat: no such file\n0\nunneeded\n"), {})).toThrow(
       ResponseError,
     );
   });
 });
 
-test("the outcome is the new boot", () => {
+test("records the new boot ID, or keeps the previous one if the host was not rebooted", () => {
   const outcome = (answers: readonly string[], prior?: PlainObject) =>
     rebootKind.outcome?.(want({}), answers.map(answer), prior)?.attributes;
   expect(outcome(["", `${other}\n`])).toEqual({ boot_id: other });

@@ -1,10 +1,13 @@
 /**
- * @module `conn3x_reboot`: reboots a host and waits for it.
+ * @module The `conn3x_reboot` step, which reboots a host and waits until it is back up.
  *
- * Only another boot id proves another boot (random(4)): neither clocks nor connections that break do.
+ * A reboot is verified by a change of the kernel's boot ID (random(4)). Clocks and dropped connections are not reliable
+ * evidence.
  *
- * Faults of its peers that it avoids: the lost connection counts as a failure (hashicorp/terraform#17844); the old boot still
- * answers and counts as the new one (ansible/ansible#78007); a login that is refused while the host boots ends the waiting.
+ * It avoids these problems of similar tools:
+ * - The dropped connection is treated as a failure (hashicorp/terraform#17844).
+ * - A host that is still shutting down responds and is considered rebooted (ansible/ansible#78007).
+ * - The wait ends when a login is rejected while the host is booting.
  */
 
 import {
@@ -23,7 +26,7 @@ import {
 } from "../../framework/index.ts";
 import { type RebootSettings, rebootSettings, standardTimeout } from "./schema.ts";
 
-/** The members are only read right before an apply. */
+/** The boot state of a host. The fields are only read immediately before an apply, and are undefined otherwise. */
 interface BootFacts {
   readonly bootId?: string;
   readonly isRoot?: boolean;
@@ -32,7 +35,7 @@ interface BootFacts {
 
 const condition = runsWhenChanged(rebootSettings, ["boot_id"]);
 
-/** A refresh reads nothing, because a reboot by another party is not drift. */
+/** A query that reads nothing from the host, because a reboot outside Conn3x is not drift. */
 const noBootFacts: FactQuery<BootFacts, null, unknown> = {
   subject: () => null,
   buildScript: () => raw(""),
@@ -121,8 +124,8 @@ const refuse = (why: string): Refusal => ({
 });
 
 /**
- * systemd takes the order and answers, or says why it does not. Elsewhere a process that outlives our shell gives it, so
- * that the answer comes before the host goes.
+ * The operation that starts the reboot. `systemctl reboot` returns before the shutdown and reports any error. Without
+ * systemd, a detached process reboots after a short delay, so that the response arrives before the connection drops.
  */
 const begin: Operation = {
   do: "script",
@@ -134,7 +137,10 @@ else setsid sh -c 'sleep 1; reboot || shutdown -r now' </dev/null >/dev/null 2>&
   endsConnection: true,
 };
 
-/** A host that still shuts down answers with the old id; one that still boots may not permit logins yet (nologin(5)). */
+/**
+ * Returns the operation that waits until the host has a new boot ID and permits logins (nologin(5)). A host that is
+ * still shutting down reports the old ID.
+ */
 const comeBack = (before: string, timeout: number): Operation => ({
   do: "wait",
   question: {

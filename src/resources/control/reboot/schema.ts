@@ -3,7 +3,7 @@
  */
 import { bool, number, stepTriggers, string } from "../../framework/index.ts";
 
-/** Seconds. */
+/** The default time to wait for a reboot, in seconds. */
 export const standardTimeout = 600;
 
 export type RebootSettings = typeof rebootSettings;

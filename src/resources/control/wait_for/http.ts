@@ -1,22 +1,21 @@
-/**
- * @module Requests a URL from the host, with the client that it has: curl(1), wget(1) or busybox's.
- */
+/** @module Builds the script that requests a URL from the host, using curl(1), GNU wget(1) or BusyBox wget. */
 import { raw, type Script, script } from "../../framework/index.ts";
 
-/** Statuses that count as an answer where none are named. */
+/** The HTTP status codes that meet the condition if `http_status` is not set. */
 export const standardStatuses = [200];
 
-/** Exit status of {@link answers} where the host has no client: waiting would be in vain. */
+/** The exit status of {@link buildHttpCheckScript} if the host has no HTTP client. It ends the wait immediately. */
 export const noClient = 69;
 
-/** Seconds for one answer. */
+/** The timeout for a single HTTP request, in seconds. */
 const patience = 10;
 
 /**
- * Status 0 when the URL answers with one of the statuses. What is answered is thrown away, a redirection is an answer. The
- * URL, which may hold a secret, is no argument, but of busybox's wget, which takes it in no other way.
+ * Returns a script that requests a URL and exits with status 0 if the wait condition is met. The response body is
+ * discarded, and redirects are not followed. The URL may contain a secret, so it is passed on standard input. BusyBox
+ * wget is the exception, because it only accepts the URL as an argument.
  *
- * @param wanted whether it is to answer so, or not to
+ * @param wanted true if the response must have one of `statuses`, false if it must not
  */
 export const answers = (
   url: string,
@@ -44,7 +43,10 @@ case " ${raw(statuses.join(" "))} " in
 esac
 ${wanted ? reported : raw("exit 0")}`;
 
-/** What it did instead, without lines that have the URL in them. */
+/**
+ * A script fragment that reports the unexpected HTTP status or the client's error, and then fails. It omits lines that
+ * contain the URL.
+ */
 const reported = raw(`case $c3x_status in
   [1-9]*) echo "the server returned HTTP status $c3x_status" ;;
   *)

@@ -23,10 +23,10 @@ const seconds = (standard: number, description: string) =>
     check: (value) => (value > 0 ? undefined : "must be a number of seconds greater than 0"),
   });
 
-/** Seconds. */
+/** The default values of `timeout` and `interval`, in seconds. */
 export const standard = { timeout: 300, interval: 1 };
 
-/** By the rules for URLs: the case of the host, the port that is the default anyway, dots in the path. */
+/** Checks whether two URLs are equal after normalising the case of the host name, default ports and dot segments. */
 const sameUrl = (a: string, b: string): boolean =>
   URL.canParse(a) && URL.canParse(b) && new URL(a).href === new URL(b).href;
 

@@ -40,7 +40,7 @@ describe("operate", () => {
     expect(wait(settings)).toMatchObject({ purpose, timeout: 300, interval: 1 });
   });
 
-  test("once, and again when something changes", () => {
+  test("waits again only if the condition or a trigger changes", () => {
     const prior = want({ port: 80, triggers: { a: "1" } });
     expect(waitForKind.operate(want({ port: 80, triggers: { a: "1" }, timeout: 9 }), found, prior)).toEqual(
       [],
@@ -49,12 +49,12 @@ describe("operate", () => {
     expect(waitForKind.operate(want({ port: 81, triggers: { a: "1" } }), found, prior)).toHaveLength(1);
   });
 
-  test("what the user wrote is never among our own scripts", () => {
+  test("sends the user's command as a command probe, not as an internal script", () => {
     expect(wait({ command: "app ready" }).question).toEqual({ type: "command", script: "app ready" });
   });
 });
 
-describe("the question, on this machine", () => {
+describe("probe run in a local shell", () => {
   let root: string;
   let server: Server;
   let port: number;
@@ -77,7 +77,7 @@ describe("the question, on this machine", () => {
     return spawnSync("/bin/sh", ["-c", text]).status === 0;
   };
 
-  test("a port", () => {
+  test("detects whether a port is open", () => {
     expect(holds({ port })).toBe(true);
     expect(holds({ port, state: "absent" })).toBe(false);
     expect(holds({ port: 1 })).toBe(false);
@@ -87,11 +87,11 @@ describe("the question, on this machine", () => {
     ["there", true],
     ["dangling", true],
     ["missing", false],
-  ])("a path: %s", (name, there) => {
+  ])("detects whether the path %s exists", (name, there) => {
     expect(holds({ path: join(root, name) })).toBe(there);
     expect(holds({ path: join(root, name), state: "absent" })).toBe(!there);
   });
-  test("a command", () => {
+  test("uses the exit status of a command", () => {
     expect(holds({ command: "exit 0" })).toBe(true);
     expect(holds({ command: "exit 4" })).toBe(false);
     expect(holds({ command: "exit 4 # not 0", state: "absent" })).toBe(true);
@@ -99,7 +99,7 @@ describe("the question, on this machine", () => {
   });
 });
 
-test("check", () => {
+test("rejects a missing condition and invalid URLs, ports and paths", () => {
   expect(waitForKind.check?.(want({}))).toMatchObject([{ summary: "Missing wait condition" }]);
   expect(waitForKind.check?.(want({ port: 80 }))).toEqual([]);
   expect(waitForKind.check?.(want({ port: 80, http_status: [200] }))).toMatchObject([

@@ -1,9 +1,12 @@
 /**
- * @module `conn3x_wait_for`: waits until something on a host is as wanted.
+ * @module The `conn3x_wait_for` step, which waits for a port, path, command or URL on a host.
  *
- * Faults of its peers that it avoids: a URL with a token shows in messages; a host without an HTTP client waits until the time
- * is over; every run waits again; with nothing to wait for it sleeps and succeeds (ansible/ansible#9983,
- * ansible-modules-core#400); one attempt that hangs outlasts the timeout (ansible/ansible#12305).
+ * It avoids these problems of similar tools:
+ * - A token in the URL appears in messages.
+ * - A host without an HTTP client waits for the full timeout.
+ * - Every run waits again.
+ * - A step without a condition sleeps and then succeeds (ansible/ansible#9983, ansible-modules-core#400).
+ * - A single attempt that hangs exceeds the timeout (ansible/ansible#12305).
  */
 
 import {
@@ -89,7 +92,10 @@ function wait(desired: Wait): Operation {
   };
 }
 
-/** Messages and the id are shown: what logs in there is not. */
+/**
+ * Removes the user information and the query string from a URL, so that credentials do not appear in messages or in the
+ * ID.
+ */
 const withoutLogin = (url: string): string => url.replace(/\/\/[^/@]*@/, "//").replace(/\?.*/, "?…");
 
 function purpose(desired: Wait, absent: boolean): string {
@@ -103,7 +109,10 @@ function purpose(desired: Wait, absent: boolean): string {
   return `the command to ${absent ? "fail" : "succeed"}`;
 }
 
-/** Status 0 when it is as wanted. The user's command has a subshell: its failure does not end the script. */
+/**
+ * Builds the probe that succeeds once the wait condition is met. A negated user command runs in a subshell, so that an
+ * `exit` in it does not end the script.
+ */
 function question(desired: Wait): Probe {
   const { command, path, port, state } = desired;
   if (command !== null) {
@@ -124,7 +133,10 @@ function urlQuestion(desired: Wait, url: string): Probe {
 
 const exists = (path: string): Script => script`[ -e ${path} ] || [ -L ${path} ]`;
 
-/** proc(5): local address, remote address, state 0A (listening). Elsewhere from netstat. */
+/**
+ * Returns a script that tests whether a TCP port is listening. It matches state 0A in `/proc/net/tcp` (proc(5)), and
+ * falls back to netstat.
+ */
 const listens = (port: number): Script => script`if [ -r /proc/net/tcp ]; then
   cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | grep -q ${`^ *[0-9]*: [0-9A-F]*:${hexadecimal(port)} [0-9A-F]*:0000 0A `}
 else netstat -an | grep -q ${`^tcp.*[.:]${port} .*LISTEN`}; fi`;

@@ -1,5 +1,6 @@
-# Prints the facts of a host. Each line starts with a word that names its source. The shell reads files itself where it can,
-# and a missing file or program only omits its lines. It needs the functions that detect the package manager and the init system.
+# Prints the facts of a host. Each line starts with a tag that identifies its source. Files are read with shell
+# builtins where possible. If a file or program is missing, its lines are omitted. Requires the functions that detect
+# the package manager and the init system.
 
 # c3x_tag WORD
 # Copies standard input to standard output, with WORD before each line.
@@ -41,7 +42,7 @@ c3x_first_lines() {
   done
   sed -n 's|^/|mount /|p' /proc/mounts
 
-  # The network. With -o, ip(8) prints one line for each entry. Without ip, GNU hostname at least has the addresses.
+  # The network. With -o, ip(8) prints one line per entry. If ip is not installed, GNU hostname provides the addresses.
   for d in /sys/class/net/*; do
     [ -e "$d/mtu" ] && printf 'link %s|' "${d##*/}" && c3x_first_lines "$d/address" "$d/mtu" "$d/operstate"
   done

@@ -10,7 +10,7 @@ import { parseFacts } from "./parse.ts";
 const fixture = (name: string) => readFileSync(join(import.meta.dirname, `fixtures/${name}.txt`), "utf8");
 
 describe("parseFacts", () => {
-  test("what a Debian host tells", () => {
+  test("parses all facts of a Debian host", () => {
     expect(parseFacts(fixture("debian-12"))).toEqual({
       os: { family: "debian", name: "debian", version: "12", major: 12, codename: "bookworm" },
       kernel: "6.1.0-13-amd64",
@@ -73,7 +73,7 @@ describe("parseFacts", () => {
     ],
     ["arch", "arch", 0, { cloud: "hetzner", default_route: { address: "2001:db8::1" } }],
     ["opensuse-leap-15.6", "suse", 15, { virtualization: "none", default_route: { interface: "em1" } }],
-  ])("%s", (name, family, major, facts) => {
+  ])("parses the facts of %s", (name, family, major, facts) => {
     expect(parseFacts(fixture(name))).toMatchObject({ os: { family, major }, ...facts });
   });
 
@@ -84,7 +84,7 @@ describe("parseFacts", () => {
     ["os ID=alpine", "alpine", "alpine", ""],
     ["os ID=nixos", "nixos", "nixos", ""],
     ["", "", "", ""],
-  ])("%j is of the family %j", (lines, family, name, version) => {
+  ])("maps the os-release lines %j to the family %j", (lines, family, name, version) => {
     expect(parseFacts(`${lines}\nuname a 6.1 x\nreboot unneeded`).os).toMatchObject({
       family,
       name,
@@ -92,7 +92,7 @@ describe("parseFacts", () => {
     });
   });
 
-  test("a host without the usual tools has the rest of its facts", () => {
+  test("returns the remaining facts if common tools are missing from the host", () => {
     expect(parseFacts("uname web1 6.1 x\nfqdn \naddress 10.0.1.5\nreboot unneeded")).toMatchObject({
       fqdn: "web1",
       cpus: 1,
@@ -132,25 +132,28 @@ describe("parseFacts", () => {
       "uname A_1.b 5.14.0-427.el9.x86_64+debug x",
       { hostname: "A_1.b", kernel: "5.14.0-427.el9.x86_64+debug" },
     ],
-  ])("reports only values that have the syntax of their fact: %j", (line, facts) => {
+  ])("discards values with invalid syntax: %j", (line, facts) => {
     expect(parseFacts(`${line}\nuname a 6.1 x\nreboot unneeded`)).toMatchObject(facts);
   });
 
-  test("leaves out disks and interfaces with invalid names", () => {
+  test("omits disks and interfaces with invalid names", () => {
     const answer = "uname a 6.1 x\ndisk ../a|1|\ndisk cciss!c0d0|1|\nlink $(id)||1|up|\nreboot unneeded";
     const { disks, interfaces } = parseFacts(answer);
     expect(Object.keys({ ...(disks as object), ...(interfaces as object) })).toEqual(["cciss!c0d0"]);
   });
 
-  test.each(["", "Permission denied\n", "uname a 6.1 x\n"])("%j are no facts", (answer) => {
-    expect(() => parseFacts(answer)).toThrow(ResponseError);
-  });
+  test.each(["", "Permission denied\n", "uname a 6.1 x\n"])(
+    "rejects the incomplete response %j",
+    (answer) => {
+      expect(() => parseFacts(answer)).toThrow(ResponseError);
+    },
+  );
 });
 
 const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter(
   ([program]) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0,
 );
-test.each(shells)("this machine's, with %s", (program, ...args) => {
+test.each(shells)("gathers all facts of the local machine with %s", (program, ...args) => {
   const { stdout } = spawnSync(program!, args, { input: factsKind.facts.buildScript([null]).text });
   const [found] = factsKind.facts.parse(stdout, [null]);
   expect(found).toMatchObject({ state: "present", facts: { hostname: hostname() } });

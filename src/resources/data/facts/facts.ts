@@ -1,8 +1,8 @@
 /**
- * @module `conn3x_facts`: facts about a host.
+ * @module The `conn3x_facts` step, which gathers facts about a host.
  *
- * Faults of Ansible's `setup` that it avoids (test/e2e/system/host.test.ts): it enters every mount point, so that it hangs on
- * an NFS server that is down (ansible/ansible#25046, #48312) and sets off automounts (#11005).
+ * Unlike Ansible's `setup` module, it does not access mount points. Accessing them hangs if an NFS server is down
+ * (ansible/ansible#25046, #48312) and triggers automounts (#11005). This is tested in test/e2e/system/host.test.ts.
  */
 
 import {
@@ -26,7 +26,7 @@ ${detectInitSystem}
 ${raw(printFacts)}
 printf 'reboot '; ${detectRebootRequired}`;
 
-/** Reads the facts of a host, for the step and for the data source. */
+/** The query that reads the facts of a host. The step and the data source both use it. */
 export const factsQuery: FactQuery<PartialValues<FactsSettings>, null, unknown> = {
   subject: () => null,
   buildScript: () => askFacts,

@@ -1,13 +1,14 @@
-/**
- * @module Facts about a host's machine: processors, memory, disks, and who runs it.
- */
+/** @module Parses the hardware facts of a host: processors, memory, disks, hypervisor and cloud provider. */
 
 import type { PartialValues } from "../../framework/index.ts";
 import type { FactsSettings } from "./schema.ts";
 import { clouds } from "./schema.ts";
 import { isName, nameOrEmpty } from "./syntax.ts";
 
-/** For hosts without systemd-detect-virt(1), in its words. */
+/**
+ * Patterns that identify a hypervisor from DMI data on hosts without systemd-detect-virt(1). The keys are the names
+ * that this tool uses.
+ */
 const hypervisors: Readonly<Record<string, RegExp>> = {
   kvm: /\|(?:KVM|OpenStack)/,
   qemu: /^QEMU\|/,
@@ -17,7 +18,11 @@ const hypervisors: Readonly<Record<string, RegExp>> = {
   microsoft: /^Microsoft Corporation\|Virtual Machine\|/,
 };
 
-/** @param reported the lines of the answer that start with a word */
+/**
+ * Parses the hardware facts from the output of `facts.sh`.
+ *
+ * @param getLines returns the output lines that have a given tag, without the tag
+ */
 export function hardwareFacts(reported: (word: string) => readonly string[]): PartialValues<FactsSettings> {
   const count = (word: string) => Number.parseInt(reported(word)[0] ?? "", 10) || 0;
   const [dmi = ""] = reported("dmi");
@@ -38,7 +43,10 @@ export function hardwareFacts(reported: (word: string) => readonly string[]): Pa
   };
 }
 
-/** sysfs counts in sectors of 512 bytes, whatever the disk's own are. */
+/**
+ * Parses a `disk` line into the device name and its properties. sysfs always reports sizes in 512-byte sectors,
+ * regardless of the disk's sector size.
+ */
 function disk(line: string): readonly [string, Disk] {
   const [name = "", sectors, rotational, removable, model = ""] = line.split("|");
   return [

@@ -1,16 +1,20 @@
-/**
- * @module Facts about a host's network: interfaces, addresses, default route and resolver.
- */
+/** @module Parses the network facts of a host: interfaces, addresses, default route and DNS resolver. */
 
 import { isIP, isIPv4 } from "node:net";
 import { groupBy, type PartialValues } from "../../framework/index.ts";
 import type { FactsSettings } from "./schema.ts";
 import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./syntax.ts";
 
-/** The loopback, and those that come and go with each container or virtual machine. */
+/**
+ * Matches the loopback interface and the short-lived interfaces that are created for containers and virtual machines.
+ */
 const unlisted = /^(?:lo$|veth|vnet\d|cali|lxc[0-9a-f]{6})/;
 
-/** @param reported the lines of the answer that start with a word */
+/**
+ * Parses the network facts from the output of `facts.sh`.
+ *
+ * @param getLines returns the output lines that have a given tag, without the tag
+ */
 export function networkFacts(reported: (word: string) => readonly string[]): PartialValues<FactsSettings> {
   const assigned = reported("ip").flatMap(assignedAddress);
   const byInterface = groupBy(assigned, ({ name }) => name);
@@ -47,7 +51,10 @@ interface Assigned {
   readonly prefix: string;
 }
 
-/** `2: eth0    inet 10.0.0.5/24 brd …`. Temporary addresses (RFC 8981) change every day, and are left out. */
+/**
+ * Parses a line of `ip -o addr`, such as `2: eth0 inet 10.0.0.5/24 brd …`. Temporary addresses (RFC 8981) are omitted
+ * because they change daily.
+ */
 function assignedAddress(line: string): readonly Assigned[] {
   const [, name, address = "", prefix = ""] =
     /^\d+: (\S+) +inet6? ([^/ ]+)(?: peer [^/ ]+)?\/(\d+)/.exec(line) ?? [];
@@ -56,7 +63,10 @@ function assignedAddress(line: string): readonly Assigned[] {
     : [{ name, address, prefix }];
 }
 
-/** `default via 10.0.0.1 dev eth0 src 10.0.0.5 metric 100`: the kernel lists the one in use first. */
+/**
+ * Parses the first default route, such as `default via 10.0.0.1 dev eth0 src 10.0.0.5 metric 100`. The kernel lists the
+ * preferred route first.
+ */
 function defaultRoute(routes: readonly string[], assigned: readonly Assigned[]) {
   const route = routes.find((line) => line.startsWith("default ")) ?? "";
   const after = (word: string) => new RegExp(`\\b${word} (?:inet6 )?(\\S+)`).exec(route)?.[1] ?? "";
@@ -66,7 +76,10 @@ function defaultRoute(routes: readonly string[], assigned: readonly Assigned[]) 
   return { interface: device, gateway, address: addressOrEmpty(after("src")) || (fitting ?? own[0] ?? "") };
 }
 
-/** resolv.conf(5). Behind the stub of systemd-resolved are the servers that it asks. */
+/**
+ * Parses the name servers and search domains from resolv.conf(5). If the only server is the systemd-resolved stub, its
+ * upstream servers are returned instead.
+ */
 function resolver(lines: readonly string[], upstream: readonly string[]) {
   const values = (from: readonly string[], keyword: RegExp) =>
     from.filter((line) => keyword.test(line)).map((line) => line.split(/\s+/).slice(1));

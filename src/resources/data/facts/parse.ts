@@ -8,7 +8,11 @@ import { networkFacts } from "./network.ts";
 import type { FactsSettings } from "./schema.ts";
 import { isName, nameOrEmpty } from "./syntax.ts";
 
-/** @throws ResponseError when it is no such answer */
+/**
+ * Parses the output of `facts.sh` into the attributes of `conn3x_facts`.
+ *
+ * @throws ResponseError if the output is incomplete
+ */
 export function parseFacts(answer: string): PartialValues<FactsSettings> {
   const byWord = groupBy(answer.matchAll(/(?<=^|\n)(\S+?):? +([^\n]*)/g), ([, word]) => word);
   const reported = (word: string) => (byWord.get(word) ?? []).map(([, , rest]) => rest!.trim());
@@ -36,7 +40,7 @@ export function parseFacts(answer: string): PartialValues<FactsSettings> {
   };
 }
 
-/** os-release(5): assignments as a shell has them. */
+/** Parses the shell-style variable assignments of os-release(5) into the `os` fact. */
 function operatingSystem(lines: readonly string[]) {
   const values = new Map(
     lines
@@ -63,11 +67,14 @@ const families: readonly (readonly [string, readonly string[]])[] = [
   ["arch", ["arch", "archlinux"]],
 ];
 
-/** Any user can mount a FUSE file system, and give it the name of any device: mount.fuse3(8), `fsname`. */
+/**
+ * Checks whether a mount is a FUSE file system of a non-root user. Such a user can give it any device name (`fsname` in
+ * mount.fuse3(8)).
+ */
 const isUserMount = (line: string): boolean =>
   /^[^ ]+ [^ ]+ fuse(?:\.[^ ]*)? [^ ]*\buser_id=[1-9]/.test(line);
 
-/** One for each path: a later mount hides an earlier one. */
+/** Parses the mount table and returns the last mount for each path, because a later mount hides an earlier one. */
 const mounts = (lines: readonly string[]) => [
   ...new Map(
     lines
@@ -77,7 +84,9 @@ const mounts = (lines: readonly string[]) => [
   ).values(),
 ];
 
-/** proc(5): device, path, type, with blanks in octal. */
+/**
+ * Parses the device, path and type from a line of `/proc/mounts`, in which whitespace is escaped in octal (proc(5)).
+ */
 function mount(line: string) {
   const [device = "", path = "", type = ""] = line
     .split(" ")

@@ -15,7 +15,10 @@ import {
   stringType,
 } from "../../framework/index.ts";
 
-/** By vendor, product, asset tag and BIOS version, each followed by a `|`: the marks that cloud-init's documentation names. */
+/**
+ * Patterns that identify cloud providers, taken from the cloud-init documentation. They are matched against the DMI
+ * vendor, product, asset tag and BIOS version, each followed by `|`.
+ */
 export const clouds: Readonly<Record<string, RegExp>> = {
   aws: /^Amazon EC2\||\.amazon\|$/,
   azure: /\|7783-7084-3265-9085-8269-3286-77\|/,

@@ -1,6 +1,6 @@
 /**
- * @module The syntax of facts. A step on another host can use them in commands, patterns and firewall rules, so a compromised host
- * must not be able to report `*` as its name or `0.0.0.0/1` as its address.
+ * @module Validates the syntax of facts. A step on another host can use facts in commands, patterns and firewall rules,
+ * so a compromised host must not be able to report `*` as its name or `0.0.0.0/1` as its address.
  */
 import { isIP } from "node:net";
 

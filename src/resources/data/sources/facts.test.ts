@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { factsData } from "./facts.ts";
 
-test("reports the facts without the setting that only steps have", () => {
+test("omits the step-only setting known_in_plan from the facts", () => {
   const facts = { hostname: "web1", cpus: 2, known_in_plan: null };
   expect(factsData.result({}, facts, [])).toEqual({ hostname: "web1", cpus: 2 });
   expect(factsData.schema.attributes).not.toHaveProperty("known_in_plan");

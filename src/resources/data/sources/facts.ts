@@ -1,6 +1,4 @@
-/**
- * @module `data "conn3x_facts"`: facts about a host, outside of circuits.
- */
+/** @module The `conn3x_facts` data source, which reads facts about a host for use outside circuits. */
 import { defineDataSource } from "../../framework/index.ts";
 import { factsQuery } from "../facts/facts.ts";
 import { factsSettings } from "../facts/schema.ts";

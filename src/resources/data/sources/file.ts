@@ -1,6 +1,4 @@
-/**
- * @module `data "conn3x_file"`: a file of a host.
- */
+/** @module The `conn3x_file` data source, which reads a file from a host. */
 import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import {

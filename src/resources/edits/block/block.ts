@@ -1,10 +1,12 @@
 /**
- * @module `conn3x_block`: lines between two markers.
+ * @module The `conn3x_block` step, which manages the lines between two marker lines in a file.
  *
- * Faults of Ansible's `blockinfile` that it avoids: two tasks that overwrite each other under the default marker; a marker
- * that is the beginning of another (ansible-modules-extras#1968); a block added in every run because its marker has several
- * lines or no `{mark}` (ansible#38417, #22668); a block glued to a last line without an end (ansible#72055); other people's
- * lines lost after one marker was deleted.
+ * It avoids these problems of Ansible's `blockinfile`:
+ * - Two tasks that use the default marker overwrite each other.
+ * - A marker is confused with a longer one that starts with it (ansible-modules-extras#1968).
+ * - The block is added again on every run if its marker spans several lines or lacks `{mark}` (ansible#38417, #22668).
+ * - The block is joined to a last line that has no line ending (ansible#72055).
+ * - Unrelated lines are lost after one of the markers has been deleted.
  */
 
 import {

@@ -14,22 +14,29 @@ export const standardMarker = "# {mark} {name} (managed by Conn3x)";
 /** The settings that locate a block. The default marker applies if `marker` is null. */
 type BlockName = { readonly name: string; readonly marker: string | null };
 
+/** Returns the begin and end marker lines of a block. */
 export function markersOf({ marker, name }: BlockName): readonly [begin: string, end: string] {
   const line = (mark: string) =>
     (marker ?? standardMarker).replace(/\{(mark|name)\}/g, (_, field) => (field === "mark" ? mark : name));
   return [line("BEGIN"), line("END")];
 }
 
-/** Line ends are the file's, and the last one is optional. */
+/** Splits the content of a block into lines without their line endings. A trailing newline is optional. */
 export const contentLines = (content: string): readonly string[] =>
   splitLines(Buffer.from(content)).map(({ text }) => text);
 
 const asText = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
 
+/** Checks whether two block contents are equal, ignoring the style of line endings and a trailing newline. */
 export const sameContent = (a: string, b: string): boolean =>
   asText(contentLines(a)) === asText(contentLines(b));
 
-/** Indexes of the two markers, however they were indented since. */
+/**
+ * Returns the line indexes of a block's markers, ignoring their indentation, or undefined if the file has neither
+ * marker.
+ *
+ * @throws EditError if the markers do not form exactly one pair
+ */
 function locate(
   lines: readonly TextLine[],
   block: BlockName,
@@ -51,6 +58,7 @@ function locate(
   );
 }
 
+/** The functions that find, write and remove a block in the content of a file. */
 export const blockPart: FilePart<BlockName, { readonly content: string | null }> = {
   locatedBy: ["name", "marker"],
   holds: ["content"],
@@ -79,7 +87,10 @@ export const blockPart: FilePart<BlockName, { readonly content: string | null }>
   },
 };
 
-/** Where a new block goes. An anchor in another block stands for all of that: its step would remove what is put inside. */
+/**
+ * Returns the line index at which to insert a new block. If the anchor is inside another block, the index is moved
+ * outside that block, because the step that manages it would remove the inserted lines.
+ */
 function outsideBlocks(lines: readonly TextLine[], desired: BlockName & Anchors): number {
   const index = insertionIndex(lines, desired);
   const [isBegin, isEnd] = markersOf({ ...desired, name: "\0" }).map((marker) => {

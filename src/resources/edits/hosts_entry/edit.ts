@@ -1,5 +1,6 @@
 /**
- * @module Finds, sets and removes one name in `/etc/hosts`, whose lines are `ADDRESS NAME ALIAS… # COMMENT`: hosts(5).
+ * @module Finds, sets and removes a host name in `/etc/hosts`. Each line has the form `ADDRESS NAME ALIAS… # COMMENT`
+ * (hosts(5)).
  */
 import { isIPv6 } from "node:net";
 import {
@@ -24,18 +25,19 @@ type HostValues = {
 interface Entry {
   readonly line: TextLine;
   readonly address: string;
-  /** The canonical name, then its aliases. */
+  /** The canonical host name, followed by its aliases. */
   readonly names: readonly string[];
   readonly comment: string;
 }
 
-/** One spelling for each name and each address. */
+/** Normalises a host name or IP address, so that equivalent spellings compare as equal. */
 const canonical = (word: string): string =>
   isIPv6(word) && !word.includes("%") ? canonicalIPv6(word) : word.toLowerCase();
 
 const has = (words: readonly string[], word: string): boolean =>
   words.map(canonical).includes(canonical(word));
 
+/** Checks whether two lists contain the same host names or addresses, ignoring order and spelling. */
 export const sameWords = (a: readonly string[], b: readonly string[]): boolean =>
   a.every((word) => has(b, word)) && b.every((word) => has(a, word));
 
@@ -49,14 +51,17 @@ function entriesOf(lines: readonly TextLine[], host: HostName): readonly Entry[]
   });
 }
 
-/** None where the name is itself an alias of another. */
+/** Returns the aliases of a host name in an entry. The list is empty if the name is itself an alias in that entry. */
 const aliasesIn = ({ names }: Entry, { name }: HostName): readonly string[] =>
   has(names.slice(0, 1), name) ? names.slice(1) : [];
 
 const format = ({ address, names, comment }: Omit<Entry, "line">): string =>
   `${address}\t${names.join(" ")}${comment}`;
 
-/** The lines with other names in some entries; an entry without any goes. */
+/**
+ * Returns the lines of the file with the names of the given entries replaced. An entry that has no names left is
+ * removed.
+ */
 function rename(
   lines: readonly TextLine[],
   entries: readonly Entry[],
@@ -71,10 +76,11 @@ function rename(
   });
 }
 
-/** The names of an entry that are not the step's. */
+/** Returns the names in an entry that the step does not manage. */
 const othersIn = ({ names }: Entry, { name, aliases }: HostName & HostValues): readonly string[] =>
   names.filter((one) => !has([name, ...(aliases ?? [])], one));
 
+/** The functions that find, write and remove a host name in the content of `/etc/hosts`. */
 export const hostsPart: FilePart<HostName, HostValues> = {
   file: hostsFile,
   locatedBy: ["name"],

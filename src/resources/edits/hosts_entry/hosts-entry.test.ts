@@ -5,22 +5,47 @@ import { hostsEntryKind } from "./hosts-entry.ts";
 const { edit, imported } = createEditTester(hostsEntryKind, { name: "db", addresses: ["10.0.0.1"] });
 
 test.each([
-  ["both families", "", { addresses: ["10.0.0.1", "fd00::1"] }, "10.0.0.1\tdb\nfd00::1\tdb\n"],
-  ["other spellings", "FD00:0::01   DB # c\n", { addresses: ["fd00::1"] }, "unchanged"],
-  ["an old line goes", "10.0.0.9 db\n10.0.0.1 db\n", {}, "10.0.0.1 db\n"],
-  ["localhost stays", "127.0.0.1 db localhost # c\n", {}, "10.0.0.1\tdb\n127.0.0.1\tlocalhost # c\n"],
   [
-    "localhost is nobody's alias",
+    "writes one line each for an IPv4 and an IPv6 address",
+    "",
+    { addresses: ["10.0.0.1", "fd00::1"] },
+    "10.0.0.1\tdb\nfd00::1\tdb\n",
+  ],
+  [
+    "accepts equivalent spellings of names and addresses",
+    "FD00:0::01   DB # c\n",
+    { addresses: ["fd00::1"] },
+    "unchanged",
+  ],
+  ["removes a line with an outdated address", "10.0.0.9 db\n10.0.0.1 db\n", {}, "10.0.0.1 db\n"],
+  [
+    "keeps localhost when it shares a line with the name",
+    "127.0.0.1 db localhost # c\n",
+    {},
+    "10.0.0.1\tdb\n127.0.0.1\tlocalhost # c\n",
+  ],
+  [
+    "does not remove localhost as an extra alias",
     "127.0.0.1 db localhost\n",
     { aliases: [] },
     "10.0.0.1\tdb\n127.0.0.1\tlocalhost\n",
   ],
-  ["other names and comments do not count", "10.0.0.1 db2 # db", {}, "10.0.0.1 db2 # db\n10.0.0.1\tdb\n"],
-  ["aliases are exact", "10.0.0.1 db old # c\n", { aliases: ["sql"] }, "10.0.0.1\tdb sql # c\n"],
-  ["absent", "10.0.0.1 web db\n::2 db\n", { state: "absent" }, "10.0.0.1\tweb\n"],
+  ["does not match longer names or comments", "10.0.0.1 db2 # db", {}, "10.0.0.1 db2 # db\n10.0.0.1\tdb\n"],
+  [
+    "replaces the existing aliases with the configured ones",
+    "10.0.0.1 db old # c\n",
+    { aliases: ["sql"] },
+    "10.0.0.1\tdb sql # c\n",
+  ],
+  [
+    "removes the name from all lines if its state is absent",
+    "10.0.0.1 web db\n::2 db\n",
+    { state: "absent" },
+    "10.0.0.1\tweb\n",
+  ],
 ])("%s", (_, before, settings, after) => expect(edit(before, settings)).toBe(after));
 
-test("an import reads addresses and aliases", () =>
+test("imports the addresses and aliases", () =>
   expect(imported("10.0.0.1 db sql\n", "/db")).toMatchObject({
     name: "db",
     addresses: ["10.0.0.1"],

@@ -1,10 +1,13 @@
 /**
- * @module `conn3x_hosts_entry`: the addresses of one name in `/etc/hosts`.
+ * @module The `conn3x_hosts_entry` step, which manages the addresses of a host name in `/etc/hosts`.
  *
- * Faults of Puppet's `host`, Salt's `host.present` and hand-written `lineinfile` tasks that it avoids: no IPv4 and IPv6 address
- * for one name; an old line that stays and wins; `localhost` lost with a name on its line; `db` taken for `db2`.
+ * It avoids these problems of Puppet's `host`, Salt's `host.present` and hand-written `lineinfile` tasks:
+ * - A name cannot have both an IPv4 and an IPv6 address.
+ * - An outdated line remains and takes precedence.
+ * - `localhost` is removed together with another name on its line.
+ * - `db` is confused with `db2`.
  *
- * Reported in saltstack/salt#29313, #49392, ansible/ansible#4926.
+ * See saltstack/salt#29313, #49392 and ansible/ansible#4926.
  */
 
 import {
@@ -46,7 +49,10 @@ export const hostsEntryKind = defineStep({
 
 const localhost = /^(?:localhost[46]?(?:\.localdomain[46]?)?|ip6-localhost|ip6-loopback)\.?$/i;
 
-/** Programs send credentials to `localhost` without encryption, and a host can report that as its name (RFC 6761, 6.3). */
+/**
+ * Rejects an entry that maps `localhost` to a non-loopback address (RFC 6761, 6.3). Programs send unencrypted
+ * credentials to `localhost`, and a compromised host could report it as its own name.
+ */
 function checkLocalhost({ name, aliases, addresses }: Config<HostsEntrySettings>): readonly Diagnostic[] {
   const isLoopback = (address: string) => address.startsWith("127.") || sameWords([address], ["::1"]);
   const names = [...knownStrings([name]), ...knownStrings(aliases)];

@@ -1,7 +1,10 @@
 import { type FilePart, joinLines, spliceLines, splitLines, type TextLine } from "../../framework/index.ts";
 import { type Assignment, type Dialect, type Entry, headerOf, parseIni } from "./syntax.ts";
 
-/** The settings that locate a key. The flags are null in the check for contradictions, which gets no defaults. */
+/**
+ * The settings that identify a key in an INI file. The flags can be null because the conflict check does not apply
+ * defaults.
+ */
 type IniKey = {
   readonly section: string | null;
   readonly key: string;
@@ -18,7 +21,10 @@ function dialectOf(settings: IniKey): Dialect {
   return { delimiter, inlineComments: settings.inline_comments === true };
 }
 
-/** A section that is opened several times is one. */
+/**
+ * Parses an INI file and finds the section and the entries for a key. Sections with the same name are treated as one
+ * section.
+ */
 function locate(content: Buffer, settings: IniKey) {
   const lines = splitLines(content);
   const all = parseIni(lines, dialectOf(settings));
@@ -31,11 +37,12 @@ function locate(content: Buffer, settings: IniKey) {
     section: sections.at(-1),
     entries: sections.flatMap(({ entries }) => entries.filter(isKey)),
     disabled: sections.flatMap(({ disabled }) => disabled.filter(isKey)).at(-1),
-    /** An entry whose spacing new ones follow. */
+    /** An existing entry whose indentation and spacing are copied to new entries. */
     model: [...all, ...sections].flatMap(({ entries }) => entries).findLast(({ value }) => value !== ""),
   };
 }
 
+/** The functions that find, write and remove a key in the content of an INI file. */
 export const iniPart: FilePart<IniKey, IniValues> = {
   locatedBy: ["section", "key", "separator", "inline_comments", "ignore_case"],
   holds: ["value", "values"],
@@ -70,7 +77,7 @@ export const iniPart: FilePart<IniKey, IniValues> = {
   isEmpty: (content) => splitLines(content).every(({ text }) => text === "" || headerOf(text) !== undefined),
 };
 
-/** The line with another value, and its own spacing where it has any. */
+/** Formats an existing assignment with a new value, preserving its original spacing if it has any. */
 function rewrite(old: Assignment, value: string, usual: string): string {
   const separator = /^(\n|$)/.test(old.value) || usual === "" ? usual : old.separator;
   return `${old.indent}${old.key}${separator}${value}${old.trailer}`.trimEnd();

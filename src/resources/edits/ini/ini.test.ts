@@ -5,34 +5,79 @@ import { iniKind } from "./ini.ts";
 const { edit, imported } = createEditTester(iniKind, { section: "s", key: "k", value: "v" });
 
 test.each([
-  ["other spacing is no change", "[s]\n  k   =v \n", {}, "unchanged"],
-  ["spacing and comments stay", "[s]\n# k\n; k = 1\n\tk  = 2\n", {}, "[s]\n# k\n; k = 1\n\tk  = v\n"],
-  ["another section does not count", "[DEFAULT]\nk=v\n[s]\n", {}, "[DEFAULT]\nk=v\n[s]\nk=v\n"],
-  ["a header with blanks", "[ s ] # c\na = 1\n\n[t]\n", {}, "[ s ] # c\na = 1\nk = v\n\n[t]\n"],
-  ["any character in a header's comment", "[s] # \u2028c\nk=v\n", {}, "unchanged"],
-  ["below its default", "[s]\n  ;k = 0\ninclude=x\n", {}, "[s]\n  ;k = 0\nk=v\ninclude=x\n"],
-  ["a new section", "a=1", {}, "a=1\n\n[s]\nk=v\n"],
-  ["no section", "a=1\n[s]\nk=v\n", { section: null }, "a=1\nk=v\n[s]\nk=v\n"],
-  ["a longer key is another", "[s]\nkk=v\n", {}, "[s]\nkk=v\nk=v\n"],
-  ["a later line would win", "[s]\nk=v\n[t]\n[s]\nk=2\n", {}, "[s]\nk=v\n[t]\n[s]\n"],
-  ["repeated keys", "[s]\nk=1\na=1\n", { value: null, values: ["", "2"] }, "[s]\nk=\nk=2\na=1\n"],
-  ["a key alone", "[s]\n", { value: "", separator: "" }, "[s]\nk\n"],
-  ["white space as separator", "k\t\t1\n", { section: null, separator: " " }, "k\t\tv\n"],
-  ["an inline comment", "[s]\nk = 'a #b'\t# c\n", { inline_comments: true }, "[s]\nk = v\t# c\n"],
-  ["any case", "[S]\nK=1\n", { ignore_case: true }, "[S]\nK=v\n"],
-  ["continued by a backslash", "[s]\nk=1 \\\n  --b=2\na=1\n", {}, "[s]\nk=v\na=1\n"],
-  ["continued by indentation", "[s]\nk = 1\n  two>=2\na = 1\n", {}, "[s]\nk = v\na = 1\n"],
-  ["an indented key is no continuation", "[s]\nk = 1\n  a b = 1\n", {}, "[s]\nk = v\n  a b = 1\n"],
-  ["a byte order mark", "\ufeff[s]\nk=1\n", {}, "\ufeff[s]\nk=v\n"],
-  ["absent", "[s]\n;k=0\nk=1\nk=2\n", { state: "absent" }, "[s]\n;k=0\n"],
+  ["does not change a line that differs only in spacing", "[s]\n  k   =v \n", {}, "unchanged"],
+  ["preserves spacing and comments", "[s]\n# k\n; k = 1\n\tk  = 2\n", {}, "[s]\n# k\n; k = 1\n\tk  = v\n"],
+  ["ignores the same key in another section", "[DEFAULT]\nk=v\n[s]\n", {}, "[DEFAULT]\nk=v\n[s]\nk=v\n"],
+  [
+    "recognises a section header that contains spaces",
+    "[ s ] # c\na = 1\n\n[t]\n",
+    {},
+    "[ s ] # c\na = 1\nk = v\n\n[t]\n",
+  ],
+  ["accepts any character in the comment after a header", "[s] # \u2028c\nk=v\n", {}, "unchanged"],
+  [
+    "inserts the key below its commented-out default",
+    "[s]\n  ;k = 0\ninclude=x\n",
+    {},
+    "[s]\n  ;k = 0\nk=v\ninclude=x\n",
+  ],
+  ["creates a missing section", "a=1", {}, "a=1\n\n[s]\nk=v\n"],
+  [
+    "places a key without a section before the first header",
+    "a=1\n[s]\nk=v\n",
+    { section: null },
+    "a=1\nk=v\n[s]\nk=v\n",
+  ],
+  ["does not match a longer key with the same prefix", "[s]\nkk=v\n", {}, "[s]\nkk=v\nk=v\n"],
+  [
+    "removes a later duplicate that would override the value",
+    "[s]\nk=v\n[t]\n[s]\nk=2\n",
+    {},
+    "[s]\nk=v\n[t]\n[s]\n",
+  ],
+  [
+    "writes one line for each value of a repeated key",
+    "[s]\nk=1\na=1\n",
+    { value: null, values: ["", "2"] },
+    "[s]\nk=\nk=2\na=1\n",
+  ],
+  ["writes a key without a value", "[s]\n", { value: "", separator: "" }, "[s]\nk\n"],
+  ["supports whitespace as the separator", "k\t\t1\n", { section: null, separator: " " }, "k\t\tv\n"],
+  ["preserves an inline comment", "[s]\nk = 'a #b'\t# c\n", { inline_comments: true }, "[s]\nk = v\t# c\n"],
+  ["matches case-insensitively with ignore_case", "[S]\nK=1\n", { ignore_case: true }, "[S]\nK=v\n"],
+  [
+    "replaces a value that is continued with a backslash",
+    "[s]\nk=1 \\\n  --b=2\na=1\n",
+    {},
+    "[s]\nk=v\na=1\n",
+  ],
+  [
+    "replaces a value that is continued by indentation",
+    "[s]\nk = 1\n  two>=2\na = 1\n",
+    {},
+    "[s]\nk = v\na = 1\n",
+  ],
+  [
+    "does not treat an indented assignment as a continuation line",
+    "[s]\nk = 1\n  a b = 1\n",
+    {},
+    "[s]\nk = v\n  a b = 1\n",
+  ],
+  ["preserves a byte order mark", "\ufeff[s]\nk=1\n", {}, "\ufeff[s]\nk=v\n"],
+  [
+    "removes all occurrences of the key if its state is absent",
+    "[s]\n;k=0\nk=1\nk=2\n",
+    { state: "absent" },
+    "[s]\n;k=0\n",
+  ],
 ])("%s", (_, before, settings, after) => expect(edit(before, settings)).toBe(after));
 
-test("a value that would be read as a comment is refused", () =>
+test("refuses a value that would be parsed as a comment", () =>
   expect(edit("", { value: "a #b", inline_comments: true })).toContain(
     "would not contain the configured value",
   ));
 
-test("an import reads one value or several", () => {
+test("imports a single value or a list of values", () => {
   expect(imported("[s]\nk=1\n", "/f:[s]k")).toMatchObject({
     section: "s",
     key: "k",
@@ -42,7 +87,7 @@ test("an import reads one value or several", () => {
   expect(imported("k=1\nk=2\n", "/f:k")).toMatchObject({ section: null, value: null, values: ["1", "2"] });
 });
 
-test("a value that would swallow the next line is warned of", () => {
+test("warns about a value that ends with a backslash", () => {
   const warning = [{ severity: "warning", summary: "Value ends with a backslash" }];
   expect(iniKind.check!({ value: "a\\", values: null })).toMatchObject(warning);
   expect(iniKind.check!({ value: null, values: ["a", "b\\"] })).toMatchObject(warning);

@@ -1,10 +1,12 @@
 /**
- * @module `conn3x_ini`: one key of an INI file.
+ * @module The `conn3x_ini` step, which manages a single key in an INI file.
  *
- * Faults of Ansible's `ini_file` that it avoids: comments dropped or overwritten (ansible#10071, #49340); a key taken for set
- * because another section has it (ansible-modules-core#2618); a second section beside `[ name ]` (community.general#8075); a
- * key added below an `include` instead of at its commented-out default (community.general#6575, #8539); a change reported for
- * other spacing.
+ * It avoids these problems of Ansible's `ini_file`:
+ * - Comments are dropped or overwritten (ansible#10071, #49340).
+ * - A key is considered set because another section contains it (ansible-modules-core#2618).
+ * - A duplicate section is added if the header is written as `[ name ]` (community.general#8075).
+ * - A key is added below an `include` instead of at its commented-out default (community.general#6575, #8539).
+ * - A difference in spacing is reported as a change.
  */
 
 import {
@@ -65,7 +67,10 @@ export const iniKind = defineStep({
   display: { title: ({ settings }) => `${formatName(settings)} in ${settings.path}` },
 });
 
-/** The usual locations of the files of systemd (including quadlets), Samba and Git. */
+/**
+ * Matches the usual paths of systemd (including Quadlet), Samba and Git configuration files, which support line
+ * continuations.
+ */
 const filesWithContinuations = /\/(?:systemd|samba)\/|(?:[/.]gitconfig|git\/config)$/;
 
 /**
@@ -82,7 +87,9 @@ function checkContinuation(config: Config<IniSettings>): readonly Diagnostic[] {
     .map((name) => report(name, "value-ends-with-backslash", "Value ends with a backslash", detail));
 }
 
-/** Reports the first setting that makes the section header or a line of the key too long. */
+/**
+ * Reports the first setting that would make the section header or an assignment exceed the file's line length limit.
+ */
 function checkLengths(config: Config<IniSettings>): readonly Diagnostic[] {
   const key = typeof config.key === "string" ? config.key : "";
   return (["section", "key", "value", "values"] as const)

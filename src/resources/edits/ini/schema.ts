@@ -17,7 +17,10 @@ import {
 } from "../../framework/index.ts";
 import { iniPart } from "./edit.ts";
 
-/** Git reads the text after a header's closing bracket as further sections and keys (git-config(1), "Syntax"). */
+/**
+ * Validates a section name. Text after a closing bracket is rejected because Git would parse it as further sections and
+ * keys (git-config(1), "Syntax").
+ */
 function badSection(name: string): string | undefined {
   if (/^\[.*\]$/.test(name)) return "must not be enclosed in brackets";
   if (/\]./.test(name.replace(/"(?:\\.|[^"\\])*"/g, '""')))

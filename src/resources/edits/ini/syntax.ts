@@ -1,45 +1,51 @@
 /**
- * @module The lines of an INI file as sections and entries. There is no standard: this is what PHP, MySQL, Samba, Git, systemd
- * and Python's `configparser` have in common.
+ * @module Parses the lines of an INI file into sections and entries. The format has no specification, so the parser
+ * supports the syntax that PHP, MySQL, Samba, Git, systemd and Python's `configparser` have in common.
  */
 import type { TextLine } from "../../framework/index.ts";
 
 export interface Dialect {
-  /** What ends a key; a blank stands for any white space. */
+  /** The character that separates a key from its value. A space means any whitespace. */
   readonly delimiter: "=" | ":" | " ";
   readonly inlineComments: boolean;
 }
 
-/** `indent + key + separator + value + trailer` is the line. */
+/** A parsed key-value line. Concatenating `indent`, `key`, `separator`, `value` and `trailer` reproduces the line. */
 export interface Assignment {
   readonly indent: string;
   readonly key: string;
-  /** Empty for a key that stands alone. */
+  /** The delimiter with its surrounding whitespace. It is empty for a key without a value. */
   readonly separator: string;
   readonly value: string;
-  /** White space and comment. */
+  /** The trailing whitespace and inline comment. */
   readonly trailer: string;
 }
 
 export interface Entry extends Assignment {
-  /** Index of its first line, and of the line after its last. */
+  /** The index of the entry's first line. */
   readonly start: number;
+  /** The index of the line after the entry's last line. */
   readonly end: number;
 }
 
 export interface Section {
-  /** Null for what precedes the first header. */
+  /** The section name, or null for the lines before the first header. */
   readonly name: string | null;
-  /** Index of the line after its header. */
+  /** The index of the first line after the section header. */
   readonly start: number;
   readonly entries: Entry[];
   /** Entries that are commented out. */
   readonly disabled: Entry[];
 }
 
+/** Returns the section name if the line is a section header, and undefined otherwise. */
 export const headerOf = (line: string): string | undefined =>
   /^\[(.*?)\]\s*(?:[#;].*)?$/s.exec(line.trim())?.[1]?.trim();
 
+/**
+ * Parses the lines of an INI file. The first section of the result is unnamed and contains the entries before the first
+ * header.
+ */
 export function parseIni(lines: readonly TextLine[], dialect: Dialect): readonly Section[] {
   const sections: Section[] = [{ name: null, start: 0, entries: [], disabled: [] }];
   for (let start = 0, end = 1; start < lines.length; start = end++) {
@@ -60,7 +66,10 @@ export function parseIni(lines: readonly TextLine[], dialect: Dialect): readonly
   return sections;
 }
 
-/** After a backslash (systemd, Samba), or indented deeper without being an assignment itself (`configparser`). */
+/**
+ * Checks whether a line continues the previous value, either after a backslash (systemd, Samba) or by being indented
+ * further without being an assignment (`configparser`).
+ */
 function continues({ indent, separator }: Assignment, previous: string, line: string): boolean {
   if (headerOf(line) !== undefined) return false;
   const isDeeper = line.search(/\S/) > indent.length;
@@ -84,6 +93,6 @@ function parseAssignment(line: string, { delimiter, inlineComments }: Dialect): 
   };
 }
 
-/** `#` or `;` after white space, outside of quotes. */
+/** Returns the offset of an inline comment, which starts with whitespace followed by `#` or `;` outside quotes. */
 const commentStart = (line: string): number | undefined =>
   [...line.matchAll(/"[^"]*"|'[^']*'|(\s[#;])/g)].find((match) => match[1] !== undefined)?.index;

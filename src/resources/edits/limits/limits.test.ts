@@ -9,13 +9,13 @@ const rendered = "# Managed by Conn3x.\n@www soft nofile 8192\n";
 const object = (values: PlainObject = {}) =>
   testObject(kind, { name: "www", domain: "@www", soft: { nofile: "8192" }, rendered, ...values });
 
-test("reports an edited file as drift of the text", () => {
+test("reports an edited file as drift in the rendered attribute", () => {
   expect(kind.observe(textFile("* hard core 0\n"), object())).toEqual(
     object({ rendered: "* hard core 0\n" }),
   );
 });
 
-test("imports the limits of the first domain, where a hyphen means both types", () => {
+test("imports the limits of the first domain and treats a hyphen as both soft and hard", () => {
   const file = textFile("@www - nofile 64 # comment\n@www hard core 0\nbob soft nproc 5\n");
   expect(kind.observe(file, testObject(kind, { name: "www", id: null }))).toMatchObject({
     domain: "@www",
@@ -26,10 +26,10 @@ test("imports the limits of the first domain, where a hyphen means both types", 
 
 test.each<[string, string | undefined, PlainObject, object[]]>([
   ["creates a missing file", undefined, {}, [{ do: "put", path, content: Buffer.from(rendered) }]],
-  ["leaves an up-to-date file alone", rendered, {}, []],
-  ["keeps an externally managed text", "other\n", { rendered: null }, []],
+  ["does not change an up-to-date file", rendered, {}, []],
+  ["keeps externally managed content", "other\n", { rendered: null }, []],
   [
-    "renders an externally managed text if the file is missing",
+    "recreates a missing file even if its content is externally managed",
     undefined,
     { rendered: null },
     [{ content: Buffer.from(rendered) }],

@@ -1,11 +1,14 @@
 /**
- * @module `conn3x_limits`: resource limits of logins, for pam_limits(8).
+ * @module The `conn3x_limits` step, which manages the resource limits that pam_limits(8) applies to login sessions.
  *
- * Faults of Ansible's `pam_limits` and of hand-written files that it avoids: a limit that stays after it was taken out of the
- * configuration; a file that PAM never reads because it lacks `.conf`; items and values that PAM ignores in silence; a soft
- * limit above the hard one; `nofile` above `fs.nr_open`, which the kernel refuses at every login.
+ * It avoids these problems of Ansible's `pam_limits` and of hand-written files:
+ * - A limit remains after it has been removed from the configuration.
+ * - PAM never reads the file because its name does not end in `.conf`.
+ * - PAM silently ignores invalid items and values.
+ * - A soft limit exceeds the hard limit.
+ * - `nofile` exceeds `fs.nr_open`, so the kernel rejects it at every login.
  *
- * Reported in ansible/ansible-modules-extras#1083.
+ * See ansible/ansible-modules-extras#1083.
  */
 
 import {
@@ -39,9 +42,9 @@ import { findLockouts } from "./lockout.ts";
 import { type LimitsSettings, limitsPath, limitsSettings, renderedFrom } from "./schema.ts";
 
 interface LimitsFacts extends TextFile {
-  /** `fs.nr_open`; only read for a change. */
+  /** The value of the kernel parameter `fs.nr_open`. It is only read when a change is planned or applied. */
   readonly mostOpenFiles?: number;
-  /** Only read for a change. */
+  /** The users and groups of the host. They are only read when a change is planned or applied. */
   readonly database?: AccountDatabase;
 }
 
@@ -49,7 +52,7 @@ const types = ["soft", "hard"] as const;
 
 type Limits = Planned<LimitsSettings>["soft"];
 
-/** Returns the limits by item. There are none while the whole map is unknown. */
+/** Returns the limits keyed by item name, or an empty object if the map is null or unknown. */
 const limitsIn = (limits: Limits) => (limits === null || limits instanceof Unknown ? {} : limits);
 
 const file = renderedFileHooks({

@@ -20,11 +20,11 @@ test.each([
     (domain) => [domain, 1] as const,
   ),
   ...["you", "@me", "1001:", ":2000", "@40:60", "@:51"].map((domain) => [domain, 0] as const),
-])("maxlogins = 0 for the domain %s gives %d warnings", (domain, count) => {
+])("with maxlogins = 0 for the domain %s, reports %d warnings", (domain, count) => {
   expect(findLockouts({ domain, hard: { maxlogins: "0" } }, database, login)).toHaveLength(count);
 });
 
-test("warns of nonewprivs only if the run uses sudo", () => {
+test("warns about nonewprivs only if the run uses sudo", () => {
   const want = { domain: "*", soft: { nonewprivs: "1", maxlogins: "10" } };
   expect(findLockouts(want, database, login)).toHaveLength(1);
   expect(findLockouts(want, database, { user: "me", port: 22 })).toEqual([]);

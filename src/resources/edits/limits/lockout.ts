@@ -1,5 +1,6 @@
 /**
- * @module Warns about limits that lock out the run's own login: limits.conf(5).
+ * @module Warns about limits that would lock out the user that Conn3x logs in as. Domains are matched as described in
+ * limits.conf(5).
  */
 
 import {
@@ -13,7 +14,7 @@ import {
 } from "../../framework/index.ts";
 import type { LimitsSettings } from "./schema.ts";
 
-/** Returns whether a domain covers a user: by name, wildcard, group, or range of user or group IDs. */
+/** Checks whether a limits domain applies to a user, by name, wildcard, group, or range of user or group IDs. */
 function coversUser(domain: string, name: string, database: AccountDatabase): boolean {
   const groups = listUserGroups(database, name);
   const [, sign, min, max] = /^([@%]?)(\d*):(\d*)$/.exec(domain) ?? [];
@@ -27,7 +28,7 @@ function coversUser(domain: string, name: string, database: AccountDatabase): bo
   return id >= Number(min || max) && id <= Number(max || Infinity);
 }
 
-/** Returns a warning for each limit that prevents the run's next login, or its privilege escalation. */
+/** Returns a warning for each limit that would prevent Conn3x from logging in again or from escalating privileges. */
 export function findLockouts(
   planned: Partial<Pick<Planned<LimitsSettings>, "domain" | "soft" | "hard">>,
   database: AccountDatabase,

@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_limits`, after limits.conf(5).
- */
+/** @module Settings of `conn3x_limits`, based on limits.conf(5). */
 
 import {
   hasLineBreak,
@@ -14,6 +12,7 @@ import {
 
 export const limitsPath = (name: string): string => `/etc/security/limits.d/${name}.conf`;
 
+/** The settings from which the content of the limits file is rendered. */
 export const renderedFrom = ["domain", "soft", "hard"] as const;
 
 const items =
@@ -35,7 +34,10 @@ function badLimit(item: string, value: string, show: Show): string | undefined {
     : `must use whole numbers without a unit or "unlimited" as values${found}`;
 }
 
-/** pam_limits reads 1023 bytes at a time, and treats the rest of a longer line as a rule for another domain. */
+/**
+ * The maximum length of a domain. pam_limits reads 1023 bytes at a time and treats the rest of a longer line as a
+ * separate rule.
+ */
 const maxDomainBytes = 512;
 
 function badDomain(domain: string): string | undefined {

@@ -1,5 +1,6 @@
 /**
- * @module Warnings of a plan about an edit: removed lines, anchors that match nothing, and side effects on the file.
+ * @module Builds the plan warnings for a line edit: removed lines, anchors without a match, and side effects on the
+ * file.
  */
 
 import {
@@ -17,7 +18,9 @@ import { consequences } from "./edit.ts";
 import type { LineSettings } from "./schema.ts";
 
 /**
- * @param isKnown whether everything about the line is known
+ * Returns the plan diagnostics for an edit to an existing file.
+ *
+ * @param isKnown whether all settings are known. If not, only the side effects of rewriting the file are reported.
  */
 export function checkEdit(
   planned: Planned<LineSettings>,
@@ -36,10 +39,13 @@ export function checkEdit(
 }
 
 const mostShown = 10;
-/** Characters of a line. */
+/** The maximum number of characters of a line that a warning shows. */
 const longestShown = 200;
 
-/** A warning with the lines that an edit replaces or removes. */
+/**
+ * Returns a warning that lists the lines that an edit will replace or remove. The lines are omitted if the file is
+ * private.
+ */
 export function linesGo(
   { path, state }: Pick<Planned<LineSettings>, "path"> & Partial<Pick<Planned<LineSettings>, "state">>,
   goes: readonly string[],
@@ -53,7 +59,7 @@ export function linesGo(
     state === "absent" ? "lines-removed" : "line-replaced",
     state === "absent" ? "Lines will be removed" : "Line will be replaced",
     isPrivateMode(file.mode) ? `${sentence}.` : [`${sentence}:`, ...shown, ...more].join("\n"),
-    // What a sensitive line replaces is hidden with it.
+    // Attaching the warning to `line` hides the replaced lines if the new line is sensitive.
     { attribute: at(state === "absent" ? "path" : "line") },
   );
   return { ...found, withoutValues: `${sentence}.` };

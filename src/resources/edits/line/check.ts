@@ -1,6 +1,4 @@
-/**
- * @module Settings of a line that exclude each other.
- */
+/** @module Validates the combination of settings in a `conn3x_line` step. */
 
 import {
   at,
@@ -14,6 +12,7 @@ import {
 } from "../../framework/index.ts";
 import type { LineSettings } from "./schema.ts";
 
+/** Validates the settings of a line step. Warnings are only returned if there are no errors. */
 export function checkLine(config: Config<LineSettings>): readonly Diagnostic[] {
   const wrong = [
     ...whyWrong(config),
@@ -22,7 +21,10 @@ export function checkLine(config: Config<LineSettings>): readonly Diagnostic[] {
   return wrong.length > 0 ? wrong : regexpMisses(config);
 }
 
-/** An expression that an edit makes false finds the line once only: an edited line is then added beside the old one. */
+/**
+ * Warns if `regexp` does not match `line`. A later change to `line` would then add a second line instead of replacing
+ * the first.
+ */
 function regexpMisses({ line, regexp, state, backrefs }: Config<LineSettings>): readonly Diagnostic[] {
   const isKnown = typeof line === "string" && typeof regexp === "string" && backrefs !== true;
   if (!isKnown || state !== "present" || compileRegexp(regexp).test(line)) return [];
@@ -90,7 +92,7 @@ function whyWrong(config: Config<LineSettings>): readonly Diagnostic[] {
   }));
 }
 
-/** Whether an expression matches whatever it is tried on: it is empty, or as good as that. */
+/** Checks whether a regular expression appears to match every line, by testing it against a few unrelated strings. */
 function matchesAll(source: string): boolean {
   const regexp = compileRegexp(source);
   return ["", "\u0001", "conn3x 0 #"].every((text) => regexp.test(text));

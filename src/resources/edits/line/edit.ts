@@ -1,6 +1,4 @@
-/**
- * @module Editing one line of a text file: whether it is as wanted, and the edited file.
- */
+/** @module Finds, writes and removes a single line in the content of a text file. */
 
 import {
   type Anchors,
@@ -16,7 +14,7 @@ import {
   type TextLine,
 } from "../../framework/index.ts";
 
-/** The settings that determine the edit. A plan also looks for a line whose settings are partly unknown. */
+/** The settings that determine a line edit. Some values may be unknown during a plan. */
 export type Line = Anchors & {
   readonly line: MaybeUnknown<string | null>;
   readonly regexp: MaybeUnknown<string | null>;
@@ -24,14 +22,18 @@ export type Line = Anchors & {
   readonly backrefs: MaybeUnknown<boolean | null>;
 };
 
-/** What is there of a wanted line. */
+/** The result of searching a file for the desired line. */
 export type LineFound =
   | { readonly state: "as_wanted" }
-  /** Another text stands where the wanted one belongs. */
+  /** A line matches the pattern, but its text differs from the desired line. */
   | { readonly state: "other"; readonly index: number; readonly text: string; readonly wanted: string }
   | { readonly state: "missing" };
 
-/** @param settings a `conn3x_line` whose `state` is `present` */
+/**
+ * Searches the content of a file for the desired line.
+ *
+ * @param settings the settings of a `conn3x_line` step whose `state` is `present`
+ */
 export function findLine(content: Buffer, settings: Line): LineFound {
   return find(splitLines(content), settings);
 }
@@ -46,19 +48,19 @@ function find(lines: readonly TextLine[], settings: Line): LineFound {
       const wanted = settings.backrefs === true ? expandBackreferences(line, regexp, text) : line;
       return text === wanted ? { state: "as_wanted" } : { state: "other", index, text, wanted };
     }
-    // Without a match there is nothing that the references could stand for.
+    // Backreferences cannot be expanded without a match, so the file is left unchanged.
     if (settings.backrefs === true) return { state: "as_wanted" };
   }
   return lines.some(({ text }) => text === line) ? { state: "as_wanted" } : { state: "missing" };
 }
 
-/** Whether the file would be another with the line as wanted. */
+/** Checks whether applying the line settings would change the file. */
 export const changes = (content: Buffer, settings: Line): boolean =>
   settings.state === "absent"
     ? hasUnwanted(content, settings)
     : findLine(content, settings).state !== "as_wanted";
 
-/** Whether there is a line that `state = "absent"` is to remove. */
+/** Checks whether the file contains a line that `state = "absent"` would remove. */
 export const hasUnwanted = (content: Buffer, settings: Line): boolean =>
   splitLines(content).some(isUnwanted(settings));
 
@@ -68,15 +70,16 @@ const isUnwanted = (settings: Line): ((line: TextLine) => boolean) => {
   return ({ text }) => regexp.test(text);
 };
 
+/** Returns the content of the file without the lines that `state = "absent"` removes. */
 export const withoutUnwanted = (content: Buffer, settings: Line): Buffer => {
   const unwanted = isUnwanted(settings);
   return joinLines(splitLines(content).filter((line) => !unwanted(line)));
 };
 
 /**
- * The file with the line as wanted.
+ * Returns the content of the file with the desired line inserted or updated.
  *
- * @param before the line that an earlier apply put there, which the wanted one replaces
+ * @param before the line that the previous apply wrote, which is replaced if it is still in the file
  */
 export function withLine(content: Buffer, settings: Line, before: string | undefined): Buffer {
   const lines = splitLines(content);
@@ -91,9 +94,10 @@ export function withLine(content: Buffer, settings: Line, before: string | undef
 }
 
 /**
- * What an edit is about to do that its settings alone do not show.
+ * Predicts the effects of an edit: the lines that it removes or replaces, and the anchor setting that has no match, if
+ * any.
  *
- * @param settings a `conn3x_line` of which everything is known
+ * @param settings the settings of a `conn3x_line` step, all of which must be known
  */
 export function consequences(
   content: Buffer,

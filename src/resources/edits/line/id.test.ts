@@ -1,4 +1,4 @@
-/** What a line is called does not tell it. */
+/** Tests that the ID of a line step does not reveal the text of the line. */
 import { expect, test } from "vitest";
 import { lineKind } from "./line.ts";
 
@@ -7,7 +7,7 @@ const object = { path, regexp: null, line: "password = hunter2" };
 // printf 'password = hunter2' | sha256sum | cut -c 1-12
 const digest = "7315f4ef0c7f";
 
-test("its file and its expression, or a digest of its text", () => {
+test("builds the ID from the path and either the pattern or a hash of the line", () => {
   const { of } = lineKind.id;
   expect(of(object)).toBe(`${path}:${digest}`);
   expect(of({ ...object, line: "password = hunter3" })).not.toBe(of(object));

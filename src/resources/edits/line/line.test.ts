@@ -53,7 +53,7 @@ describe("facts", () => {
   const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter(
     ([program]) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0,
   );
-  test.each(shells)("with %s", (program, ...args) => {
+  test.each(shells)("reads regular files and reports other file types with %s", (program, ...args) => {
     const paths = names.map((name): PathSubject => [join(root, name), true]);
     const { stdout, stderr } = spawnSync(program!, args, {
       input: lineKind.facts.buildScript(paths).text,
@@ -79,7 +79,7 @@ describe("facts", () => {
   });
 });
 
-describe("a plan tells", () => {
+describe("plan warnings", () => {
   const reported = (settings: PlainObject, content: string, mode = 0o644) => {
     const found = file(content);
     if (found.state !== "present") throw new Error("is there");
@@ -89,7 +89,7 @@ describe("a plan tells", () => {
     );
   };
 
-  test("the lines that go", () => {
+  test("lists the lines that will be removed or replaced", () => {
     expect(reported({ regexp: "^a", state: "absent" }, "a1\nb\na 2\n")).toEqual([
       [
         "warning",
@@ -104,7 +104,7 @@ describe("a plan tells", () => {
     expect(reported({ line: "c" }, "a\n")).toEqual([]);
   });
 
-  test("no line of a file that only its owner may read, and of many the first", () => {
+  test("hides the lines of a private file and truncates a long list", () => {
     expect(reported({ regexp: "^a", state: "absent" }, "a SECRET\n", 0o600)).toEqual([
       ["warning", "Lines will be removed", "On the host, 1 line will be removed from /etc/conf."],
     ]);
@@ -113,7 +113,7 @@ describe("a plan tells", () => {
     expect(detail).toContain("(and 20 more)");
   });
 
-  test.each(["insert_before", "insert_after"])("that %s matches nothing", (name) => {
+  test.each(["insert_before", "insert_after"])("warns if %s matches no line", (name) => {
     const warned = [["warning", "Insertion point not found", expect.stringContaining(name)]];
     expect(reported({ line: "c", [name]: "^Match" }, "a\n")).toEqual(warned);
     expect(reported({ line: "c", [name]: "^a" }, "a\n")).toEqual([]);
@@ -122,10 +122,10 @@ describe("a plan tells", () => {
   });
 });
 
-describe("a file with other names", () => {
+describe("file with multiple hard links", () => {
   const linked = file("a\n", 2);
 
-  test("is told of while planning, where the line is to be written", () => {
+  test("warns during the plan only if the file will be replaced", () => {
     expect(lineKind.planCheck?.(want({ line: "b" }), linked)).toMatchObject([
       { severity: "warning", detail: expect.stringContaining("2 hard links") },
     ]);
@@ -133,7 +133,7 @@ describe("a file with other names", () => {
     expect(lineKind.planCheck?.(want({ line: "b", unsafe_write: true }), linked)).toEqual([]);
   });
 
-  test("is written over where that is asked for", () => {
+  test("writes the file in place if unsafe_write is set", () => {
     expect(lineKind.operate(want({ line: "b", unsafe_write: true }), linked)).toMatchObject([
       { inPlace: true },
     ]);
@@ -141,11 +141,11 @@ describe("a file with other names", () => {
 });
 
 describe("operate", () => {
-  test("does nothing when the line is there", () => {
+  test("does nothing if the line already exists", () => {
     expect(lineKind.operate(want({ line: "a" }), file("a\n"))).toEqual([]);
   });
 
-  test("writes the whole file, through a link, checked and kept as asked for", () => {
+  test("rewrites the whole file and passes on follow, validate and backup", () => {
     const careful = want({ line: "b", follow: true, validate: "sshd -tf %s", backup: true });
     expect(lineKind.operate(careful, file("a\n"))).toEqual([
       {
@@ -159,7 +159,7 @@ describe("operate", () => {
     ]);
   });
 
-  test("makes a missing file only when told to", () => {
+  test("creates a missing file only if create is set", () => {
     expect(lineKind.operate(want({ line: "a" }), file(undefined))).toMatchObject([{ do: "refuse" }]);
     expect(lineKind.planCheck?.(want({ line: "a" }), file(undefined))).toMatchObject([{ severity: "error" }]);
     const create = want({ line: "a", create: true });
@@ -167,7 +167,7 @@ describe("operate", () => {
     expect(lineKind.planCheck?.(create, file(undefined))).toEqual([]);
   });
 
-  test("a missing file has no unwanted line", () => {
+  test("treats a missing file as up to date if the line must be absent", () => {
     const absent = want({ line: "a", state: "absent" });
     expect(lineKind.operate(absent, file(undefined))).toEqual([]);
     expect(lineKind.exists?.({ content: undefined }, absent)).toBe(true);
@@ -179,25 +179,25 @@ describe("operate", () => {
     expect(lineKind.operate(object, file("x=1\n"), object)).toEqual([]);
   });
 
-  test("an edited line takes the place of the one before", () => {
+  test("replaces the previously applied line when the text changes", () => {
     const operations = lineKind.operate(want({ line: "new" }), file("old\nz\n"), want({ line: "old" }));
     expect(operations).toMatchObject([{ content: Buffer.from("new\nz\n") }]);
   });
 });
 
 describe("observe", () => {
-  test("shows what stands in the line's place", () => {
+  test("reports the actual text of the matching line", () => {
     const object = want({ regexp: "^x=", line: "x=1" });
     expect(lineKind.observe({ content: Buffer.from("x=2\n") }, object)).toEqual({ ...object, line: "x=2" });
     expect(lineKind.observe({ content: Buffer.from("x=1\n") }, object)).toEqual(object);
   });
-  test("shows that an unwanted line is there", () => {
+  test("reports the state as present if a line that must be absent exists", () => {
     const object = want({ regexp: "^x=", state: "absent" });
     expect(lineKind.observe({ content: Buffer.from("x=2\n") }, object)).toMatchObject({ state: "present" });
   });
 });
 
-test("removal takes away exactly the line that was put there", () => {
+test("removes only the exact line that the step wrote", () => {
   const prior = want({ regexp: "^x=", line: "x=1", validate: "false %s" });
   expect(lineKind.remove(prior, file("x=0\nx=1\n"))).toEqual([
     { do: "put", path: "/etc/conf", content: Buffer.from("x=0\n"), follow: false },
@@ -206,20 +206,20 @@ test("removal takes away exactly the line that was put there", () => {
   expect(lineKind.remove(prior, file(undefined))).toEqual([]);
 });
 
-describe("a file that was made for the line", () => {
+describe("file created for the line", () => {
   let root: string;
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), "conn3x-line-"));
   });
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-  test("is one that was missing", () => {
+  test("counts the file as created only if it was missing", () => {
     expect(lineKind.createsContainer?.(file(undefined))).toBe(true);
     expect(lineKind.createsContainer?.(file(""))).toBe(false);
     expect(lineKind.createsContainer?.({ state: "unreadable", why: "" })).toBe(false);
   });
 
-  test("goes with its last line, behind a link too, unless somebody wrote into it", () => {
+  test("deletes the file with its last line, even through a link, unless it has other content", () => {
     const remove = (path: string, content: string, made: boolean) =>
       lineKind.remove(want({ path, line: "a", follow: true }), file(content), made).flatMap((operation) => {
         if (operation.do === "put") writeFileSync(operation.path, operation.content as Buffer);
@@ -248,7 +248,7 @@ describe("a file that was made for the line", () => {
 });
 
 describe("regular expressions", () => {
-  test.each(["(", "a(?=b)", "(?<!a)b", "(a)\\1"])("%s is refused, as by the language", (regexp) => {
+  test.each(["(", "a(?=b)", "(?<!a)b", "(a)\\1"])("rejects %s, as the regex function does", (regexp) => {
     const { regexp: setting, insert_after: place } = lineKind.schema.attributes;
     for (const { check } of [setting, place] as {
       check?: (value: string, show: Show) => string | undefined;
@@ -256,7 +256,7 @@ describe("regular expressions", () => {
       expect(check?.(regexp, showValues)).toMatch(/^must be a valid regular expression: ./);
     }
   });
-  test.each(["\\x{41}", "[[:alpha:]]", "(?P<a>x)", "(?<a>x)", "\\pL"])("%s is one", (regexp) => {
+  test.each(["\\x{41}", "[[:alpha:]]", "(?P<a>x)", "(?<a>x)", "\\pL"])("accepts %s", (regexp) => {
     expect(lineKind.schema.attributes.regexp?.check?.(regexp, showValues)).toBe(undefined);
   });
 });
@@ -268,19 +268,19 @@ describe("check", () => {
     ["Missing regular expression for backreferences", { line: "\\1", backrefs: true }],
     ["Unknown capture group", { line: "\\2", regexp: "(a)", backrefs: true }],
     ["Unknown capture group", { line: "\\g<b>", regexp: "(?<a>a)", backrefs: true }],
-  ])("%s: %j", (summary, settings) => {
+  ])("reports the error %s for %j", (summary, settings) => {
     expect(lineKind.check?.(want(settings))).toMatchObject([{ summary }]);
   });
   test.each<PlainObject>([
     { regexp: "", state: "absent" },
     { regexp: ".*", state: "absent" },
     { regexp: "^", line: "a" },
-  ])("an expression that matches each line is refused: %j", (settings) => {
+  ])("rejects a pattern that matches every line: %j", (settings) => {
     expect(lineKind.check?.(want(settings))).toMatchObject([
       { severity: "error", summary: "Regular expression matches every line" },
     ]);
   });
-  test("an expression that does not find the line that it puts is warned of", () => {
+  test("warns if the pattern does not match the configured line", () => {
     const warned = [{ severity: "warning", summary: "Regular expression does not match the line" }];
     expect(lineKind.check?.(want({ line: "b=1", regexp: "^a=" }))).toMatchObject(warned);
     expect(lineKind.check?.(want({ line: "b=1", regexp: "^a=", state: "present" }))).toMatchObject(warned);
@@ -292,17 +292,17 @@ describe("check", () => {
     { line: "a" },
     { regexp: "^a", state: "absent" },
     { line: "\\1\\g<1>\\\\", regexp: "(a)", backrefs: true },
-  ])("fine: %j", (settings) => {
+  ])("accepts %j", (settings) => {
     expect(lineKind.check?.(want(settings))).toEqual([]);
   });
   test.each([
     ["regexp", "(a"],
     ["line", "a\nb"],
     ["insert_after", "*"],
-  ])("%s cannot be %j", (name, value) => {
+  ])("rejects %s = %j", (name, value) => {
     expect(lineKind.schema.attributes[name]?.check?.(value, showValues)).toEqual(expect.any(String));
   });
-  test("BOF and EOF are places", () => {
+  test("accepts BOF as an anchor", () => {
     expect(lineKind.schema.attributes.insert_before?.check?.("BOF", showValues)).toBeUndefined();
   });
 });

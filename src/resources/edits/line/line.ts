@@ -1,8 +1,9 @@
 /**
- * @module `conn3x_line`: one line of a text file.
+ * @module The `conn3x_line` step, which manages a single line in a text file.
  *
- * Faults of its peers that it avoids: a line is glued to a last one without an end (ansible/ansible#6881); a back reference
- * without a match, or before a digit, is written wrongly (#2493, #42794).
+ * It avoids these problems of similar tools:
+ * - The line is joined to a last line that has no line ending (ansible/ansible#6881).
+ * - A backreference is expanded incorrectly if there is no match or if a digit follows it (#2493, #42794).
  */
 
 import { createHash } from "node:crypto";
@@ -50,10 +51,11 @@ export const lineKind = defineStep({
   validate: ({ config }) => checkLine(config),
   occupies: {
     id: {
-      // Without an expression, the text identifies the line.
+      // If `regexp` is not set, the text of the line identifies it.
       from: ["path", "regexp", "line"],
       format: ({ settings }) => formatId(settings),
-      // A removal deletes the line by its text, whichever expression another step finds it with.
+      // Removing a step deletes its line by text, so two steps with the same text manage the same line even if their
+      // patterns differ.
       equivalent: ({ settings: { path, line, state, backrefs } }) =>
         typeof line === "string" && state !== "absent" && backrefs !== true
           ? formatId({ path, line, regexp: null })
@@ -82,16 +84,25 @@ export const lineKind = defineStep({
   execution: { batch: editBatch },
 });
 
-/** The id never contains the text of the line, because other engines print ids without masking secrets. */
+/**
+ * Formats the ID of a line step. The ID never contains the text of the line, because external engines print IDs without
+ * masking secrets.
+ */
 function formatId({ path, regexp, line }: Pick<Stored<LineSettings>, "path" | "regexp" | "line">): string {
   const suffix = regexp ?? (line === null ? null : digest(line));
   return suffix === null ? path : `${path}:${suffix}`;
 }
 
-/** Returns 12 hexadecimal digits, which are enough to distinguish the lines of a file. */
+/**
+ * Returns the first 12 hexadecimal digits of a line's SHA-256 hash, which are enough to distinguish the lines of a
+ * file.
+ */
 const digest = (line: string): string => createHash("sha256").update(line).digest("hex").slice(0, 12);
 
-/** In version 0 the id contained the applied text. The digest is computed from the id, because `line` may have drifted. */
+/**
+ * Upgrades a version 0 ID, which contained the applied line, to the hashed form. The hash is computed from the ID
+ * because `line` may have drifted.
+ */
 function hashStoredId(stored: JsonObject): JsonObject {
   const { id, path, regexp } = stored;
   if (typeof id !== "string" || typeof path !== "string" || typeof regexp === "string") return stored;
@@ -118,7 +129,7 @@ const missingFile = (path: string) => ({
 function checkPlan({ planned, facts }: CheckRequest<LineSettings, TextFile>): readonly Diagnostic[] {
   const { content, file } = facts;
   if (content !== undefined && file !== undefined) {
-    // With an unknown value, the step may change the file.
+    // If any setting is unknown, assume that the step changes the file.
     const isKnown = !Object.values(planned).some((value) => value instanceof Unknown);
     if (isKnown && writeLine(planned, facts).every((operation) => operation.do !== "put")) return [];
     return checkEdit(planned, content, file, isKnown);
@@ -142,14 +153,14 @@ function writeLine(
   if (desired.line === null) return [];
   if (content === undefined && desired.create !== true)
     return [{ do: "refuse", ...missingFile(desired.path) }];
-  // Without an expression, an edited text replaces the previous one.
+  // If `regexp` is not set, the previously applied text identifies the line to replace.
   const previous = desired.regexp === null ? (prior?.line ?? undefined) : undefined;
   return writeText(facts, withLine(content ?? Buffer.alloc(0), desired, previous), toWriteOptions(desired));
 }
 
 /**
- * Deletes the applied line. A line that has changed since, or was built from back references, stays. A file that was created for
- * the line is deleted if it is empty afterwards.
+ * Returns the operations that delete the applied line. The line is kept if it has been modified or was built from
+ * backreferences. A file that was created for the line is deleted if it becomes empty.
  */
 function deleteLine({
   prior,

@@ -22,20 +22,26 @@ const editSettings = ["line", "regexp", "state", "backrefs"] as const;
 
 type EditSetting = (typeof editSettings)[number];
 
-/** A line that must not be there needs no file. */
+/**
+ * Describes how a line step uses its path, for conflict detection. A line that must be absent does not require the file
+ * to exist.
+ */
 const fileOfLine: Occupies<EditSetting | "follow"> = (known) => {
   const edits = editOf(known);
   const what = known("state") === "absent" ? "nothing" : "file";
   return { what, followsLinks: known("follow") === true, ...(edits && { edits }) };
 };
 
-/** Undefined where it is not known what the edit is. */
+/**
+ * Returns a function that checks whether the step would change a given file content, or undefined if a setting is
+ * unknown or invalid.
+ */
 function editOf(known: SettingReader<EditSetting>): Occupant["edits"] {
   const [line, regexp, state, backrefs] = editSettings.map(known);
   const isKnown = line !== undefined && regexp !== undefined && state !== undefined && backrefs !== undefined;
   if (!isKnown || (typeof regexp === "string" && checkRegexp(regexp, hideValues) !== undefined))
     return undefined;
-  // The core reads these settings from the same step, but without their types.
+  // The cast is safe because the values come from this step's settings. The reader only returns them untyped.
   const settings = { line, regexp, state, backrefs } as Line;
   return (content) => changes(Buffer.from(content), settings);
 }

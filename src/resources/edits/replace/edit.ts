@@ -17,7 +17,10 @@ export type Replacement = {
   readonly before: string | null;
 };
 
-/** Returns the edit, or undefined if a setting is unknown, or if an imported object has no replacement yet. */
+/**
+ * Returns the replacement settings, or undefined if one of them is unknown or an imported object has no `replacement`
+ * yet.
+ */
 export function knownReplacement(
   settings: { readonly [K in keyof Replacement]: Plain | undefined },
 ): Replacement | undefined {
@@ -28,10 +31,13 @@ export function knownReplacement(
     : undefined;
 }
 
-/** `^` and `$` match at each line. */
+/** Compiles a regular expression in multiline mode, in which `^` and `$` match at the start and end of each line. */
 const multiline = (source: string) => compileRegexp(`(?m)${source}`);
 
-/** The searched part; undefined where one of its bounds is missing. */
+/**
+ * Returns the offsets of the text between the matches of `after` and `before`, or undefined if either pattern does not
+ * match.
+ */
 function region(
   text: string,
   { after, before }: Replacement,
@@ -46,10 +52,11 @@ function region(
 export interface Replaced {
   readonly text: string;
   readonly matches: number;
-  /** Matches that their replacement differs from. */
+  /** The number of matches that differ from their replacement. */
   readonly changes: number;
 }
 
+/** Replaces every match in the search range and counts the matches. The original line endings are preserved. */
 export function replaceAll(original: string, settings: Replacement): Replaced {
   const [text, restore] = normalizeLineEndings(original);
   const bounds = region(text, settings);
@@ -66,7 +73,11 @@ export function replaceAll(original: string, settings: Replacement): Replaced {
   return { text: restore(result + text.slice(position)), matches, changes };
 }
 
-/** @throws EditError where a second run would change the result again */
+/**
+ * Replaces every match and verifies that the replacement is idempotent.
+ *
+ * @throws EditError if a second run would change the result again
+ */
 export function replaceForGood(original: string, settings: Replacement): string {
   const { text } = replaceAll(original, settings);
   if (replaceAll(text, settings).changes === 0) return text;

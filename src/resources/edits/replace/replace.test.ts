@@ -5,22 +5,32 @@ import { replaceKind } from "./replace.ts";
 const { edit, planned } = createEditTester(replaceKind, { regexp: "old", replacement: "new" });
 
 test.each([
-  ["every match", "old 😀 old\nold", {}, "new 😀 new\nnew"],
-  ["a group before a digit", "port=1\n", { regexp: "^(port=).*$", replacement: "\\180" }, "port=80\n"],
-  ["no carriage return", "a=1\r\nb\r\n", { regexp: "^a=.*$", replacement: "a=2" }, "a=2\r\nb\r\n"],
-  ["whole lines", "a\n#b\nc\n", { regexp: "^#.*\\n", replacement: "" }, "a\nc\n"],
-  ["between its bounds", "} old { old } old", { after: "{", before: "}" }, "} old { new } old"],
+  ["replaces every match", "old 😀 old\nold", {}, "new 😀 new\nnew"],
   [
-    "between bounds that are lines",
+    "expands a group reference that is followed by a digit",
+    "port=1\n",
+    { regexp: "^(port=).*$", replacement: "\\180" },
+    "port=80\n",
+  ],
+  ["preserves carriage returns", "a=1\r\nb\r\n", { regexp: "^a=.*$", replacement: "a=2" }, "a=2\r\nb\r\n"],
+  ["removes whole lines", "a\n#b\nc\n", { regexp: "^#.*\\n", replacement: "" }, "a\nc\n"],
+  [
+    "replaces only between the matches of after and before",
+    "} old { old } old",
+    { after: "{", before: "}" },
+    "} old { new } old",
+  ],
+  [
+    "supports line anchors in after and before",
     "old\na\nold\nb\nold",
     { after: "^a$", before: "^b$" },
     "old\na\nnew\nb\nold",
   ],
-  ["nothing without a bound", "old", { after: "{" }, "unchanged"],
-  ["with dollar signs as they are", "old", { replacement: "$1$&" }, "$1$&"],
-])("it replaces %s", (_, before, settings, after) => expect(edit(before, settings)).toBe(after));
+  ["changes nothing if after does not match", "old", { after: "{" }, "unchanged"],
+  ["treats dollar signs in the replacement as literal text", "old", { replacement: "$1$&" }, "$1$&"],
+])("%s", (_, before, settings, after) => expect(edit(before, settings)).toBe(after));
 
-test("what would grow in every run is refused in the plan", () => {
+test("rejects a replacement that is not idempotent during the plan", () => {
   expect(edit("old", { replacement: "older" })).toContain("would change again on every run");
   expect(planned("old", { replacement: "older" })).toEqual(["Cannot edit the file"]);
 });
@@ -29,4 +39,6 @@ test.each([
   ["old", ["Line will be replaced"]],
   ["new", []],
   ["other", ["No match to replace"]],
-])("a plan for %j reports %j", (text, summaries) => expect(planned(text)).toEqual(summaries));
+])("for the content %j, reports %j during the plan", (text, summaries) =>
+  expect(planned(text)).toEqual(summaries),
+);

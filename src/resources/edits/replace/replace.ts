@@ -1,11 +1,14 @@
 /**
- * @module `conn3x_replace`: every match of a regular expression in a file.
+ * @module The `conn3x_replace` step, which replaces every match of a regular expression in a file.
  *
- * Faults of Ansible's `replace` and Salt's `file.replace` that it avoids: a file that grows in every run because the pattern
- * matches its own replacement; a misspelt pattern that passes in silence; `\1` followed by a digit read as another group;
- * `before` matching ahead of `after`; carriage returns lost from the lines that `.*` matched.
+ * It avoids these problems of Ansible's `replace` and Salt's `file.replace`:
+ * - The file grows on every run because the pattern matches its own replacement.
+ * - A misspelt pattern goes unnoticed.
+ * - `\1` followed by a digit is read as a different group.
+ * - `before` matches earlier in the file than `after`.
+ * - Carriage returns are lost from lines that `.*` matches.
  *
- * Reported in ansible/ansible#31354, #31891, #82720.
+ * See ansible/ansible#31354, #31891 and #82720.
  */
 
 import {
@@ -126,13 +129,17 @@ function checkPlan({ planned, facts }: CheckRequest<ReplaceSettings, TextFile>):
   if (matches === 0) return mayBeReplaced(old, edit.replacement) ? [] : [noMatch(planned.path)];
   const staying = new Set(text.split(/\r?\n/));
   const going = old.split(/\r?\n/).filter((line) => !staying.has(line));
-  // What a sensitive replacement takes the place of is a secret too, and is hidden with it.
+  // If the replacement is sensitive, the old text is probably a secret too. Attaching the warning to `replacement`
+  // hides both.
   return going.length === 0
     ? problems
     : [...problems, { ...linesGo(planned, going, file), attribute: at("replacement") }];
 }
 
-/** Whether the text has all that the replacement spells out between its references. */
+/**
+ * Checks whether the replacement may already have been applied, which is the case if the text contains all of its
+ * literal parts.
+ */
 const mayBeReplaced = (text: string, replacement: string): boolean =>
   replacement.split(/\\(?:g<\w+>|.)/).every((literal) => text.includes(literal));
 

@@ -1,23 +1,29 @@
 /**
- * @module Adds and removes members between braces, with commas between them: objects of JSON, flow mappings of YAML, inline
- * tables of TOML.
+ * @module Adds and removes comma-separated members between braces, in JSON objects, YAML flow mappings and TOML inline
+ * tables.
  */
 import { hang, indentAt, insertAt, lineEnd, lineStart, removeLines, type Span, splice } from "./format.ts";
 
-/** From the opening to after the closing brace. */
+/** The span of a brace-delimited object, including both braces. */
 export interface Braces extends Span {
-  /** Each from its key to the end of its value. */
+  /** The span of each member, from the start of its key to the end of its value. */
   readonly members: readonly Span[];
 }
 
-/** Offset of the comma that follows a member, past white space and comments. */
+/**
+ * Returns the offset of the comma that follows a member, skipping whitespace and comments, or undefined if there is no
+ * comma.
+ */
 function commaAfter(text: string, { end }: Span): number | undefined {
   const upToComma = /(?:\s|(?:\/\/|#)[^\n]*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*,/y;
   upToComma.lastIndex = end;
   return upToComma.test(text) ? upToComma.lastIndex - 1 : undefined;
 }
 
-/** After the last member: on a line of its own where the closing brace has one. */
+/**
+ * Appends a member to an object and returns the new text. The member is placed on its own line if the closing brace is
+ * on its own line.
+ */
 export function addMember(text: string, { start, end, members }: Braces, member: string): string {
   const last = members.at(-1);
   if (last === undefined) return insertAt(text, start + 1, member);
@@ -33,6 +39,7 @@ export function addMember(text: string, { start, end, members }: Braces, member:
   return hasTrailingComma ? added : insertAt(added, last.end, ",");
 }
 
+/** Removes the member at `index` and its comma from an object, and returns the new text. */
 export function removeMember(text: string, { members }: Braces, index: number): string {
   const [previous, member] = [members[index - 1], members[index]!];
   const own = commaAfter(text, member);
@@ -45,7 +52,7 @@ export function removeMember(text: string, { members }: Braces, index: number): 
 const cutComma = (text: string, at: number, withBlank: boolean): string =>
   splice(text, { start: at, end: at + (withBlank && text[at + 1] === " " ? 2 : 1) }, "");
 
-/** With its lines, where nothing else is on them. */
+/** Removes a span from the text, together with its lines if they contain nothing else. */
 function cut(text: string, span: Span): string {
   const around =
     text.slice(lineStart(text, span.start), span.start) + text.slice(span.end, lineEnd(text, span.end));

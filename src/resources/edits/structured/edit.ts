@@ -1,6 +1,6 @@
 /**
- * @module Finds, sets and removes one value of a document in any format. Every edited text is parsed again, and refused unless
- * all other values are what they were.
+ * @module Finds, sets and removes a single value in a JSON, YAML or TOML document. The edited text is parsed again, and
+ * the edit is rejected if any other value has changed.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -16,6 +16,7 @@ import {
 } from "../../framework/index.ts";
 import { type Key, nested, type Parse } from "./format.ts";
 
+/** Returns the functions that find, write and remove a value in a file, using the parser for its format. */
 export const valuePart = (parse: Parse): FilePart<{ readonly key: Key }, { readonly value: Plain }> => ({
   locatedBy: ["key"],
   holds: ["value"],
@@ -28,18 +29,27 @@ export const valuePart = (parse: Parse): FilePart<{ readonly key: Key }, { reado
   isEmpty: (content) => isHollow(dataOf(parse, content)) && !/#|\/[/*]/.test(content.toString()),
 });
 
-/** The text without byte order mark and carriage returns, and how to put those back. */
+/**
+ * Decodes a file without its byte order mark and carriage returns. Also returns a function that restores them in the
+ * edited text.
+ */
 function decode(content: Buffer): readonly [text: string, encode: (edited: string) => Buffer] {
   const [text, restore] = normalizeLineEndings(decodeUtf8(content));
   const mark = text.startsWith("\ufeff") ? "\ufeff" : "";
   return [text.slice(mark.length), (edited) => Buffer.from(mark + restore(edited))];
 }
 
-/** The limit costs a thread. A small text needs none, unless it has YAML's aliases, by which it can grow. */
+/**
+ * Runs `work` with a time limit, unless the file is small and cannot expand through YAML aliases. Enforcing the limit
+ * requires an extra thread.
+ */
 const limited = <T>(content: Buffer, work: () => T): T =>
   content.length < 2048 && !(content.includes("&") && content.includes("*")) ? work() : withinTime(work);
 
-/** All steps that edit one file of a host get the same buffer: it is parsed once. */
+/**
+ * Caches the parsed data by buffer. All steps that edit the same file on a host share one buffer, so the file is parsed
+ * only once.
+ */
 const parsed = new WeakMap<Buffer, { readonly parse: Parse; readonly data: Plain | EditError }>();
 
 function dataOf(parse: Parse, content: Buffer): Plain {
@@ -60,7 +70,10 @@ function readData(parse: Parse, content: Buffer): Plain {
   }
 }
 
-/** Whoever can write the file must not be able to overflow the stack of what compares and stores its values. */
+/**
+ * The maximum nesting depth of a document. It prevents a malicious file from overflowing the stack when its values are
+ * compared or stored.
+ */
 const deepest = 100;
 
 const isDeeperThan = (data: Plain, levels: number): boolean =>
@@ -79,7 +92,7 @@ function set(parse: Parse, text: string, key: Key, value: Plain): string {
   const document = parse(text);
   const old = valueAt(document.value, key);
   if (isPlainObject(old) && isPlainObject(value) && Object.keys(value).length > 0) {
-    // Member by member, so that the comments between them stay.
+    // Update the members individually to preserve the comments between them.
     const differing = Object.keys(value).filter(
       (name) => !isDeepStrictEqual(childOf(old, name), value[name]),
     );
@@ -121,7 +134,10 @@ function checked(parse: Parse, content: Buffer, key: Key, edit: (text: string) =
   );
 }
 
-/** All but the value at the key, and but the objects that only lead to it. */
+/**
+ * Returns a comparable form of the data that excludes the value at `key` and any parent objects that contain nothing
+ * else.
+ */
 function besides(data: Plain | undefined, [name, ...rest]: Key): unknown {
   if (name === undefined || data === undefined || data === null) return undefined;
   const others = Object.entries(data).filter(([other]) => other !== name);
@@ -134,10 +150,11 @@ const isHollow = (data: Plain): boolean => isPlainObject(data) && Object.values(
 let context: Context | undefined;
 
 /**
- * Limits the time that a parser gets, so that a file on one host cannot stall the run on all hosts. A YAML mapping takes time
- * quadratic in its keys, and so does removing the members of an object. `node:vm` is used because it can interrupt synchronous code.
+ * Runs a parser or an edit with a time limit, so that a file on one host cannot stall the run on all hosts. Parsing a
+ * YAML mapping takes quadratic time in the number of keys, and so does removing the members of an object. `node:vm` is
+ * used because it can interrupt synchronous code.
  *
- * @throws EditError when the time is over
+ * @throws EditError if the time limit is exceeded
  */
 export function withinTime<T>(work: () => T, seconds = 20): T {
   context ??= createContext();

@@ -1,28 +1,36 @@
 /**
- * @module What JSON, YAML and TOML have in common. A library parses; an edit splices the original text at the positions that the
- * parser reports, so that comments, order, quotes and numbers elsewhere keep their bytes.
+ * @module Types and text helpers shared by the JSON, YAML and TOML editors. An edit splices the original text at the
+ * positions that the parser library reports, so comments, ordering, quoting and number formats elsewhere in the file
+ * are preserved.
  */
 import { EditError, type Plain } from "../../framework/index.ts";
 
-/** Names from the top of a document down to a value; digits for an element of a list. */
+/** The path from the root of a document to a value. A list element is identified by its index as a string of digits. */
 export type Key = readonly string[];
 
-/** A parsed text with LF line ends. Each edit returns the whole new text. */
+/** A parsed document with LF line endings. Each edit method returns the complete new text. */
 export interface Document {
-  /** An empty object for a text without data. */
+  /** The data in the document. It is an empty object if the document contains no data. */
   readonly value: Plain;
-  /** @param key of an existing value */
+  /** Replaces the value at `key`, which must exist. */
   replace(key: Key, value: Plain): string;
-  /** @param parent an existing object that lacks the first name of `rest` */
+  /**
+   * Inserts a value at the relative path `rest` in the object at `parent`. That object must exist and must not contain
+   * `rest[0]`.
+   */
   insert(parent: Key, rest: Key, value: Plain): string;
-  /** @param key of an existing member of an object */
+  /** Removes the object member at `key`, which must exist. */
   remove(key: Key): string;
 }
 
-/** @throws EditError for a syntax error */
+/**
+ * A function that parses a document in one format.
+ *
+ * @throws EditError if the text has a syntax error
+ */
 export type Parse = (text: string) => Document;
 
-/** Offsets in UTF-16 code units; `end` is exclusive. */
+/** A range of text, given as offsets in UTF-16 code units. `end` is exclusive. */
 export interface Span {
   readonly start: number;
   readonly end: number;
@@ -37,7 +45,9 @@ export const insertAt = (text: string, at: number, inserted: string): string =>
 export const lineStart = (text: string, at: number): number =>
   at === 0 ? 0 : text.lastIndexOf("\n", at - 1) + 1;
 
-/** Offset of the line's LF, or the end of the text. */
+/**
+ * Returns the offset of the LF that ends the line containing `at`, or the length of the text if that line has no LF.
+ */
 export function lineEnd(text: string, at: number): number {
   const end = text.indexOf("\n", at);
   return end < 0 ? text.length : end;
@@ -46,7 +56,7 @@ export function lineEnd(text: string, at: number): number {
 export const indentAt = (text: string, at: number): string =>
   /^[ \t]*/.exec(text.slice(lineStart(text, at), at))![0];
 
-/** Indents all lines but the first, which continues a line of the document. */
+/** Indents every line except the first, which is appended to an existing line of the document. */
 export const hang = (text: string, indent: string): string => text.replace(/\n(?=[^\n])/g, `\n${indent}`);
 
 export const removeLines = (text: string, { start, end }: Span): string =>
@@ -55,18 +65,24 @@ export const removeLines = (text: string, { start, end }: Span): string =>
 export const appendLines = (text: string, lines: string): string =>
   `${text}${text === "" || text.endsWith("\n") ? "" : "\n"}${lines}\n`;
 
-/** The value inside one object for each name. */
+/** Wraps a value in one nested object for each name in `key`. */
 export const nested = (key: Key, value: Plain): Plain =>
   key.reduceRight<Plain>((inner, name) => ({ [name]: inner }), value);
 
-/** A number as configurations have it: exact, and as text where they have none (infinity, NaN). */
+/**
+ * Converts a parsed number to a configuration value without losing precision. Infinity and NaN become strings, because
+ * configurations cannot represent them.
+ */
 export function plainNumber(number: number | bigint): Plain {
   if (typeof number === "bigint") return Number.isSafeInteger(Number(number)) ? Number(number) : number;
   if (!Number.isFinite(number)) return String(number);
   return Number.isInteger(number) ? plainNumber(BigInt(number)) : number;
 }
 
-/** Parsers quote the text in their messages, and it may be secret: only the line is reported. */
+/**
+ * Returns a syntax error that reports only the line number. The parser's own message is omitted because it may quote
+ * secret content.
+ */
 export const syntaxError = (format: string, line: unknown): EditError =>
   new EditError(
     `is not valid ${format}${typeof line === "number" ? ` (line ${line})` : ""}. Fix the syntax error first`,

@@ -1,5 +1,6 @@
 /**
- * @module JSON (RFC 8259), with the comments and trailing commas that many programs accept in their settings.
+ * @module Parses and edits JSON (RFC 8259), including the comments and trailing commas that many programs accept in
+ * configuration files.
  */
 import type { MemberNode, Node, ObjectNode, ValueNode } from "@humanwhocodes/momoa";
 import { isPlainObject, type Plain } from "../../framework/index.ts";
@@ -21,7 +22,7 @@ export const parseJson: Parse = (source) => {
   const root = syntaxTree(text);
   const nodeAt = (key: Key) => key.reduce(child, root);
   const unit = /^[ \t]+(?=")/m.exec(text)?.[0] ?? "  ";
-  /** What is written into something on one line stays on that line. */
+  /** Returns the indentation unit for a node, or undefined if the node is on a single line and should stay that way. */
   const unitIn = ({ loc }: Node) => (loc.start.line === loc.end.line ? undefined : unit);
   return {
     value: plainOf(root, text),
@@ -52,7 +53,7 @@ export const parseJson: Parse = (source) => {
 };
 
 function syntaxTree(text: string): ValueNode {
-  // Not imported, so that only a run with such a step loads the library.
+  // The library is loaded lazily, so that runs without a JSON step do not pay for it.
   const { parse }: typeof import("@humanwhocodes/momoa") = require("@humanwhocodes/momoa");
   try {
     return parse(text, { mode: "jsonc", allowTrailingCommas: true }).body;
@@ -65,7 +66,10 @@ const spanOf = ({ loc }: Node): Span => ({ start: loc.start.offset, end: loc.end
 const bracesOf = (object: ObjectNode): Braces => ({ ...spanOf(object), members: object.members.map(spanOf) });
 const nameOf = ({ name }: MemberNode): string => (name.type === "String" ? name.value : name.name);
 
-/** Of equal names the last counts, as in nearly all readers. */
+/**
+ * Returns the child node with the given name or index. If a key is duplicated, the last one wins, as in most JSON
+ * parsers.
+ */
 const child = (node: ValueNode, name: string): ValueNode =>
   node.type === "Array"
     ? node.elements[Number(name)]!.value
@@ -86,7 +90,11 @@ function plainOf(node: ValueNode, text: string): Plain {
   }
 }
 
-/** `JSON.stringify` has no integers beyond 2^53. @param unit one level of indentation; undefined: all on one line */
+/**
+ * Serialises a value as JSON. Unlike `JSON.stringify`, this function supports integers beyond 2^53.
+ *
+ * @param unit one level of indentation, or undefined to print everything on one line
+ */
 function print(value: Plain, unit: string | undefined): string {
   const between = (open: string, items: readonly string[], close: string) =>
     unit === undefined || items.length === 0

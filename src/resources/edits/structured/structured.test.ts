@@ -7,7 +7,10 @@ import { Unknown } from "../../../values/value.ts";
 import { createEditTester } from "../../framework/text/testing/edits.ts";
 import { jsonValueKind, tomlValueKind, yamlValueKind } from "./structured.ts";
 
-/** Undefined for the value removes the key; a regular expression is the reason of a refusal. */
+/**
+ * A test case for one edit. If `value` is undefined, the key is removed. If `after` is a regular expression, it matches
+ * the expected error.
+ */
 type Row = readonly [before: string, key: string, value: Plain | undefined, after: string | RegExp];
 
 const json: readonly Row[] = [
@@ -40,7 +43,7 @@ const yaml: readonly Row[] = [
   ["# c\na:    1   # d\nb: 'x'\nm: 0755\n", "a", "no", "# c\na:    \"no\"   # d\nb: 'x'\nm: 0755\n"],
   ["a:\n    b: 1 # c\n\n# d\ne:\n- 1\n", "a/m", "0755", 'a:\n    b: 1 # c\n    m: "0755"\n\n# d\ne:\n- 1\n'],
   ["#cloud-config\n", "a/b", 1, "#cloud-config\na:\n  b: 1\n"],
-  // Without the escapes PyYAML reads the first as { a: "x", admin: true }.
+  // Without the escapes, PyYAML would parse the first case as { a: "x", admin: true }.
   ["a: 1\n", "a", "x\u2028admin:\u2028 true", 'a: "x\\u2028admin:\\u2028 true"\n'],
   ["a: 1\n", "b\u2029c", ["\x85\x7f", "="], 'a: 1\n"b\\u2029c":\n  - "\\u0085\\u007f"\n  - "="\n'],
   ["a: !!omap\n- b: 1\n", "a/b", 2, /inside !!omap/],
@@ -108,13 +111,13 @@ describe.each([
   const settings = (key: readonly string[], wanted: Plain | undefined) =>
     wanted === undefined ? { key, state: "absent" } : { key, value: wanted };
 
-  test.each(rows)("%j at %s", (before, key, wanted, after) =>
+  test.each(rows)("edits %j at the key %s", (before, key, wanted, after) =>
     expect(edit(before, settings(key.split("/"), wanted))).toEqual(
       typeof after === "string" ? after : expect.stringMatching(after),
     ),
   );
 
-  test("any series of edits is read back by a strict reader of the older version", () => {
+  test("produces output that a strict parser for the older format version reads correctly after any sequence of edits", () => {
     const edits = fc.array(fc.tuple(name, fc.option(value, { nil: undefined })), { maxLength: 8 });
     const property = fc.property(edits, (series) => {
       let text: string = start;
@@ -129,7 +132,7 @@ describe.each([
     fc.assert(property, { seed: 1, numRuns: 60 });
   });
 
-  test("an import names a key with dots", () =>
+  test("imports a key whose name contains an escaped dot", () =>
     expect(imported(edit("", { key: ["a", "b.c"], value: [1] }), "/f:a.b\\.c")).toMatchObject({
       key: ["a", "b.c"],
       value: [1],

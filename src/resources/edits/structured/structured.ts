@@ -1,11 +1,16 @@
 /**
- * @module `conn3x_json_value`, `conn3x_yaml_value` and `conn3x_toml_value`: one value of a structured file.
+ * @module The `conn3x_json_value`, `conn3x_yaml_value` and `conn3x_toml_value` steps, which manage a single value in a
+ * structured file.
  *
- * Elsewhere such a file is loaded, merged and dumped (Salt's `file.serialize`, Ansible's `from_yaml | combine | to_yaml`).
- * Faults of that which these kinds avoid: comments, order and indentation lost; large integers rounded and `1.0` turned into
- * `1`; `no` and `0755` changing their type; keys with dots that cannot be named; a file with a syntax error overwritten.
+ * Other tools load, merge and rewrite the whole file (Salt's `file.serialize`, Ansible's
+ * `from_yaml | combine | to_yaml`). These steps avoid the problems of that approach:
+ * - Comments, ordering and indentation are lost.
+ * - Large integers are rounded, and `1.0` becomes `1`.
+ * - Values such as `no` and `0755` change their type.
+ * - Keys that contain dots cannot be addressed.
+ * - A file with a syntax error is overwritten.
  *
- * Reported in saltstack/salt#61497.
+ * See saltstack/salt#61497.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -32,11 +37,14 @@ import { parseJson } from "./json.ts";
 import { parseToml } from "./toml.ts";
 import { parseYaml } from "./yaml.ts";
 
-/** `a.b`, with a backslash before a dot that is part of a name. */
+/** Formats a key path as `a.b`. Dots and backslashes within a name are escaped with a backslash. */
 const formatKey = (key: readonly string[]): string =>
   key.map((name) => name.replace(/[.\\]/g, "\\$&")).join(".");
 
-/** A plan replaces a sensitive or unknown key by a string, but single names of the list can be unknown too. */
+/**
+ * Formats a key path for the plan. A sensitive or unknown key arrives as a placeholder string, and individual names can
+ * also be unknown.
+ */
 const displayKey = (key: readonly MaybeUnknown<string>[] | string | null | undefined): string =>
   typeof key === "string"
     ? key

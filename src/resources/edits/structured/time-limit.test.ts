@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { EditError } from "../../framework/text/text-file.ts";
 import { withinTime } from "./edit.ts";
 
-test("work without end is refused, and later work is done", () => {
+test("aborts an endless loop and still runs later calls", () => {
   const endless = () => {
     for (;;);
   };

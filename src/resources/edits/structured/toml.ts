@@ -1,6 +1,4 @@
-/**
- * @module TOML: read as version 1.1, written as 1.0. Dates and times are strings here.
- */
+/** @module Parses TOML 1.1 and writes edits in TOML 1.0 syntax. Dates and times are represented as strings. */
 import type { AST } from "toml-eslint-parser";
 import { EditError, groupBy, isPlainObject, type Plain } from "../../framework/index.ts";
 import { addMember, type Braces, removeMember } from "./braces.ts";
@@ -20,7 +18,7 @@ import {
 
 type Table = AST.TOMLTopLevelTable | AST.TOMLTable | AST.TOMLInlineTable;
 
-/** A table or a value with its whole key; numbers in `path` are positions in arrays. */
+/** A table or value together with its full key path. Numbers in `path` are array indexes. */
 interface Item {
   readonly path: readonly (string | number)[];
   readonly node: Table | AST.TOMLContentNode;
@@ -42,7 +40,7 @@ export const parseToml: Parse = (text) => {
 };
 
 function syntaxTree(text: string): AST.TOMLTopLevelTable {
-  // Not imported, so that only a run with such a step loads the library.
+  // The library is loaded lazily, so that runs without a TOML step do not pay for it.
   const { parseTOML }: typeof import("toml-eslint-parser") = require("toml-eslint-parser");
   try {
     return parseTOML(text, { tomlVersion: "1.1" }).body[0];
@@ -61,7 +59,7 @@ const bracesOf = (table: AST.TOMLInlineTable): Braces => ({
 const startsWith = (path: Item["path"], prefix: Item["path"]): boolean =>
   prefix.length <= path.length && prefix.every((name, i) => String(name) === String(path[i]));
 
-/** The node and all below it, in the order of the text. */
+/** Returns a node and all of its descendants, in document order. */
 function itemsOf(node: Item["node"], path: Item["path"]): readonly Item[] {
   if (node.type === "TOMLValue") return [{ path, node }];
   const below =
@@ -75,7 +73,11 @@ function itemsOf(node: Item["node"], path: Item["path"]): readonly Item[] {
   return [{ path, node }, ...below];
 }
 
-/** @param items all whose paths agree in the first `depth` names */
+/**
+ * Converts a flat list of TOML items to a plain value.
+ *
+ * @param items the items whose paths share the same first `depth` elements
+ */
 function plainOf(items: readonly Item[], depth: number): Plain {
   const own = items.find(({ path }) => path.length === depth)?.node;
   if (own?.type === "TOMLValue") return scalarOf(own);
@@ -93,7 +95,10 @@ function scalarOf(node: AST.TOMLValue): Plain {
   return "datetime" in node ? node.datetime : node.value;
 }
 
-/** Into the innermost table that is written out; below a new header where that is allowed and the key would need dots. */
+/**
+ * Inserts a value into the innermost table that is explicitly defined. If that would require a dotted key, a new table
+ * header is added instead where TOML allows it.
+ */
 function insert(text: string, items: readonly Item[], key: Key, value: Plain): string {
   const { path, node } = items
     .filter((item) => "body" in item.node && startsWith(key, item.path))
@@ -113,7 +118,10 @@ function insert(text: string, items: readonly Item[], key: Key, value: Plain): s
   return insertAt(text, lineEnd(text, last.range[1]), `\n${indentAt(text, last.range[0])}${line}`);
 }
 
-/** A table may be spread over several headers and dotted keys: each goes in turn, the last header first. */
+/**
+ * Removes a key from the document. A table can be spread over several headers and dotted keys, so these are removed one
+ * at a time, starting with the last header.
+ */
 function remove(text: string, key: Key): string {
   for (let rest = text; ; ) {
     const shorter = removeOne(rest, key);
@@ -134,7 +142,10 @@ function removeOne(text: string, key: Key): string | undefined {
     : removeLines(text, spanOf(statement));
 }
 
-/** Configurations have one type of number and no dates, and readers of TOML insist on theirs: the old type stays. */
+/**
+ * Serialises a value with the TOML type of the value that it replaces. Configurations have no dates and only one number
+ * type, but programs that read TOML are strict about types.
+ */
 function printLike(old: Item["node"], value: Plain): string {
   if (old.type !== "TOMLValue") return print(value);
   if (old.kind === "float" && Number.isInteger(value)) return `${value}.0`;

@@ -1,5 +1,6 @@
 /**
- * @module YAML: read as version 1.2 with merge keys, written so that readers of 1.1 see the same (`"no"`, `"0755"`).
+ * @module Parses YAML 1.2 with merge keys. Strings such as `"no"` and `"0755"` are written with quotes, so that YAML
+ * 1.1 parsers read the same values.
  */
 import type { Pair, ParsedNode, YAMLMap, YAMLSeq } from "yaml";
 import { EditError, type Plain } from "../../framework/index.ts";
@@ -20,7 +21,7 @@ import {
   syntaxError,
 } from "./format.ts";
 
-/** Not imported, so that only a run with such a step loads the library. */
+/** Loads the YAML library lazily, so that runs without a YAML step do not pay for it. */
 const yaml = (): typeof import("yaml") => require("yaml");
 
 type Member = Pair<ParsedNode, ParsedNode | null>;
@@ -88,7 +89,7 @@ const memberOf = (map: YAMLMap.Parsed, name: string): Member | undefined =>
 const child = (node: ParsedNode | null, name: string): ParsedNode | null =>
   isList(node) ? (node.items[Number(name)] as ParsedNode) : (memberOf(asMap(node), name)?.value ?? null);
 
-/** Without the comments and white space that the parser counts to its end. */
+/** Returns the span of a node, excluding the trailing comments and whitespace that the parser includes in its range. */
 function spanOf(text: string, node: ParsedNode | Member): Span {
   if (yaml().isPair(node)) return { start: node.key.range[0], end: spanOf(text, node.value ?? node.key).end };
   const [start, end] = node.range;
@@ -102,7 +103,10 @@ const bracesOf = (text: string, map: YAMLMap.Parsed): Braces => ({
   members: map.items.map((member) => spanOf(text, member)),
 });
 
-/** A member that a merge key brings has no text of its own: it is overridden by a new one. */
+/**
+ * Sets a member of a mapping and returns the new text. A member that is inherited through a merge key is overridden by
+ * adding a new member.
+ */
 function setMember(text: string, map: YAMLMap.Parsed, name: string, value: Plain): string {
   const member = memberOf(map, name);
   const old = member?.value ? spanOf(text, member.value) : undefined;
@@ -113,7 +117,7 @@ function setMember(text: string, map: YAMLMap.Parsed, name: string, value: Plain
     if (isOneLine) return splice(text, old, printBlock(value));
   }
   const indent = " ".repeat(map.range[0] - lineStart(text, map.range[0]));
-  // What the removal of a last member has left.
+  // Replace the `{}` placeholder that is written when the last member of a block mapping is removed.
   if (text.startsWith(`${indent}{}\n`, map.range[0] - indent.length))
     return splice(text, spanOf(text, map), hang(block, indent));
   if (map.flow) {
@@ -124,7 +128,7 @@ function setMember(text: string, map: YAMLMap.Parsed, name: string, value: Plain
   return insertAt(text, lineEnd(text, spanOf(text, map).end), hang(`\n${block}`, indent));
 }
 
-/** The comment on the line of the key stays on that line. */
+/** Replaces a whole member of a block mapping, preserving the comment on the line of its key. */
 function rewriteMember(text: string, member: Member, written: string): string {
   const { start, end } = spanOf(text, member);
   const firstEnd = lineEnd(text, start);
@@ -145,7 +149,7 @@ function unsetMember(text: string, map: YAMLMap.Parsed, key: Key): string {
   const index = map.items.indexOf(member);
   if (map.flow) return removeMember(text, bracesOf(text, map), index);
   const span = spanOf(text, member);
-  // Without any member a block mapping would be null.
+  // An empty block mapping would be parsed as null, so write `{}` instead.
   if (map.items.length === 1 && key.length > 1) return splice(text, span, "{}");
   const next = map.items[index + 1];
   const followsDash = text.slice(lineStart(text, span.start), span.start).trim() !== "";
@@ -156,19 +160,23 @@ function unsetMember(text: string, map: YAMLMap.Parsed, key: Key): string {
 
 const style = { compat: "yaml-1.1", lineWidth: 0, aliasDuplicateObjects: false } as const;
 
-/** Text of several lines is quoted: what a block scalar holds depends on the blank lines and comments after it. */
+/**
+ * Serialiser options that write multiline strings in quotes. The value of a block scalar would depend on the blank
+ * lines and comments that follow it.
+ */
 const oneLineStrings = { ...style, blockQuote: false, doubleQuotedMinMultiLineLength: Infinity } as const;
 
 /**
- * The library writes these as they are. To a reader of YAML 1.1, U+0085, U+2028 and U+2029 end a line, so that the rest of a
- * string could add keys; the others make it refuse the file (YAML 1.1, "Character Set" and "Line Break Characters").
+ * Matches the characters that must be escaped but that the library writes literally. YAML 1.1 parsers treat U+0085,
+ * U+2028 and U+2029 as line breaks, which would let a string inject keys. They reject a file that contains any of the
+ * other characters (YAML 1.1, "Character Set" and "Line Break Characters").
  */
 const needsEscape = /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g;
 
 const escaped = (text: string): string =>
   text.replace(needsEscape, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
-/** A bare `=` has a type of its own in YAML 1.1. */
+/** Checks whether a string must be double-quoted. An unquoted `=` has a special type in YAML 1.1. */
 const needsQuotes = (text: string): boolean => text.includes("\n") || text === "=" || escaped(text) !== text;
 
 function print(value: Plain, collectionStyle: "block" | "flow"): string {
@@ -187,5 +195,8 @@ function print(value: Plain, collectionStyle: "block" | "flow"): string {
 
 const printBlock = (value: Plain): string => print(value, "block");
 
-/** As an element of a list, where commas and brackets in a string get it quoted. */
+/**
+ * Serialises a value in flow style. It is printed as a list element so that the library quotes strings that contain
+ * commas or brackets.
+ */
 const printFlow = (value: Plain): string => print([value], "flow").slice(1, -1);

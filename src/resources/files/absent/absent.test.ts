@@ -26,12 +26,12 @@ test.each([
   ]);
 });
 
-test("does nothing if the path is free, or if drift is only reported", () => {
+test("does nothing if the path does not exist or if drift is only reported", () => {
   expect(absentKind.operate(object(), parse("absent\n"))).toEqual([]);
   expect(absentKind.operate(object({ exists: true }), parse("file\n"))).toEqual([]);
 });
 
-test("refuses a directory with contents unless recurse is set", () => {
+test("refuses to delete a non-empty directory unless recurse is set", () => {
   const refusal = [{ code: "directory-not-empty" }];
   expect(absentKind.planCheck?.(object(), parse("directory\n"))).toMatchObject(refusal);
   expect(absentKind.operate(object(), parse("directory\n"))).toMatchObject(refusal);

@@ -1,9 +1,11 @@
 /**
- * @module `conn3x_absent`: a path at which nothing may be.
+ * @module The `conn3x_absent` step, which ensures that a path does not exist.
  *
- * Faults of `file` with `state: absent` and of `rm -rf` that it avoids: a whole tree goes where a file was meant; an empty
- * variable at the end of the path deletes the directory above; a link that leads nowhere counts as gone, and so does what the
- * user may not see; a user's link on the way makes root delete elsewhere.
+ * It avoids these problems of Ansible's `file` with `state: absent` and of `rm -rf`:
+ * - A whole directory tree is deleted when only a file was intended.
+ * - An empty variable at the end of the path causes the parent directory to be deleted.
+ * - A dangling link, or a path that the user cannot access, is treated as absent.
+ * - Another user's symbolic link in the path redirects root to delete something else.
  */
 
 import {
@@ -52,10 +54,13 @@ const absentSettings = {
   }),
 };
 
-/** The entry at the path, or null if there is none. */
+/** The file system entry at the path, or null if the path does not exist. */
 type Entry = LinkFacts | null;
 
-/** A missing entry is the desired state, so the query never reports the object as absent. */
+/**
+ * The query for the entry at the path. A missing entry is the desired state, so the query never reports the object as
+ * absent.
+ */
 const entryFacts: FactQuery<Entry, LinkSubject, { readonly path: string }> = {
   subject: ({ path }) => [path, ""],
   buildScript: linkFacts.buildScript,
@@ -107,7 +112,10 @@ export const absentKind = defineStep({
   },
 });
 
-/** Under `drift.mode = "warn"`, `exists` stays true in the plan and the entry is kept. */
+/**
+ * Checks whether the apply will delete the entry. With `drift.mode = "warn"`, `exists` stays true in the plan and the
+ * entry is kept.
+ */
 const willBeDeleted = (
   { exists }: Pick<Config<AbsentSettings>, "exists">,
   entry: Entry,

@@ -1,5 +1,6 @@
 /**
- * @module The content of a directory for `recurse` and `purge`: one question for both.
+ * @module Queries and reports the contents of a directory for `recurse` and `purge`. A single query serves both
+ * settings.
  */
 
 import {
@@ -32,21 +33,27 @@ import { findAll, findExtra } from "./purge.ts";
 import { findOthers, recursive } from "./recurse.ts";
 import type { DirectorySettings } from "./schema.ts";
 
-/** Names relative to the directory; absent where that was not looked at. */
+/** The entries of a directory that need to change, as relative paths. A field is undefined if it was not queried. */
 export interface Contents {
-  /** What is not as `recurse` wants it. */
+  /** The entries whose owner, group or mode `recurse` has to change. */
   readonly differing?: readonly string[];
-  /** What `purge` is to remove, or what goes with the directory: see {@link PlannedDirectory}. */
+  /**
+   * The entries that `purge` will remove, or that will be deleted with the directory (see {@link PlannedDirectory}).
+   */
   readonly extra?: readonly string[];
 }
 
 /**
- * A directory in a plan. If the plan removes it, `goes` tells whether its contents are deleted too. No setting can express that, so
- * {@link settingsForRemoval} adds this member, which Conn3x passes on to the follow-up query and the plan hooks.
+ * The planned settings of a directory. `goes` is only defined if the plan removes the directory, and is true if its
+ * contents are deleted too. No setting can express this, so {@link settingsForRemoval} adds the field, and Conn3x
+ * passes it to the follow-up query and the plan hooks.
  */
 export type PlannedDirectory = Planned<DirectorySettings> & { readonly goes?: boolean };
 
-/** The hook `removal.asSettings`: the plan of a removal lists all contents, and ignores `recurse` and `purge`. */
+/**
+ * Implements the `removal.asSettings` hook. The plan for a removal ignores `recurse` and `purge`, and lists all
+ * contents if they will be deleted.
+ */
 export function settingsForRemoval({
   prior,
 }: {
@@ -56,7 +63,10 @@ export function settingsForRemoval({
   return values;
 }
 
-/** Returns the query for the names of the owners, the entries that `recurse` changes, and the entries that `purge` removes. */
+/**
+ * Builds the probe that resolves owner aliases and lists the entries that `recurse` changes and `purge` removes.
+ * Returns undefined if none of this is needed.
+ */
 export function askContents(facts: PathFacts, settings: PlannedDirectory): Probe | undefined {
   if (settings.goes !== undefined) return settings.goes ? askAll(settings.path) : undefined;
   const isUnknown = settings.managed instanceof Unknown || settings.keep instanceof Unknown;
@@ -87,7 +97,11 @@ function isRecursionKnown(settings: Planned<DirectorySettings>): boolean {
   return names !== undefined && !recursive.some((name) => names.includes(name) && hasUnknown(settings[name]));
 }
 
-/** @throws ResponseError when the host answered something else */
+/**
+ * Parses the response to {@link buildContentsProbe} and merges it into the facts of the directory.
+ *
+ * @throws ResponseError if the search failed or the response is malformed
+ */
 export function parseContents(
   { status, stdout: answer, stderr }: CommandResponse,
   found: PathFacts,
@@ -106,9 +120,10 @@ export function parseContents(
 }
 
 /**
- * A line with a word, and names that end with NUL; `-` where there are none.
+ * Parses one section of the response: a keyword line followed by NUL-terminated names, or a line with `-` if the
+ * section was skipped.
  *
- * @param end what is after the last name; nothing where the answer ends with it
+ * @param end the terminator after the last name, or an empty string if the section extends to the end of the response
  */
 function section(
   answer: Buffer,
@@ -125,7 +140,10 @@ function section(
   return { names: after.subarray(0, length), rest: after.subarray(length + end.length) };
 }
 
-/** Names begin with `./`: what follows a NUL and is none of them is the end. */
+/**
+ * Returns the length in bytes of a list of NUL-terminated names that each start with `./`, or -1 if the list is not
+ * followed by a newline.
+ */
 function lengthOfNames(answer: Buffer): number {
   let position = 0;
   while (answer.subarray(position, position + 2).toString() === "./") {
@@ -136,7 +154,10 @@ function lengthOfNames(answer: Buffer): number {
   return answer[position] === 0x0a ? position : -1;
 }
 
-/** After an apply nothing is left of either, unless somebody else decides about that. */
+/**
+ * Plans the computed attributes for `purge` and `recurse`. `extra` and `differing` are empty after an apply, unless
+ * their setting is externally managed.
+ */
 export function planContents({ diff }: ModifyRequest<DirectorySettings>): void {
   planNames(diff, "purge", "extra");
   planNames(diff, "recurse", "differing");
@@ -166,10 +187,16 @@ export function plannedNames(flag: Unknown | boolean | null): Unknown | readonly
 
 const namesShown = 20;
 
-/** Whoever put a name there shall not write lines of ours with it, nor speak to the terminal. */
+/**
+ * Quotes a file name if it contains special characters, so that a malicious name cannot forge output lines or send
+ * terminal escape sequences.
+ */
 export const onOneLine = (name: string): string => (quoted(name) === `"${name}"` ? name : quoted(name));
 
-/** Reported also where the plan shows no change of `extra`: nothing is stored yet, or `keep` was edited. */
+/**
+ * Returns a warning that lists the entries that `purge` will remove. It also covers the cases in which the plan shows
+ * no change to `extra`: on the first apply, and after `keep` was edited.
+ */
 export const willBeRemoved = (
   { path, extra: planned }: Pick<Planned<DirectorySettings>, "path" | "extra">,
   extra: readonly string[],
@@ -180,7 +207,7 @@ export const willBeRemoved = (
     `To preserve an entry, add it to "${sparing}".`,
   ]);
 
-/** Like {@link willBeRemoved}, but for owner, group and mode. */
+/** Returns a warning that lists the entries whose owner, group or mode `recurse` will change. */
 export const willBeSet = (
   { path, hands_on: settings, differing: planned }: Planned<DirectorySettings>,
   names: readonly string[],
@@ -190,7 +217,12 @@ export const willBeSet = (
     'To leave an entry unchanged, add it to "keep".',
   ]);
 
-/** @param planned what somebody else decides about is planned to stay */
+/**
+ * Returns a warning that lists the entries that the apply will change, or no warning if there are no such entries.
+ *
+ * @param planned the planned list of pending entries. It is non-empty if the setting is externally managed, in which
+ *   case nothing changes.
+ */
 function listed(
   planned: Planned<DirectorySettings>["extra"],
   names: readonly string[],
@@ -214,8 +246,8 @@ type DisplayedPurge = Pick<Displayed<DirectorySettings>, "path" | "keep" | "mana
 };
 
 /**
- * Returns a line of the plan for each entry that a purge removes, because the warning has no names under an external engine. There
- * are no lines if the names are sensitive, or if they were listed under other settings than the planned ones.
+ * Returns a plan line for each entry that `purge` removes, because the warning omits the names under an external
+ * engine. Returns no lines if the names are sensitive or were listed with settings that differ from the planned ones.
  */
 export function purgedNames(before: DisplayedPurge, after: DisplayedPurge): readonly PlanDetail[] {
   const isEdited = (["path", "keep", "exclude", "managed"] as const).some(
@@ -226,13 +258,15 @@ export function purgedNames(before: DisplayedPurge, after: DisplayedPurge): read
   return before.extra.map((name) => ["-", onOneLine(name)]);
 }
 
-/** Names that are listed; of more only how many there are. */
+/** The maximum number of names that are stored in a list of entries. Any further names are only counted. */
 const namesListed = 1000;
 
 /**
- * @param names each after `./` and before a NUL
- * @returns names relative to the directory, in the order of their bytes
- * @throws ResponseError when it is not of that form
+ * Parses a directory listing from find(1).
+ *
+ * @param names the raw listing, in which each name starts with `./` and ends with a NUL byte
+ * @returns the names relative to the directory, sorted in byte order
+ * @throws ResponseError if the listing is malformed
  */
 export function parseNames(names: Buffer): readonly string[] {
   if (names.length === 0) return [];
@@ -243,7 +277,7 @@ export function parseNames(names: Buffer): readonly string[] {
   return listNames(all.map((name) => name.slice(2)));
 }
 
-/** In the order of their bytes; of very many only the first ones and the number of the rest. */
+/** Sorts names in byte order. A list that exceeds the limit is truncated and ends with the number of omitted names. */
 export function listNames(names: readonly string[]): readonly string[] {
   const sorted = names.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
   if (sorted.length <= namesListed) return sorted;

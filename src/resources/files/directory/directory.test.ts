@@ -47,7 +47,7 @@ const there: ReadResult<PathFacts> = {
   },
 };
 
-/** Carries out what the kind wants with a real shell that has a strict umask. */
+/** Runs script operations in a real shell with a strict umask, and returns their exit statuses. */
 const carryOut = (operations: readonly Operation[]) =>
   operations.map((operation) => {
     if (operation.do !== "script") throw new Error(`not a script: ${operation.do}`);
@@ -56,18 +56,18 @@ const carryOut = (operations: readonly Operation[]) =>
 const modeOf = (path: string) => (statSync(path).mode & 0o7777).toString(8);
 
 describe("operate", () => {
-  test("makes the directory 0755 and its missing parents 0755, whatever the umask", () => {
+  test("creates the directory and missing parents with mode 0755 regardless of the umask", () => {
     expect(carryOut(directoryKind.operate(want(join(root, "a b/c")), { state: "absent" }))).toEqual([0]);
     expect([modeOf(join(root, "a b")), modeOf(join(root, "a b/c"))]).toEqual(["755", "755"]);
   });
 
-  test("gives it the mode that is set, and leaves parents that are there alone", () => {
+  test("applies the configured mode and does not change existing parents", () => {
     mkdirSync(join(root, "p"), { mode: 0o700 });
     carryOut(directoryKind.operate(want(join(root, "p/q"), { mode: "2750" }), { state: "absent" }));
     expect([modeOf(join(root, "p")), modeOf(join(root, "p/q"))]).toEqual(["700", "2750"]);
   });
 
-  test("leaves nothing behind where the owner does not exist, and no more than that", () => {
+  test("removes only the directories that it created if the owner does not exist", () => {
     mkdirSync(join(root, "empty"));
     for (const path of ["empty/a b/c/d//", "empty/e"]) {
       const operations = directoryKind.operate(want(join(root, path), { owner: "no-such-user" }), {
@@ -79,7 +79,7 @@ describe("operate", () => {
     expect(readdirSync(join(root, "empty"))).toEqual([]);
   });
 
-  test("does nothing to one that is as wanted, refuses where a file is", () => {
+  test("does not change an up-to-date directory and refuses to replace a file", () => {
     expect(directoryKind.operate(want("/srv", { mode: "755", owner: "root" }), there)).toEqual([]);
     const file: ReadResult<PathFacts> = { state: "present", facts: { ...there.facts, kind: "file" } };
     expect(directoryKind.operate(want("/srv"), file)).toMatchObject([{ do: "refuse" }]);
@@ -88,7 +88,7 @@ describe("operate", () => {
   });
 });
 
-test("a link to a directory is one that was there, and none that Conn3x made", () => {
+test("accepts a link to a directory as existing unless Conn3x created the directory", () => {
   const link = { ...there.facts, link: true } as PathFacts;
   expect(directoryKind.exists?.(link, want("/srv"), false)).toBe(true);
   expect(directoryKind.exists?.(link, want("/srv"), true)).toBe(false);
@@ -103,7 +103,7 @@ describe("remove", () => {
     expect(existsSync(path)).toBe(false);
   });
 
-  test("leaves one that somebody put something into, without failing", () => {
+  test("keeps a non-empty directory without failing", () => {
     const path = join(root, "full");
     mkdirSync(path);
     writeFileSync(join(path, "theirs"), "");
@@ -111,7 +111,7 @@ describe("remove", () => {
     expect(existsSync(join(path, "theirs"))).toBe(true);
   });
 
-  test("removes everything in it when on_remove says so", () => {
+  test("deletes the contents if on_remove is delete", () => {
     const path = join(root, "full");
     mkdirSync(path);
     writeFileSync(join(path, "ours"), "");
@@ -119,7 +119,7 @@ describe("remove", () => {
     expect(existsSync(path)).toBe(false);
   });
 
-  test("does not touch a link that has taken its place, and says so", () => {
+  test("keeps a link that has replaced the directory and reports it as kept", () => {
     mkdirSync(join(root, "theirs"));
     const path = join(root, "link");
     symlinkSync("theirs", path);

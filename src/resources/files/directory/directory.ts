@@ -1,8 +1,10 @@
 /**
- * @module `conn3x_directory`: a directory with given owner and mode.
+ * @module The `conn3x_directory` step, which manages a directory and its owner, group and mode.
  *
- * Faults of its peers that it avoids: `recurse` is a change on every run (ansible/ansible#38839, #21124); the umask decides the
- * mode of what is new (#9902); a removal goes on into a mounted file system.
+ * It avoids these problems of similar tools:
+ * - `recurse` reports a change on every run (ansible/ansible#38839, #21124).
+ * - The mode of new directories depends on the umask (#9902).
+ * - A recursive removal descends into a mounted file system.
  */
 
 import {
@@ -108,7 +110,7 @@ export const directoryKind = defineStep({
         facts.kind === "directory" ? askContents(facts, settings) : undefined,
       parse: ({ response, facts }) => (facts.kind === "dangling" ? facts : parseContents(response, facts)),
     },
-    // Conn3x never creates a link here, so a link that has replaced its directory is another object.
+    // This step never creates a link, so a link that has replaced the created directory is a different object.
     exists: ({ facts: { kind, link }, wasCreated }) => kind === "directory" && !(wasCreated && link),
     values: readValues,
     differences: {
@@ -196,7 +198,7 @@ function checkPlan(
   facts: DirectoryFacts,
   context: PlanContext | undefined,
 ): Problems {
-  // A removal keeps any other object that has replaced the directory, so nothing is in its way.
+  // A removal keeps any other object that has replaced the directory, so it cannot conflict with one.
   if (planned.goes !== undefined) return [];
   if (facts.kind !== "directory")
     return [pathConflictWarning(`${planned.path} is ${describeNonDirectory(facts)}`)];
@@ -232,7 +234,7 @@ function applyDirectory({
   const change = planMetadataChange(desired, facts);
   return [
     ...(desired.purge && extra.length > 0 ? [purgeContents(desired)] : []),
-    // The contents come first: until the directory has its new owner, that user cannot put anything into it.
+    // Change the contents first, because the new owner cannot add entries until the directory itself has changed.
     ...(desired.recurse === true && differing.length > 0 ? [setContents(desired)] : []),
     ...(change === undefined ? [] : [setDirectory(desired, change)]),
   ];
@@ -252,7 +254,7 @@ const setContents = (desired: Desired<DirectorySettings>): Operation => ({
   own: true,
 });
 
-/** Keeps any other object that has replaced the directory. */
+/** Returns the operations that remove the directory. A file or link that has replaced the directory is kept. */
 function removeDirectory({
   prior: { path, on_remove },
   facts,
@@ -265,7 +267,10 @@ function removeDirectory({
   return [{ do: "script", script: onlyWhenEmpty(path), purpose, own: false }];
 }
 
-/** Leaves a directory that somebody else put something into, without failing, and says so. */
+/**
+ * Returns a script that removes a directory if it is empty. A non-empty directory is kept and reported, without an
+ * error.
+ */
 export const onlyWhenEmpty = (path: string): Script =>
   lines([
     sweepDirectory(path),

@@ -1,4 +1,7 @@
-/** Only GNU's recursive deletion is safe in a tree that another user is changing. */
+/**
+ * Tests that recursive deletion is only delegated to GNU tools. Other implementations are unsafe in a tree that another
+ * user is modifying.
+ */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,7 +12,10 @@ import { removeExtra } from "./purge.ts";
 
 const purge = (path: string) => removeExtra({ path, managed: null, keep: null });
 
-/** Accepts GNU's options, but deletes by path after a user has replaced `tree/in` with a link to `victim`. */
+/**
+ * Returns a fake tool that accepts GNU's options, but behaves as if it had followed a link from `tree/in` to `victim`
+ * while deleting.
+ */
 const standIn = (root: string, tool: string, recursion: string, version: string) => `#!/bin/sh
 case " $* " in
   ' --version ') ${version}; exit ;;
@@ -19,11 +25,11 @@ PATH=\${PATH#*:} exec ${tool} "$@"
 `;
 
 test.each([
-  ["the rm of uutils", "rm", "*' -rf '*", "echo 'rm 0.0.30'", removeWithContents],
-  ["the rm of newer uutils", "rm", "*' -rf '*", "echo 'rm (uutils coreutils) 0.2.2'", removeWithContents],
-  ["the find of BusyBox", "find", "*' -depth '*' -delete '", "false", purge],
-  ["the find of uutils", "find", "*' -depth '*' -delete '", "echo 'find (Rust) 0.8.0'", purge],
-])("does not delete a tree recursively with %s", (_, tool, recursion, version, remove) => {
+  ["rm from uutils", "rm", "*' -rf '*", "echo 'rm 0.0.30'", removeWithContents],
+  ["rm from a newer uutils", "rm", "*' -rf '*", "echo 'rm (uutils coreutils) 0.2.2'", removeWithContents],
+  ["find from BusyBox", "find", "*' -depth '*' -delete '", "false", purge],
+  ["find from uutils", "find", "*' -depth '*' -delete '", "echo 'find (Rust) 0.8.0'", purge],
+])("does not use the recursive deletion of %s", (_, tool, recursion, version, remove) => {
   const root = mkdtempSync(join(tmpdir(), "conn3x-tools-"));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   for (const directory of ["tree/in", "victim", "bin"]) {

@@ -1,8 +1,8 @@
 /**
- * @module From inside a managed directory: find(1)'s tests for everything in it that a purge or a recursion is about.
+ * @module Builds the find(1) tests that select the entries of a managed directory for `purge` and `recurse`.
  *
- * Spared is what steps put there, by whatever path they name it, with its backups; what `keep` has; and what is mounted
- * there.
+ * The tests exclude mount points, entries that match `keep`, and the objects of other steps and their backups. A
+ * managed object is excluded even if its step refers to it by a different path.
  */
 
 import {
@@ -25,12 +25,12 @@ import type { DirectorySettings } from "./schema.ts";
 import spareMounts from "./spare-mounts.sh";
 import { type Sparing, sparePaths } from "./spared-paths.ts";
 
-/** The settings that locate a directory and the entries that are spared in it. A tree has no `keep`. */
+/** The settings that identify a directory and the entries to skip in it. A `tree` step has no `keep` setting. */
 export type SearchSettings = PathSettings &
   Pick<Planned<DirectorySettings>, "managed"> &
   Partial<Pick<Planned<DirectorySettings>, "keep">>;
 
-/** Runs `body` in the directory, with the tests as `$@`. */
+/** Returns a script that enters the directory and runs `body` with the find(1) exclusion tests in `$@`. */
 export function inside(settings: SearchSettings, sparing: Sparing, body: Script): Script {
   const { path, managed, keep } = settings;
   const directory = path.replace(/\/+$/, "");
@@ -58,12 +58,13 @@ ${body}
 )`;
 }
 
-/** What `backup` of a file keeps. */
+/** A find(1) pattern that matches the names of the files that the `backup` setting creates. */
 const backup = "*.[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z*~";
 
 /**
- * What is ours may be in the directory under another name, as a hard link or by a bind mount. An overlay file system numbers
- * directories apart from files, so a directory's inode number spares no file.
+ * Returns a script that excludes managed objects by inode number, because a hard link or bind mount can give them
+ * another name in the directory. An overlay file system numbers directories and files separately, so a directory's
+ * inode number never excludes a file.
  */
 const spareFiles = (
   paths: readonly string[],
@@ -74,7 +75,10 @@ const spareFiles = (
   esac
 done`;
 
-/** The path relative to the directory; none where it is not below it. A relative one is that already. */
+/**
+ * Returns a list with the path relative to `directory`, or an empty list if the path is outside it. A relative path is
+ * returned unchanged.
+ */
 function below(path: string, directory: string): readonly string[] {
   const name = plainPath(path);
   if (!name.startsWith("/")) return [name];

@@ -1,5 +1,6 @@
 /**
- * @module Makes a directory, and sets owner and mode of one: from inside, so that nothing else can replace it meanwhile.
+ * @module Creates a directory and sets its owner and mode. The changes are made from inside the directory, so that they
+ * cannot be redirected by replacing it.
  */
 
 import {
@@ -22,7 +23,10 @@ import {
   shouldFollowLink,
 } from "../../framework/index.ts";
 
-/** One script, so that a directory is never there with the wrong owner and mode for longer than it takes to set them. */
+/**
+ * Returns the operation that creates a directory. It also sets the owner and mode in the same script, to minimise the
+ * time for which they are wrong.
+ */
 export const makeDirectory = (settings: PathSettings & MetadataSettings): ScriptOperation => ({
   do: "script",
   script: makeOrNothing(settings),
@@ -30,14 +34,18 @@ export const makeDirectory = (settings: PathSettings & MetadataSettings): Script
   own: false,
 });
 
-/** Exit status of the subshell if the directory is not the new one, and so must not be removed. */
+/**
+ * The exit status of the subshell if the new directory has been replaced with another one, which must not be removed.
+ */
 const replacedStatus = 97;
 
 /**
- * Where the new directory cannot be settled (there is no such owner), it and the parents made for it go again. What was made
- * is gone into and looked at: in a directory of somebody else it may be another of root's by then. A set-group-id directory of
- * somebody else does not decide about its group. The initial mode 0711 distinguishes the new directory from a private one (0700),
- * and lets no other user list it.
+ * Returns a script that creates a directory and sets its owner and mode. If that fails, for example because the owner
+ * does not exist, the script removes the directory and any parents that it created.
+ *
+ * The script enters the new directory and verifies it, because the owner of the parent could have swapped it for
+ * another directory owned by root. The initial mode 0711 distinguishes the new directory from a private one (0700) and
+ * prevents other users from listing it. The group is not inherited from an untrusted user's setgid parent.
  */
 const makeOrNothing = (settings: PathSettings & MetadataSettings): Script => {
   const owner = definiteValue(settings.owner);
@@ -64,7 +72,10 @@ ${enterEntryFunction}
 trap - EXIT`;
 };
 
-/** What differs is set on the directory itself, if it cannot be another that somebody renamed to there. */
+/**
+ * Returns the operation that changes the owner or mode of an existing directory. It fails if another user could have
+ * renamed a different directory to that path.
+ */
 export const setDirectory = (settings: PathSettings, change: MetadataChange): ScriptOperation => ({
   do: "script",
   script: script`(

@@ -36,7 +36,7 @@ const put = (...names: readonly string[]) => {
     else writeFileSync(join(tree, name), "");
   }
 };
-/** Names in the tree, without what links lead to. */
+/** Lists all entries in the test tree without following links. */
 const left = (directory = ""): readonly string[] =>
   readdirSync(join(tree, directory), { withFileTypes: true })
     .flatMap((entry) => {
@@ -56,7 +56,10 @@ const managed = (...names: readonly string[]) => ({ managed: names.map((name) =>
 const pathOf = (program: string): string =>
   spawnSync("sh", ["-c", `command -v ${program}`], { encoding: "utf8" }).stdout.trim();
 
-/** Busybox finds its own tools first only where it is told to. */
+/**
+ * Creates a directory of links to the BusyBox tools, because the BusyBox shell only prefers them if they come first in
+ * PATH.
+ */
 const busyboxTools = (): string => {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-busybox-"));
   for (const tool of ["find", "stat", "sed"]) symlinkSync(pathOf("busybox"), join(directory, tool));
@@ -75,7 +78,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect({ status, stderr: stderr.toString() }).toEqual({ status: 0, stderr: "" });
     return stdout;
   };
-  /** What was found, and what is left after the removal. */
+  /** Runs a purge, and returns the extra entries that were found and the entries that remain. */
   const purge = (settings: Partial<SearchSettings> = {}) => {
     const extra = parseNames(run(findExtra(want(settings)).text));
     run(removeExtra(want(settings)).text);
@@ -83,7 +86,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     return { extra, left: left() };
   };
 
-  test("all goes that no step put there, at any depth, and directories that are empty then", () => {
+  test("removes unmanaged entries at any depth, and directories that become empty", () => {
     put("ours", "theirs", "a/b/ours", "a/theirs", "c/d/theirs", "empty/", " -rf", "it's\nodd", "*");
     expect(purge(managed("ours", "a/b/ours"))).toEqual({
       extra: [" -rf", "*", "a/theirs", "c/d/theirs", "empty", "it's\nodd", "theirs"],
@@ -92,7 +95,7 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 
   test.runIf(process.getuid?.() === 0)(
-    "root's directories that a user can have moved there are not emptied",
+    "refuses to empty a root-owned directory that another user may have moved into the tree",
     () => {
       put("users/moved/secret", "users/of-users/f", "users/empty/", "roots/in/f", "users/f");
       for (const name of ["users", "users/of-users", "users/of-users/f"])
@@ -109,35 +112,40 @@ describe.each(shells)("with %s", (program, ...args) => {
     },
   );
 
-  test("a directory of ours stays when it is empty, and what others put into it goes", () => {
+  test("keeps an empty managed directory and removes unmanaged entries from it", () => {
     put("conf.d/theirs", "empty/");
     expect(purge(managed("conf.d", "empty")).left).toEqual(["conf.d", "empty"]);
   });
 
-  test("a directory that something of ours is to be put into stays, empty as it is", () => {
+  test("keeps an empty directory that is a parent of a managed path", () => {
     put("sub/deep/", "sub/other/", "deep/");
     symlinkSync(tree, join(root, "link"));
     const paths = [join(tree, "sub/deep/none/ours"), join(root, "link/deep/ours")];
     expect(purge({ managed: paths }).left).toEqual(["deep", "sub", "sub/deep"]);
   });
 
-  test.each(["link/new\nline", "link/sub/[*]", "alias"])("what comes to be at %j meanwhile stays", (name) => {
-    symlinkSync(tree, join(root, "link"));
-    symlinkSync(join(tree, "by alias"), join(root, "alias"));
-    const path = join(root, name);
-    // As a step of another circuit does it: once the search has begun.
-    const late = mkdtempSync(join(root, "tools-"));
-    const find = pathOf("find");
-    const steps = [`[ -d ${quote(dirname(path))} ] || mkdir ${quote(dirname(path))}`, `: >${quote(path)}`];
-    writeFileSync(join(late, "find"), `#!/bin/sh\n${steps.join("\n")}\nexec ${find} "$@"\n`, { mode: 0o755 });
-    const { status } = spawnSync(program!, args, {
-      input: removeExtra(want({ managed: [path] })).text,
-      env: { ...process.env, PATH: `${late}:${process.env.PATH}` },
-    });
-    expect([status, existsSync(path)]).toEqual([0, true]);
-  });
+  test.each(["link/new\nline", "link/sub/[*]", "alias"])(
+    "keeps a managed file that is created at %j during the purge",
+    (name) => {
+      symlinkSync(tree, join(root, "link"));
+      symlinkSync(join(tree, "by alias"), join(root, "alias"));
+      const path = join(root, name);
+      // Create the file after the search has started, as a step in another circuit might.
+      const late = mkdtempSync(join(root, "tools-"));
+      const find = pathOf("find");
+      const steps = [`[ -d ${quote(dirname(path))} ] || mkdir ${quote(dirname(path))}`, `: >${quote(path)}`];
+      writeFileSync(join(late, "find"), `#!/bin/sh\n${steps.join("\n")}\nexec ${find} "$@"\n`, {
+        mode: 0o755,
+      });
+      const { status } = spawnSync(program!, args, {
+        input: removeExtra(want({ managed: [path] })).text,
+        env: { ...process.env, PATH: `${late}:${process.env.PATH}` },
+      });
+      expect([status, existsSync(path)]).toEqual([0, true]);
+    },
+  );
 
-  test("a file goes that has the inode number of a directory of ours, as on an overlay file system", () => {
+  test("removes a file with the same inode number as a managed directory, as on an overlay file system", () => {
     put("ours/", "theirs");
     const [ours, theirs] = ["ours", "theirs"].map((name) => statSync(join(tree, name), { bigint: true }).ino);
     const overlay = mkdtempSync(join(root, "tools-"));
@@ -148,12 +156,12 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(left()).toEqual(["ours"]);
   });
 
-  test("names with characters of patterns mean themselves", () => {
+  test("treats wildcard characters in managed paths literally", () => {
     put("[ab]", "a", "*.conf", "x.conf", "back\\slash");
     expect(purge(managed("[ab]", "*.conf", "back\\slash")).left).toEqual(["*.conf", "[ab]", "back\\slash"]);
   });
 
-  test("what keep has stays with all below it", () => {
+  test("keeps an entry in keep together with its contents", () => {
     put("cache/deep/x", "logs/a.log", "logs/b.txt", "other");
     expect(purge({ keep: ["cache", `${tree}/logs/*.log`.replace("[a]", "\\[a\\]")] }).left).toEqual([
       "cache",
@@ -162,12 +170,12 @@ describe.each(shells)("with %s", (program, ...args) => {
     ]);
   });
 
-  test("keep takes patterns, and paths of other directories mean nothing", () => {
+  test("supports wildcards in keep and ignores paths outside the directory", () => {
     put("logs/a.log", "logs/b.txt", "etc/passwd");
     expect(purge({ keep: ["logs/*.log", "/etc", `${tree}2/logs`] }).left).toEqual(["logs", "logs/a.log"]);
   });
 
-  test("backups of what is ours stay, and what is being written", () => {
+  test("keeps backups of managed files and temporary files that are being written", () => {
     const temporary = ".conn3x-0123456789ab-00000000-00000000-99";
     put("a", "a.2026-11-30T062123Z~", "a.2026-11-30T062123Z-0123456789abcdef~", "a~", temporary);
     expect(purge(managed("a")).left).toEqual([
@@ -178,7 +186,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     ]);
   });
 
-  test("links are removed themselves; nothing is touched that they lead to", () => {
+  test("removes symbolic links without touching their targets", () => {
     mkdirSync(join(root, "outside"));
     writeFileSync(join(root, "outside/precious"), "");
     symlinkSync("../outside", join(tree, "link"));
@@ -189,7 +197,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(existsSync(join(root, "outside/precious"))).toBe(true);
   });
 
-  test("what is ours by another name stays: through a link on the way, and as a hard link", () => {
+  test("keeps files that are managed through a symbolic or hard link", () => {
     put("real/file", "linked", "target");
     symlinkSync(tree, join(root, "alias"));
     linkSync(join(tree, "linked"), join(root, "hard"));
@@ -206,7 +214,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     });
   });
 
-  test("a directory that is a link itself is looked into with follow, and only then", () => {
+  test("purges a symbolic link to a directory only if follow is set", () => {
     put("theirs", "ours");
     symlinkSync(tree, join(root, "alias"));
     const settings = { path: `${join(root, "alias")}/`, managed: [join(root, "alias/ours")] };
@@ -217,7 +225,7 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 
   test.runIf(process.getuid?.() === 0)(
-    "what is mounted there is left alone, and the way to it",
+    "keeps mount points, their contents and their parent directories",
     (context) => {
       put("on the way/mounted [x]/", "on the way/theirs");
       const mount = join(tree, "on the way/mounted [x]");
@@ -235,7 +243,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     },
   );
 
-  test("the root directory is refused, by whatever name", () => {
+  test("refuses to purge the root directory, even through a link", () => {
     symlinkSync("/", join(root, "slash"));
     for (const script of [findExtra, removeExtra]) {
       const settings = { path: join(root, "slash"), keep: ["*"], follow: true };
@@ -244,26 +252,26 @@ describe.each(shells)("with %s", (program, ...args) => {
     }
   });
 
-  test("many paths of ours are no trouble", () => {
+  test("handles a thousand managed paths", () => {
     put("theirs", "f1", "f999");
     const names = Array.from({ length: 1000 }, (_, i) => `f${i}`);
     expect(purge(managed(...names))).toEqual({ extra: ["theirs"], left: ["f1", "f999"] });
   });
 });
 
-test("a name that somebody chose stays on its line of the warning, and says nothing to the terminal", () => {
+test("escapes newlines and control characters in the file names of the warning", () => {
   const extra = ["plain", "two\nlines", "\u001b[2J"];
   const [warning] = willBeRemoved({ path: "/srv", extra: [] }, extra);
   expect(warning?.detail.split("\n").slice(1, -1)).toEqual(["  plain", '  "two\\nlines"', '  "\\u001b[2J"']);
 });
 
-test("of very many names the first are told, and how many more there are", () => {
+test("truncates a long list of names and reports how many were omitted", () => {
   const names = Array.from({ length: 1200 }, (_, i) => `./${String(1199 - i).padStart(4, "0")}\0`).join("");
   const reported = parseNames(Buffer.from(names));
   expect(reported).toHaveLength(1001);
   expect([reported[0], reported[999], reported[1000]]).toEqual(["0000", "0999", "(and 200 more)"]);
 });
 
-test.each(["x\0", "./x", "./x\0./y"])("what is no list of names is refused: %j", (answer) => {
+test.each(["x\0", "./x", "./x\0./y"])("rejects the malformed listing %j", (answer) => {
   expect(() => parseNames(Buffer.from(answer))).toThrow(ResponseError);
 });

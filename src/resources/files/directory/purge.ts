@@ -1,9 +1,9 @@
 /**
- * @module `purge`: finds and removes everything in a directory that no step put there.
+ * @module Builds the scripts for `purge`, which find and remove the unmanaged entries of a directory.
  *
- * Both work from inside the directory, with names relative to it, and follow no link, so that nobody can turn a name
- * elsewhere meanwhile. Spared is what steps put there, by whatever path they name it, what `keep` has, and what is
- * mounted there.
+ * The scripts run inside the directory, use relative names and never follow links, so another user cannot redirect them
+ * to a different location. They skip mount points, entries that match `keep`, and objects that steps manage under any
+ * path.
  */
 import {
   enterDirectory,
@@ -16,20 +16,25 @@ import {
 } from "../../framework/index.ts";
 import { inside, type SearchSettings } from "./inside.ts";
 
-/** Prints what would go, each name after `./` and before a NUL: all but directories, and directories that are empty. */
+/**
+ * Returns a script that lists the unmanaged entries, except for non-empty directories. Each name starts with `./` and
+ * ends with a NUL byte.
+ */
 export const findExtra = (settings: SearchSettings): Script =>
   inside(settings, "purge", raw(String.raw`find . -mindepth 1 -xdev "$@" \( ! -type d -o -empty \) -print0`));
 
-/** Prints all that is in it, in the same form. */
+/** Returns a script that lists all entries of a directory. Each name starts with `./` and ends with a NUL byte. */
 export const findAll = (path: string): Script => script`(
 ${enterDirectory(path, false)}
 find . -mindepth 1 -xdev -print0
 )`;
 
 /**
- * Removes the files first, then the directories that have become empty. The `-delete` of GNU and BSD is relative to an open
- * directory. BusyBox's, which Alpine enables, uses the whole path and so follows a link that replaces a directory meanwhile.
- * With any other `find`, rm and rmdir therefore run inside each directory.
+ * Returns a script that removes the unmanaged files and then the directories that have become empty.
+ *
+ * In GNU and BSD find, `-delete` works relative to an open directory. In BusyBox find, as built for Alpine, it uses the
+ * full path and would follow a link that replaces a directory during the search. With implementations other than GNU
+ * and BSD, the script therefore runs rm and rmdir inside each directory.
  */
 export const removeExtra = (settings: SearchSettings): Script =>
   inside(
@@ -49,6 +54,6 @@ else
 fi`,
   );
 
-/** A directory that has something in it by then stays. */
+/** Returns a script that removes each entry named on standard input. Directories that are not empty are kept. */
 const removeEach = (how: "rm -f" | "rmdir"): Script =>
   forEachEntry(raw(`c3x_act() { ${how} -- "$@"${how === "rmdir" ? " 2>/dev/null || :" : ""}; }`));

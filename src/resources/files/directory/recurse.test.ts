@@ -70,7 +70,7 @@ describe.each(shells)("with %s", (program, ...args) => {
   };
   const others = (object: RecursionSettings) => parseNames(Buffer.from(run(findOthers(object).text)));
 
-  test("a mode holds for directories, and for files without what makes them run", () => {
+  test("applies the mode to directories, and to files without adding execute or set-ID bits", () => {
     const object = want({ mode: "2750" });
     expect(others(object)).toEqual(["sub", "sub/-run", "sub/deep", "text"]);
     run(setAll(object).text);
@@ -89,29 +89,35 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(others(object)).toEqual(["text"]);
   });
 
-  test.runIf(process.getuid?.() === 0)("an owner and a group hold for links themselves", () => {
-    const object = want({ owner: "65534", group: "4711" });
-    run(setAll(object).text);
-    for (const name of ["sub/deep", "sub/-run", "link"]) {
-      expect(lstatSync(join(tree, name))).toMatchObject({ uid: 65534, gid: 4711 });
-    }
-    expect(lstatSync(join(root, "outside"))).toMatchObject({ uid: 0, gid: 0 });
-    expect(others(object)).toEqual([]);
-  });
+  test.runIf(process.getuid?.() === 0)(
+    "changes the owner and group of symbolic links instead of their targets",
+    () => {
+      const object = want({ owner: "65534", group: "4711" });
+      run(setAll(object).text);
+      for (const name of ["sub/deep", "sub/-run", "link"]) {
+        expect(lstatSync(join(tree, name))).toMatchObject({ uid: 65534, gid: 4711 });
+      }
+      expect(lstatSync(join(root, "outside"))).toMatchObject({ uid: 0, gid: 0 });
+      expect(others(object)).toEqual([]);
+    },
+  );
 
-  test.runIf(process.getuid?.() === 0)("a hard link of a file elsewhere is named, and not touched", () => {
-    chmodSync(tree, 0o777);
-    linkSync(join(root, "outside"), join(tree, "another"));
-    const { status, stderr } = spawnSync(program!, args, {
-      input: setAll(want({ owner: "65534" })).text,
-      encoding: "utf8",
-    });
-    expect(status).not.toBe(0);
-    expect(stderr).toContain(`${tree}/another has multiple hard links`);
-    expect(lstatSync(join(root, "outside")).uid).toBe(0);
-  });
+  test.runIf(process.getuid?.() === 0)(
+    "reports a file with multiple hard links and does not change it",
+    () => {
+      chmodSync(tree, 0o777);
+      linkSync(join(root, "outside"), join(tree, "another"));
+      const { status, stderr } = spawnSync(program!, args, {
+        input: setAll(want({ owner: "65534" })).text,
+        encoding: "utf8",
+      });
+      expect(status).not.toBe(0);
+      expect(stderr).toContain(`${tree}/another has multiple hard links`);
+      expect(lstatSync(join(root, "outside")).uid).toBe(0);
+    },
+  );
 
-  test.runIf(process.getuid?.() === 0)("what is mounted in it is left alone", (context) => {
+  test.runIf(process.getuid?.() === 0)("does not change the contents of a mounted file system", (context) => {
     if (spawnSync("mount", ["-t", "tmpfs", "-o", "mode=711", "none", join(tree, "sub/deep")]).status !== 0)
       context.skip();
     try {
@@ -126,7 +132,7 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 });
 
-describe("the kind", () => {
+describe("directory step with recurse", () => {
   const facts = {
     kind: "directory",
     link: false,
@@ -140,7 +146,7 @@ describe("the kind", () => {
   } as const satisfies PathFacts;
   const object = { ...want({ mode: "0755" }), path: "/srv/tree" };
 
-  test("looks into it only where that is asked for", () => {
+  test("searches the directory only if recurse is set", () => {
     expect(directoryKind.followUp?.buildProbe(facts, object, "refresh")).toMatchObject({ type: "slow" });
     expect(directoryKind.followUp?.buildProbe(facts, object, "plan_check")).toMatchObject({ type: "slow" });
     expect(directoryKind.followUp?.buildProbe(facts, { ...object, recurse: null }, "refresh")).toBe(
@@ -149,7 +155,7 @@ describe("the kind", () => {
     expect(directoryKind.followUp?.buildProbe({ ...facts, kind: "file" }, object, "refresh")).toBe(undefined);
   });
 
-  test("shows drift in it, and puts it back", () => {
+  test("detects and reverts drift in the contents", () => {
     const closer = () => {
       const question = directoryKind.followUp!.buildProbe(facts, want({ mode: "0755" }), "refresh");
       if (question?.type !== "slow") throw new Error("nothing is asked");
@@ -170,14 +176,14 @@ describe("the kind", () => {
     ]);
   });
 
-  test("needs something to set", () => {
+  test("requires an owner, group or mode", () => {
     expect(directoryKind.check?.(want({}))).toHaveLength(1);
     expect(directoryKind.check?.(want({ owner: "root" }))).toEqual([]);
     expect(directoryKind.check?.({ ...want({}), recurse: null })).toEqual([]);
   });
 });
 
-describe.runIf(process.getuid?.() === 0).each(shells)("what belongs to whom, with %s", (program, ...args) => {
+describe.runIf(process.getuid?.() === 0).each(shells)("ownership changes with %s", (program, ...args) => {
   const [user, other] = [65533, 65532];
   const set = (settings: Partial<Planned<DirectorySettings>>) =>
     spawnSync(program!, args, { input: setAll(want(settings)).text, encoding: "utf8" });
@@ -188,11 +194,11 @@ describe.runIf(process.getuid?.() === 0).each(shells)("what belongs to whom, wit
     for (const name of names) lchownSync(join(tree, name), uid, uid);
   };
 
-  test("a tree of root's is given away, opened to all at once, and can be finished when that was interrupted", () => {
+  test("completes an interrupted change of a root-owned tree to another owner and mode", () => {
     chmodSync(root, 0o755);
     chmodSync(join(tree, "text"), 0o600);
     const wanted = { owner: String(user), group: String(user), mode: "0750" };
-    // Interrupted: what is in the last directory is done, and that itself.
+    // Simulate an interrupted run that has already changed the subdirectory and its contents.
     given(user, "sub/deep", "sub/-run", "sub");
     expect(set(wanted)).toMatchObject({ status: 0, stderr: "" });
     expect([owners(), mode("text"), mode("sub")]).toEqual([[user], "640", "750"]);
@@ -204,7 +210,7 @@ describe.runIf(process.getuid?.() === 0).each(shells)("what belongs to whom, wit
   test.each([
     ["another user", other],
     ["root", 0],
-  ])("a tree of a user's is given to %s, and opened", (_, next) => {
+  ])("transfers a user's tree to %s and widens its mode", (_, next) => {
     chmodSync(join(tree, "text"), 0o600);
     given(user, "", ...all);
     expect(set({ owner: String(next), mode: "0755" })).toMatchObject({ status: 0, stderr: "" });
@@ -212,12 +218,12 @@ describe.runIf(process.getuid?.() === 0).each(shells)("what belongs to whom, wit
   });
 
   test.each([
-    ["a file", { owner: String(user) }, "moved", 0o600],
-    ["a file, by its mode", { mode: "0755" }, "moved", 0o600],
-    ["what is in a directory", { owner: String(user) }, "sub/moved", 0o600],
-    ["what is in a directory that only root may enter", { owner: String(user) }, "sub/moved", 0o644],
+    ["the owner of a file", { owner: String(user) }, "moved", 0o600],
+    ["the mode of a file", { mode: "0755" }, "moved", 0o600],
+    ["the owner of a file in a subdirectory", { owner: String(user) }, "sub/moved", 0o600],
+    ["the owner of a file in a root-only subdirectory", { owner: String(user) }, "sub/moved", 0o644],
   ])(
-    "%s of root's that its owner may not read stays root's in a user's tree: all else is done",
+    "refuses to change %s that is private to root in a user's tree, but changes the other entries",
     (_, settings, name, bits) => {
       rmSync(join(tree, "sub/deep"), { recursive: true });
       writeFileSync(join(tree, name), "secret");
@@ -234,7 +240,7 @@ describe.runIf(process.getuid?.() === 0).each(shells)("what belongs to whom, wit
     },
   );
 
-  test("what everybody may read already is given away, and what is made narrower is", () => {
+  test("allows changing the owner of world-readable entries and restricting modes", () => {
     given(user, "");
     for (const name of ["text", "sub/-run"]) chmodSync(join(tree, name), 0o644);
     for (const name of ["sub", "sub/deep"]) chmodSync(join(tree, name), 0o755);
@@ -246,7 +252,7 @@ describe.runIf(process.getuid?.() === 0).each(shells)("what belongs to whom, wit
     expect([owners(), mode("text"), mode("sub")]).toEqual([[0], "600", "700"]);
   });
 
-  test("what a recursion leaves behind that is killed is taken away by the next", () => {
+  test("cleans up the temporary entries of a killed run on the next run", () => {
     rmSync(join(tree, "sub/deep"), { recursive: true });
     given(user, "", "sub", "sub/-run", "text", "link");
     const bin = join(root, "bin");
@@ -262,10 +268,10 @@ describe.runIf(process.getuid?.() === 0).each(shells)("what belongs to whom, wit
         readdirSync(join(tree, name)).filter((one) => one.startsWith(".conn3x-")),
       );
     expect(left()).toHaveLength(1);
-    // The system may take a moment to forget a process.
+    // The killed process may take a moment to disappear from /proc.
     const writer = `/proc/${left()[0]!.split("-").at(-1)}`;
     for (let i = 0; i < 100 && existsSync(writer); i++) spawnSync("sleep", ["0.1"]);
-    // Another of root's that has such a name is left as it is.
+    // An unrelated root-owned directory with a similar name must not be touched.
     const theirs = ".conn3x-0123456789ab-01234567-01234567-999999999";
     mkdirSync(join(tree, theirs), { mode: 0o700 });
     writeFileSync(join(tree, theirs, "secret"), "");

@@ -1,6 +1,7 @@
 /**
- * @module `recurse`: owner, group and mode of everything in a directory. Links are set themselves and not followed, and what
- * is mounted there is left alone, as is what other steps manage.
+ * @module Builds the scripts for `recurse`, which sets the owner, group and mode of the contents of a directory.
+ * Symbolic links are changed themselves and never followed. Mount points and objects that other steps manage are
+ * skipped.
  */
 
 import {
@@ -21,17 +22,20 @@ import {
 import { inside, type SearchSettings } from "./inside.ts";
 import type { DirectorySettings } from "./schema.ts";
 
-/** The settings that a recursion is about. */
+/** The names of the settings that `recurse` applies to the contents of a directory. */
 export const recursive = ["owner", "group", "mode"] as const;
 
-/** What is set, as far as the configuration sets it: other values are those of the directory alone. */
+/**
+ * The metadata that `recurse` applies. A field is undefined if it is not configured, because a computed value only
+ * describes the directory itself.
+ */
 interface RecursiveMetadata {
   readonly owner: string | undefined;
   readonly group: string | undefined;
   readonly mode: number | undefined;
 }
 
-/** The settings that a recursion depends on. */
+/** The settings that the scripts for `recurse` depend on. */
 export type RecursionSettings = SearchSettings &
   Pick<Planned<DirectorySettings>, (typeof recursive)[number] | "hands_on">;
 
@@ -45,13 +49,16 @@ function selectMetadata(settings: RecursionSettings): RecursiveMetadata {
 const execute = 0o111;
 const permissions = 0o777;
 
-/** A file gets no set-id and sticky bits, and may be executed only if somebody may already. */
+/**
+ * Derives the modes of executable and non-executable files from a directory's mode. Files never receive the setuid,
+ * setgid or sticky bit.
+ */
 const fileModes = (mode: number) => ({
   executable: mode & permissions,
   plain: mode & permissions & ~execute,
 });
 
-/** What of the tree is not as wanted: tests of find(1). */
+/** Returns find(1) tests, each of which matches entries whose owner, group or mode differs from the desired one. */
 function differences({ owner, group, mode }: RecursiveMetadata): readonly Script[] {
   const owned = [
     ...(owner === undefined ? [] : [script`! -user ${owner}`]),
@@ -70,8 +77,9 @@ const anyOf = (tests: readonly Script[]): Script =>
   raw(`\\( ${tests.map(({ text }) => `\\( ${text} \\)`).join(" -o ")} \\)`);
 
 /**
- * Defines `c3x_act`, which makes an object all that is wanted at once: whoever gets it has it in the end, and no later change
- * is refused for that. The owner first: that takes set-id bits away, and capabilities, from what has another already.
+ * Returns a script that defines `c3x_act`, which sets the owner, group and mode of an entry in one pass. In separate
+ * passes, the safety check could refuse a later change because the entry already has its new owner. The owner is set
+ * first, and only if it differs, because chown clears set-ID bits and file capabilities.
  */
 function change(metadata: RecursiveMetadata): Script {
   const { owner, group, mode } = metadata;
@@ -90,14 +98,20 @@ c3x_act() {
 }`;
 }
 
-/** There is no `chmod` that leaves a link's target alone. */
+/**
+ * Returns a script that runs a command only on the arguments of one file type. Symbolic links are excluded, because
+ * `chmod` would change their targets.
+ */
 const onlyIf = (test: "-d" | "-f", change: Script): Script => script`for f do
     shift
     if [ ${raw(test)} "$f" ] && ! [ -L "$f" ]; then set -- "$@" "$f"; fi
   done
   [ $# -eq 0 ] || ${change}`;
 
-/** `u=rwX,g=rX,o=`; the leading part takes set-id bits away. */
+/**
+ * Formats a mode symbolically, such as `u=rwX,g=rX,o=`. Assigning with `=` clears the set-ID bits, and `X` keeps
+ * non-executable files non-executable.
+ */
 const symbolic = (mode: number): string =>
   ["u", "g", "o"]
     .map((who, i) => {
@@ -106,7 +120,10 @@ const symbolic = (mode: number): string =>
     })
     .join(",");
 
-/** Prints what in the tree is not as wanted, each name after `./` and before a NUL. */
+/**
+ * Returns a script that lists the entries whose owner, group or mode differs. Each name starts with `./` and ends with
+ * a NUL byte.
+ */
 export const findOthers = (settings: RecursionSettings): Script => {
   const tests = differences(selectMetadata(settings));
   return tests.length === 0
@@ -114,12 +131,15 @@ export const findOthers = (settings: RecursionSettings): Script => {
     : inside(settings, "recurse", script`find . -mindepth 1 -xdev "$@" ${anyOf(tests)} -print0`);
 };
 
-/** Takes away what a recursion left behind that was killed, anywhere in the tree. */
+/** Returns a script that removes the temporary directories that a killed run left anywhere in the tree. */
 const sweepAll = (path: string): Script =>
   script`find . -xdev -type d -name ${temporaryNamePattern} -prune -print0 | ${forEachEntry(script`${sweepFunction}
 c3x_act() { c3x_check_ancestors "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}`;
 
-/** Sets what differs: what is in a directory before that itself, so that nobody has a directory whose content is not theirs yet. */
+/**
+ * Returns a script that sets the owner, group and mode of all entries that differ. It works depth-first, so a user
+ * never owns a directory before owning its contents.
+ */
 export const setAll = (settings: RecursionSettings): Script => {
   const metadata = selectMetadata(settings);
   const { owner, group, mode } = metadata;

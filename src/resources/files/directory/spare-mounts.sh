@@ -1,5 +1,6 @@
-# Appends tests of find(1) to "$@" that exclude the mount points below $d, the working directory, and sets $v to its device number.
-# Needs go.sh and mounts.sh. IFS must be a newline, and globbing must be off.
+# Appends find(1) tests to "$@" that exclude the mount points below the working directory $d, and sets $v to the device
+# number of $d.
+# Requires go.sh and mounts.sh. IFS must be a newline, and globbing must be off.
 
 if [ -d /proc/1 ]; then
   [ -r /proc/self/mountinfo ] || { echo 'cannot check for mount points: /proc/self/mountinfo is not readable' >&2; exit 1; }

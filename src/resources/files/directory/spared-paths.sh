@@ -1,4 +1,5 @@
-# Finds the paths of other steps in a directory that is purged or changed recursively. $d is that directory, without links.
+# Locates the paths that other steps manage in a directory with purge or recurse. $d is the real path of that
+# directory.
 
 # c3x_locate DIRECTORY NAME
 # Resolves DIRECTORY/NAME, whose directories need not exist yet. If the result is below $d, it sets $m to a pattern for the -path

@@ -1,23 +1,25 @@
 /**
- * @module Where the paths of our own steps lead to in a directory, by whatever links, so that a purge and a
- * recursion spare them.
+ * @module Builds the find(1) tests that exclude managed paths from `purge` and `recurse`, after resolving any symbolic
+ * links in those paths.
  *
- * Paths and not files: another circuit may be writing there just now, and what it writes is put in place by a rename. A
- * purge spares the directories above, too, so that none goes just before something is written into it.
+ * The tests match paths instead of inodes, because another circuit may be replacing a file by renaming at the same
+ * time. `purge` also skips the parent directories of managed paths, so that a directory is not removed just before a
+ * step writes to it.
  */
 
 import { groupBy, lines, plainPath, raw, type Script, script } from "../../framework/index.ts";
 import locateLibrary from "./spared-paths.sh";
 
-/** What the search is for. */
+/** The setting for which a directory is searched. */
 export type Sparing = "purge" | "recurse";
 
 /**
- * For a script whose working directory is `$d`, without links, and which keeps find(1)'s tests in `$@`. Loops split at
- * newlines only, and take no pattern for names.
+ * Returns a script that appends find(1) tests for the managed paths to `$@`. `$d` must be the real path of the working
+ * directory, IFS must be a newline, and globbing must be off.
  *
- * @param paths absolute; one that ends with a slash has a recursion of its own, which is spared with all that is below it
- * @param filled those of them whose contents are their steps' as well
+ * @param paths the absolute managed paths. A trailing slash marks a directory with its own `recurse`, whose contents
+ *   `recurse` skips too.
+ * @param filled the managed directories whose steps also manage their contents
  */
 export const sparePaths = (paths: readonly string[], filled: readonly string[], sparing: Sparing): Script =>
   paths.length === 0
@@ -37,13 +39,16 @@ const spareBelow = (path: string): Script => script`if c3x_locate ${plainPath(pa
   [ "$m" = . ] || set -- "$@" ! -path "$m/*"
 fi`;
 
-/** `[whole, directory, name]` of an absolute path; the directory of what is at the top is empty. */
+/**
+ * Splits an absolute path into `[whole, directory, name]`. The directory is an empty string for an entry directly below
+ * `/`.
+ */
 const split = (path: string): readonly [whole: string, directory: string, name: string] => {
   const [whole = "", directory = "", name = ""] = /^(.*)\/(.*)$/s.exec(plainPath(path)) ?? [];
   return [whole, directory, name];
 };
 
-/** Adds tests for what is ours in one directory. */
+/** Returns a script that adds the exclusion tests for the managed paths that share one parent directory. */
 const spareIn = (
   [directory, paths]: readonly [string, readonly ReturnType<typeof split>[]],
   sparing: Sparing,
@@ -55,13 +60,16 @@ fi`;
 
 const isAt = (name: string): string => script`! -path "$m"/${literally(name)}`.text;
 
-/** Spares `$m` and the directories between. */
+/** A script fragment that excludes `$m` and its parent directories below the working directory. */
 const spareAbove = raw(`while [ "$m" != . ]; do
   set -- "$@" ! -path "$m"
   m=\${m%/*}
 done`);
 
-/** What is written through a link of its own. */
+/**
+ * Returns a script that excludes the targets of managed paths that are symbolic links, because a step may write through
+ * the link.
+ */
 const spareTargets = (paths: readonly string[], sparing: Sparing): Script => script`for i in ${paths}; do
   # shellcheck disable=SC2015 # The loop goes on with this item only if all conditions hold.
   [ -L "$i" ] && i=$(readlink -f "$i" && echo .) || continue

@@ -27,8 +27,8 @@ import { contentSettings, type FileSettings } from "./schema.ts";
 const inlineSettings = ["content", "content_base64", "secret_content"] as const;
 
 /**
- * Plans `sha256` as soon as the content is known. Externally managed content keeps its observed hash. Secret content gets none,
- * because a short secret could be guessed from its hash.
+ * Plans `sha256` as soon as the content is known. Externally managed content keeps its observed hash. The hash is null
+ * for secret content, because a short secret could be guessed from it.
  */
 export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): void {
   if (inlineSettings.some((name) => diff.isIgnored(name))) return;
@@ -53,7 +53,7 @@ export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): voi
   }
   const file = localFiles.get(source);
   if (file?.state === "file") {
-    // The local file can be edited without any change to the setting that names it.
+    // The local file can be edited without any change to the `source` setting.
     const isEdited = file.sha256 !== diff.lastApplied("sha256");
     if (isEdited || !diff.isIgnored("source")) diff.setNew("sha256", file.sha256);
   } else {
@@ -72,7 +72,7 @@ export function desiredContent(
   desired: Desired<FileSettings>,
 ): { readonly content: Buffer | LocalContent; readonly sha256: string } | undefined {
   if (desired.source !== null) {
-    // The plan has hashed the local file. Without that hash, the write fails its comparison.
+    // The hash was computed during the plan. If it is missing, the write fails its checksum verification.
     const sha256 = String(desired.sha256);
     return { content: { localPath: desired.source, sha256 }, sha256 };
   }
@@ -80,7 +80,9 @@ export function desiredContent(
   return content === undefined ? undefined : { content, sha256: computeSha256(content) };
 }
 
-/** Returns the bytes of the setting that contains the content, or undefined if none is set and known. */
+/**
+ * Returns the bytes of `content`, `content_base64` or `secret_content`, or undefined if none of them is set and known.
+ */
 function inlineContent(
   settings: Pick<Planned<FileSettings>, (typeof inlineSettings)[number]>,
 ): Buffer | undefined {
@@ -95,7 +97,10 @@ interface ContentRequest {
   readonly localFiles: LocalFiles;
 }
 
-/** Returns the owner and group, and for large content the disk space. The old file stays until the new one is complete. */
+/**
+ * Returns the requirements for writing the file: its owner and group, and free disk space if the content is large. The
+ * full size is required because the old file remains until the new one is complete.
+ */
 export function fileNeeds({ planned, localFiles }: ContentRequest): readonly Requirement<FileFacts>[] {
   const owners = requireOwnerAndGroup(planned);
   const [attribute, bytes] = measureContent(planned, localFiles) ?? ["content", 0];
@@ -124,8 +129,9 @@ function measureContent(
 }
 
 /**
- * Returns the old and new content for a plan if the state does not contain them: for a copy of `source`, and for a private file.
- * The result has both texts, or else both sizes.
+ * Returns the old and new content for the plan's diff if the state does not contain them, which is the case for
+ * `source` and for private files. If either text cannot be shown, both are replaced with placeholders that give their
+ * sizes.
  */
 export function compareContents({
   planned,

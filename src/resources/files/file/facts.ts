@@ -1,6 +1,4 @@
-/**
- * @module Facts about a file, and the observed object.
- */
+/** @module Fetches the drifted content of a file and converts its facts to observed attribute values. */
 
 import { isUtf8 } from "node:buffer";
 import {
@@ -32,12 +30,12 @@ import {
 } from "../../framework/index.ts";
 import type { FileSettings } from "./schema.ts";
 
-/** Bytes; what is larger is not fetched to be shown: only its hash shows that it differs. */
+/** The maximum size in bytes of a file whose content is fetched for a diff. Larger files are only compared by hash. */
 const largestShown = 1024 * 1024;
 
 /**
- * Fetches drifted content for the plan to show, and resolves owner names that may be aliases of the reported ones. The response has
- * two lines with the names, a line with a keyword, and the content.
+ * The follow-up query that fetches drifted content for the plan and resolves aliases of the owner and group names. The
+ * response consists of two lines with the names, a line with a keyword, and the content.
  */
 export const differingContent: FollowUpHooks<FileSettings, FileFacts> = {
   buildProbe({ facts, settings, purpose }) {
@@ -71,7 +69,10 @@ export const differingContent: FollowUpHooks<FileSettings, FileFacts> = {
   },
 };
 
-/** Selects what to fetch for inline content. Of a file that only its owner may read, only the number of lines is fetched. */
+/**
+ * Decides whether to fetch the content or the line count of a file with inline content. Only the line count is fetched
+ * for a file that only its owner can read.
+ */
 function selectInlineFetch(
   facts: PathFacts,
   settings: Planned<FileSettings>,
@@ -82,7 +83,7 @@ function selectInlineFetch(
   return look === "plan_check" ? undefined : "content";
 }
 
-/** Returns whether the content is known to differ from the planned one, and may leave the host. */
+/** Checks whether the file's content is known to differ from the planned content and is not marked as hidden. */
 export const hasOtherContent = (facts: PathFacts, { sha256 }: Planned<FileSettings>): boolean =>
   typeof sha256 === "string" &&
   facts.sha256 !== undefined &&
@@ -91,7 +92,10 @@ export const hasOtherContent = (facts: PathFacts, { sha256 }: Planned<FileSettin
 
 const isPublic = (mode: number): boolean => (mode & 0o004) !== 0;
 
-/** Keys are copied from a `source` to keep them out of the state: only what every user may read, before and after, is fetched. */
+/**
+ * Decides whether to fetch the content or the line count of a file that is copied from `source`. Such files often
+ * contain keys, so the content is only fetched if the file is world-readable both before and after the change.
+ */
 function selectCopyFetch(
   facts: PathFacts,
   settings: Planned<FileSettings>,
@@ -113,19 +117,25 @@ const isToBeShown = (facts: PathFacts, settings: Planned<FileSettings>): boolean
   facts.size <= largestShown &&
   !isSecret(facts, settings);
 
-/** Returns whether the content must stay on the host: it is `secret_content`, or an import finds a file that only its owner may read. */
+/**
+ * Checks whether the content must not leave the host, because it is `secret_content` or because an imported file is
+ * only readable by its owner.
+ */
 function isSecret({ mode }: PathFacts, settings: Planned<FileSettings>): boolean {
   if (typeof settings.secret_content === "string" || typeof settings.secret_intact === "boolean") return true;
   return isNew(settings) && isPrivateMode(mode);
 }
 
-/** Whether nothing is known of the object yet, as in an import. */
+/** Checks whether the settings have neither content nor a hash, as is the case during an import. */
 const isNew = (settings: Planned<FileSettings>): boolean =>
   [settings.content, settings.content_base64, settings.source, settings.sha256].every(
     (value) => value === null,
   );
 
-/** Reports only whether secret content is intact. A refresh replaces that value after it has compared the fingerprints. */
+/**
+ * Returns the observed values of a file with secret content, which only reveal whether the content is intact. A refresh
+ * overwrites `secret_intact` after comparing fingerprints.
+ */
 const readSecretValues = (facts: PathFacts, settings: Stored<FileSettings>): PartialValues<FileSettings> => ({
   ...observeMetadata(facts, settings),
   sha256: null,
@@ -135,7 +145,7 @@ const readSecretValues = (facts: PathFacts, settings: Stored<FileSettings>): Par
       : (settings.secret_intact ?? true),
 });
 
-/** The hook `read.values` of `conn3x_file`. */
+/** Returns the observed attribute values of a file. This is the `read.values` hook of `conn3x_file`. */
 export function readValues({
   facts,
   settings,
@@ -146,12 +156,15 @@ export function readValues({
   return {
     ...observeMetadata(facts, settings),
     ...(isSame || settings.source !== null ? {} : readContent(facts, settings)),
-    // The hash of a hidden file is only recorded if it is the stored one.
+    // The hash of a hidden file is only recorded if it equals the stored hash.
     sha256: facts.hidden && !isSame ? null : (facts.sha256 ?? null),
   };
 }
 
-/** Returns drifted content in the form that the step uses. A placeholder stands for content that was not fetched, except in an import. */
+/**
+ * Returns drifted content in the attribute that the step uses. Content that was not fetched is replaced with a
+ * placeholder, except during an import.
+ */
 function readContent(
   { content, size, lineCount }: PathFacts & FetchedContent,
   settings: Stored<FileSettings>,
@@ -163,8 +176,8 @@ function readContent(
 }
 
 /**
- * Undefined for what is no UTF-8 and cannot be compared by lines either, as text in Latin-1 can: it would be shown by its size, and
- * each byte that cannot be decoded has become three.
+ * Decodes content for a diff if it is valid UTF-8 or other line-based text, such as Latin-1. Returns undefined for
+ * binary content. The plan shows such content by its size, and decoding would inflate each invalid byte to three bytes.
  */
 function asText(content: Buffer): string | undefined {
   const text = content.toString("utf8");
@@ -172,8 +185,8 @@ function asText(content: Buffer): string | undefined {
 }
 
 /**
- * Content in a form from which exactly these bytes can be written again. Engines bring text into Unicode's normal form C, and
- * what is no UTF-8 is no text for them.
+ * Returns the content in an attribute that reproduces its exact bytes. Base64 is used unless the content is UTF-8 in
+ * Unicode normal form C, because engines normalise strings to that form.
  */
 function exactContent(content: Buffer): PartialValues<FileSettings> {
   const text = content.toString("utf8");

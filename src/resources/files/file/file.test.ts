@@ -46,11 +46,11 @@ const present = (changes: Partial<PathFacts> = {}): ReadResult<FileFacts> => ({
 const other = { sha256: "0".repeat(64) };
 
 describe("operate", () => {
-  test("does nothing when everything is as wanted", () => {
+  test("does nothing if the file is up to date", () => {
     expect(fileKind.operate({ ...want, mode: "644", owner: "0", group: "2015" }, present())).toEqual([]);
   });
 
-  test("makes missing parents and puts the file", () => {
+  test("creates missing parent directories and writes the file", () => {
     const operations = fileKind.operate({ ...want, mode: "0600", owner: "app" }, { state: "absent" });
     expect(operations).toMatchObject([
       {
@@ -65,7 +65,7 @@ describe("operate", () => {
     expect(operations[0]).not.toHaveProperty("group");
   });
 
-  test("puts the whole file when the content differs, keeping what is not set", () => {
+  test("rewrites the file if the content differs and preserves an unconfigured mode", () => {
     const [put, ...more] = fileKind.operate(want, present(other));
     expect(put).toMatchObject({ do: "put", content: Buffer.from("hello\n") });
     expect(put).not.toHaveProperty("mode");
@@ -81,13 +81,13 @@ describe("operate", () => {
       { owner: "app", group: "app", mode: "0644" },
       "chown -- app:app /etc/app/config && chmod -- 00644 /etc/app/config",
     ],
-  ])("sets only what differs: %j", (settings, text) => {
+  ])("changes only the metadata that differs: %j", (settings, text) => {
     expect(fileKind.operate({ ...want, ...settings }, present())).toMatchObject([
       { script: { text: expect.stringMatching(new RegExp(`(^|\n)${text}(\n|$)`)) } },
     ]);
   });
 
-  test("set-id bits that a new owner or group takes away are set again, unless a mode is asked for", () => {
+  test("restores set-ID bits after changing the owner or group unless a mode is configured", () => {
     const changes = (settings: PlainObject, mode: number) =>
       fileKind.operate({ ...want, ...settings }, present({ mode })).map((operation) => {
         if (operation.do !== "script") throw new Error("not a script");
@@ -104,7 +104,7 @@ describe("operate", () => {
     ]);
   });
 
-  test("where others can change names, a new file is given away and never what has the name", () => {
+  test("rewrites the file to change its owner if other users can modify the directory", () => {
     const shared = present({ shared: true });
     expect(fileKind.operate({ ...want, owner: "app" }, shared)).toMatchObject([{ do: "put", owner: "app" }]);
     expect(fileKind.operate(want, shared)).toEqual([]);
@@ -115,14 +115,14 @@ describe("operate", () => {
     ]);
   });
 
-  test("refuses to put a file where something else is", () => {
+  test("refuses to write to a path that is a directory or is unreadable", () => {
     expect(fileKind.operate(want, present({ kind: "directory" }))).toMatchObject([{ do: "refuse" }]);
     expect(fileKind.operate(want, { state: "unreadable", why: "is hidden" })).toMatchObject([
       { do: "refuse" },
     ]);
   });
 
-  test("what is in the way is seen while planning", () => {
+  test("warns during the plan if another type of file is at the path", () => {
     const attribute = at("path");
     const isDirectory = expect.stringContaining("/etc/app/config is a directory");
     expect(fileKind.planCheck?.(want, present({ kind: "directory" }))).toMatchObject([
@@ -138,7 +138,7 @@ describe("operate", () => {
     expect(fileKind.planCheck?.(want, { state: "absent" })).toEqual([]);
   });
 
-  test("other names of a file are told while planning, where a new file takes the place of one", () => {
+  test("warns during the plan if replacing the file would break hard links", () => {
     const linked = present({ ...other, names: 3 });
     expect(fileKind.planCheck?.(want, linked)).toMatchObject([
       { severity: "warning", detail: expect.stringContaining("one of 3 hard links") },
@@ -150,15 +150,15 @@ describe("operate", () => {
   });
 
   test.each([
-    ["followed where that is asked for", true, true],
-    ["replaced", false, false],
-    ["replaced by default", null, false],
-  ])("a link that leads nowhere is %s", (_, follow, follows) => {
+    ["writes through a dangling link if follow is true", true, true],
+    ["replaces a dangling link if follow is false", false, false],
+    ["replaces a dangling link by default", null, false],
+  ])("%s", (_, follow, follows) => {
     const dangling: ReadResult<FileFacts> = { state: "present", facts: { kind: "dangling", link: true } };
     expect(fileKind.operate({ ...want, follow }, dangling)).toMatchObject([{ do: "put", follow: follows }]);
   });
 
-  test("a link to a file with the wanted content is as wanted where links are followed", () => {
+  test("accepts a link to a file with the desired content only if follow is set", () => {
     const following = { ...want, follow: true };
     expect(fileKind.operate(following, present({ link: true }))).toEqual([]);
     expect(fileKind.exists?.({ ...facts, link: true }, following)).toBe(true);
@@ -170,7 +170,7 @@ describe("operate", () => {
     }
   });
 
-  test("a local file is named, with the hash that was planned with", () => {
+  test("passes the path of the source file and its planned hash to the write operation", () => {
     const fromSource = { ...want, content: null, source: "conf/app.conf" };
     expect(fileKind.operate(fromSource, present())).toEqual([]);
     expect(fileKind.operate(fromSource, present(other))).toMatchObject([
@@ -178,14 +178,14 @@ describe("operate", () => {
     ]);
   });
 
-  test("hands on how the new file is checked and the old one kept", () => {
+  test("passes validate and backup to the write operation", () => {
     const careful = { ...want, validate: "visudo -cf %s", backup: true };
     expect(fileKind.operate(careful, present(other))).toMatchObject([
       { do: "put", validate: "visudo -cf %s", backup: true },
     ]);
   });
 
-  test("writes base64 as the bytes it stands for", () => {
+  test("decodes content_base64 before writing it", () => {
     const binary = { ...want, content: null, content_base64: "AP8K" };
     expect(fileKind.operate(binary, { state: "absent" })[0]).toMatchObject({
       content: Buffer.from([0, 255, 10]),
@@ -194,16 +194,16 @@ describe("operate", () => {
 });
 
 describe("observe", () => {
-  test("keeps the stored spelling of what is the same", () => {
+  test("keeps the stored spelling of equivalent values", () => {
     const stored = { ...want, mode: "644", owner: "0", group: "2015" };
     expect(fileKind.observe(facts, stored)).toEqual(stored);
   });
 
-  test("spells what it finds: a mode in four digits, a number that has no name", () => {
+  test("reports the mode as four digits and a group without a name by its ID", () => {
     expect(fileKind.observe(facts, want)).toMatchObject({ mode: "0644", owner: "root", group: "2015" });
   });
 
-  test("shows other content in the form that is stored", () => {
+  test("reports drifted content in the attribute that the step uses", () => {
     const changed = { ...facts, ...other, content: Buffer.from("by hand") };
     expect(fileKind.observe(changed, want)).toMatchObject({ content: "by hand", sha256: other.sha256 });
     const binary = { ...want, content: null, content_base64: "AA==" };
@@ -217,12 +217,15 @@ describe("observe", () => {
     [[0xff, 0, 0xfe, 10], "(other content, 4 bytes)"],
     [[0xff, 0xfe], "(other content, 2 bytes)"],
     [[0x61, 0xe9, 10], "a\ufffd\n"],
-  ])("what is no UTF-8 keeps its size, unless it has lines of text: %j", (bytes, content) => {
-    const changed = { ...facts, ...other, size: bytes.length, content: Buffer.from(bytes) };
-    expect(fileKind.observe(changed, want)).toMatchObject({ content });
-  });
+  ])(
+    "reports content that is not UTF-8 by its size unless it consists of text lines: %j",
+    (bytes, content) => {
+      const changed = { ...facts, ...other, size: bytes.length, content: Buffer.from(bytes) };
+      expect(fileKind.observe(changed, want)).toMatchObject({ content });
+    },
+  );
 
-  test("a large file that differs is told by its hash alone", () => {
+  test("compares a large file only by its hash", () => {
     const large = { ...facts, ...other, size: 2 ** 31 };
     expect(fileKind.followUp?.buildProbe(large, want, "refresh")).toBeUndefined();
     expect(fileKind.followUp?.buildProbe({ ...large, size: 9 }, want, "refresh")).toBeDefined();
@@ -235,7 +238,7 @@ describe("observe", () => {
 });
 
 describe("remove", () => {
-  test("removes a file that is there, and nothing else", () => {
+  test("removes the path only if it is a regular file", () => {
     expect(fileKind.remove(want, present())).toMatchObject([
       {
         script: {
@@ -248,7 +251,7 @@ describe("remove", () => {
     expect(fileKind.remove({ ...want, follow: false }, present({ link: true }))).toEqual([]);
   });
 
-  describe("of a file that was written through a link", () => {
+  describe("file written through a symbolic link", () => {
     let root: string;
     beforeEach(() => {
       root = mkdtempSync(join(tmpdir(), "conn3x-file-"));
@@ -264,7 +267,7 @@ describe("remove", () => {
       return spawnSync("/bin/sh", [], { input: operation.script.text, encoding: "utf8" });
     };
 
-    test("removes what the link leads to, and leaves the link", () => {
+    test("removes the target and keeps the link", () => {
       for (const name of ["a b", "end\n", "-f"]) {
         writeFileSync(join(root, name), "hello\n");
         symlinkSync(name, join(root, "link"));
@@ -276,14 +279,14 @@ describe("remove", () => {
       }
     });
 
-    test("leaves a file that Conn3x did not write, and says so", () => {
+    test("keeps a target that Conn3x did not write and reports it as kept", () => {
       writeFileSync(join(root, "theirs"), "other");
       symlinkSync("theirs", join(root, "link"));
       expect(remove(join(root, "link"), other)).toMatchObject({ status: 0, stdout: keptResponse });
       expect(readdirSync(root).sort()).toEqual(["link", "theirs"]);
     });
 
-    test("refuses where it cannot tell what the link leads to", () => {
+    test("fails if the link does not resolve to a file", () => {
       symlinkSync("link", join(root, "link"));
       expect(remove(join(root, "link"))).toMatchObject({
         status: 1,
@@ -298,7 +301,7 @@ describe("remove", () => {
 });
 
 describe("check", () => {
-  test("a file needs content", () => {
+  test("requires content", () => {
     expect(fileKind.check?.({ ...want, content: null })).toMatchObject([{ summary: "Missing content" }]);
     expect(fileKind.check?.(want)).toEqual([]);
   });
@@ -316,14 +319,14 @@ describe("check", () => {
     ["validate", "visudo -c"],
     ["validate", "visudo -cf '%s'"],
     ["validate", "grep 100%%s"],
-  ])("%s cannot be %j", (name, value) => {
+  ])("rejects %s = %j", (name, value) => {
     expect(fileKind.schema.attributes[name]?.check?.(value, showValues)).toEqual(expect.any(String));
   });
 });
 
-describe("a path that ends with a slash", () => {
-  // The system makes nothing but a directory there.
-  test("is no path of a file", () => {
+describe("path with a trailing slash", () => {
+  // The kernel only allows a directory to be created at such a path.
+  test("rejects the path for a file", () => {
     const check = fileKind.schema.attributes.path!.check!;
     expect(check("/etc/x/", (words) => words)).toBe(
       'must not end with "/", as "/etc/x/" does, because a trailing slash denotes a directory',

@@ -1,9 +1,11 @@
 /**
- * @module `conn3x_file`: a regular file with given content.
+ * @module The `conn3x_file` step, which manages a regular file and its content.
  *
- * Faults of its peers that it avoids: names with blanks or quotes break a command (pyinfra-dev/pyinfra#601); the umask decides
- * the mode (ansible/ansible#9902); a secret is readable for a moment (#67794); an owner as a number is a change on every run
- * (saltstack/salt#24169).
+ * It avoids these problems of similar tools:
+ * - Names that contain spaces or quotes break a command (pyinfra-dev/pyinfra#601).
+ * - The mode depends on the umask (ansible/ansible#9902).
+ * - A secret is briefly readable by other users (#67794).
+ * - A numeric owner is reported as a change on every run (saltstack/salt#24169).
  */
 
 import {
@@ -95,7 +97,8 @@ function writeFile({ desired, facts }: ApplyRequest<FileSettings, FileFacts | nu
   const squatted = refuseUntrustedFile(path, facts, desired);
   if (squatted) return [squatted];
   const adjust = adjustMetadata(path, desired, facts);
-  // If other users can swap the file meanwhile, only a new file is safe to give an owner and a mode.
+  // If other users could swap the file in the meantime, the owner and mode can only be set safely by writing a new
+  // file.
   return adjust.length > 0 && facts.shared ? [put] : adjust;
 }
 

@@ -19,7 +19,7 @@ import {
   validate,
 } from "../../framework/index.ts";
 
-/** The settings of which a file needs exactly one. */
+/** The settings that provide the content of a file. Exactly one of them is required. */
 export const contentSettings = ["content", "content_base64", "source", "secret_content"] as const;
 
 type ContentSetting = (typeof contentSettings)[number];
@@ -51,7 +51,8 @@ export const fileSettings = {
     anyCharacter: true,
     observed: true,
     oneOf: "body",
-    // Only the resulting `sha256` counts as a change. The same holds for the next two settings.
+    // Only a change to the resulting `sha256` counts as a change on the host. This also applies to `content_base64` and
+    // `source`.
     hostEffect: false,
     description:
       "The content of the file as a string. Exactly one of `content`, `content_base64`, `source` and `secret_content` is required.",

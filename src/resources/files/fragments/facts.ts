@@ -1,5 +1,5 @@
 /**
- * @module Reads an assembled file and the names in its directory of parts; then, in a second question, those parts.
+ * @module Reads an assembled file and lists its parts directory. A follow-up query then reads the content of the parts.
  */
 
 import { posix } from "node:path";
@@ -31,11 +31,11 @@ import listLibrary from "./facts.sh";
 import type { FragmentsSettings } from "./schema.ts";
 
 export interface FragmentFacts extends TextFile {
-  /** Paths of the parts in the directory. */
+  /** The paths of the parts in the parts directory. */
   readonly paths: readonly string[];
-  /** Their contents by name, once they were read. */
+  /** The content of each part on the host, keyed by file name. It is undefined until the follow-up query has run. */
   readonly others?: ReadonlyMap<string, Buffer>;
-  /** Why not all of them are known, as a sentence without its stop. */
+  /** The reason why the parts could not all be read, as a sentence without a full stop. */
   readonly problem?: string;
   /** The machine-readable cause of `problem`, if it has one. */
   readonly cause?: FailureCause | undefined;
@@ -88,13 +88,22 @@ export const fragmentFacts = defineTextQuery<
   },
 });
 
-/** Links count, as in `sites-enabled`, where nobody but root and the acting user can have made them. */
+/**
+ * Returns the query subjects for the parts. Symbolic links, as in `sites-enabled`, are followed if only root or the
+ * effective user could have created them.
+ */
 const subjectsOf = ({ paths }: FragmentFacts) => paths.map((path): PathSubject => [path, true]);
 
-/** Exit status of the query if another user can modify the parts. Its output is then the reason. */
+/**
+ * The exit status of the follow-up query if an untrusted user can modify the parts. The output then contains the
+ * reason.
+ */
 const untrustedStatus = 77;
 
-/** An empty directory is checked too: a user who can delete parts also decides the content. */
+/**
+ * The follow-up query that checks who can modify the parts and then reads them. An empty directory is checked too,
+ * because a user who can delete parts also controls the content.
+ */
 export const otherParts: FollowUpHooks<FragmentsSettings, FragmentFacts> = {
   buildProbe({ facts, settings }) {
     const directory = definiteValue(settings.directory);

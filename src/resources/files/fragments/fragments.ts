@@ -1,11 +1,14 @@
 /**
- * @module `conn3x_fragments`: a file that is assembled from parts.
+ * @module The `conn3x_fragments` step, which assembles a file from parts.
  *
- * Faults of Ansible's `assemble` and Puppet's `concat` that it avoids: two lines run together where a part lacks its last line
- * end; an editor's backup or a `.dpkg-old` assembled as well; the file itself taken for one of its parts; a file emptied because
- * the directory is missing; parts that stay on the host after they left the configuration.
+ * It avoids these problems of Ansible's `assemble` and Puppet's `concat`:
+ * - Two lines are joined if a part has no trailing newline.
+ * - Editor backups and `.dpkg-old` files are included as parts.
+ * - The assembled file is included as one of its own parts.
+ * - The file is emptied if the parts directory is missing.
+ * - Parts remain on the host after they have been removed from the configuration.
  *
- * Reported in ansible/ansible#6353.
+ * See ansible/ansible#6353.
  */
 
 import {

@@ -1,10 +1,11 @@
 # Reports the entries at the paths of links. Needs go.sh and squatted-test.sh.
 
 # c3x_print_links DIRECTORY NAME TARGET...
-# Prints one word for each pair of a name and a target. The target is empty for a symbolic link. The targets of the symbolic links
-# follow, from one readlink if it accepts several names (BusyBox's does not). If the directory cannot be read, the output is
-# "hidden CAUSE" and the reason instead. A first line "@PATH" gives the directory without symbolic links, if that path differs.
-# It works from inside the directory, because other users may replace the directory meanwhile.
+# For each NAME and TARGET pair, prints a word that gives the type of the entry. TARGET is empty for a symbolic link.
+# Then prints the targets of the symbolic links, using a single readlink call if it accepts several names (the BusyBox
+# version does not). If the directory cannot be read, prints "hidden CAUSE" and the reason instead. If the real path of
+# the directory differs from DIRECTORY, the output starts with a line "@PATH".
+# The function runs inside the directory, because other users could replace the directory in the meantime.
 c3x_print_links() (
   d=$1 n=$#
   shift
@@ -24,7 +25,7 @@ c3x_print_links() (
   while [ "$n" -gt 1 ]; do
     p=./$1 h=$2 n=$((n - 2))
     shift 2
-    # shellcheck disable=SC2012,SC3013 # ls only shows whether there is an entry. dash, bash and BusyBox have -ef.
+    # shellcheck disable=SC2012,SC3013 # ls is only used to test for an empty directory. dash, bash and BusyBox support -ef.
     if [ -L "$p" ] && c3x_is_squatted . "$p"; then echo squatted
     elif [ -L "$p" ]; then echo link; set -- "$@" "$p"
     elif [ -d "$p" ]; then if [ -z "$(ls -A -- "$p" 2>/dev/null | head -n 1)" ]; then echo empty; else echo directory; fi

@@ -1,6 +1,6 @@
 /**
- * @module Facts about links: the type of file at each path, the targets of symbolic links, and whether a hard link shares its
- * target's inode.
+ * @module Reads the facts about links: the type of file at each path, the targets of symbolic links, and whether a hard
+ * link shares its target's inode.
  */
 
 import {
@@ -29,10 +29,13 @@ import type { LinkSettings } from "./schema.ts";
 
 export type LinkFacts =
   | { readonly kind: "link"; readonly target: string }
-  /** `same`: a file that is the target of a hard link. `empty`: a directory. `squatted`: a user's link in a directory like `/tmp`. */
+  /**
+   * Any other entry. `same` is a hard link to the target, `empty` is an empty directory, and `squatted` is another
+   * user's link in a shared directory such as `/tmp`.
+   */
   | { readonly kind: "same" | "file" | "directory" | "empty" | "squatted" | "other" };
 
-/** For messages: `an empty directory`. */
+/** Describes an entry as a noun phrase for messages, such as "an empty directory". */
 export function describeEntry(facts: LinkFacts): string {
   switch (facts.kind) {
     case "link":
@@ -52,10 +55,10 @@ export function describeEntry(facts: LinkFacts): string {
   }
 }
 
-/** A path, and of a hard link its target. */
+/** The path of a link and, for a hard link, its target. The target is an empty string for a symbolic link. */
 export type LinkSubject = readonly [path: string, target: string];
 
-/** By the directory that they are in: positions in the list. */
+/** Groups the indexes of the links by parent directory. */
 const groups = (
   links: readonly LinkSubject[],
 ): readonly (readonly [directory: string, at: readonly number[]])[] =>

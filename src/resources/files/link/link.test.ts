@@ -53,7 +53,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     }
   };
 
-  test("their paths without links", () => {
+  test("reports the real path if a parent directory is a symbolic link", () => {
     mkdirSync(path("dir"));
     symlinkSync("dir", path("dirlink"));
     symlinkSync("x", path("dir/there"));
@@ -67,7 +67,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     ]);
   });
 
-  test("facts in one answer", () => {
+  test("reports the types of several paths in one response", () => {
     symlinkSync("it's there", path("link"));
     symlinkSync("dir", path("dirlink"));
     writeFileSync(path("file"), "");
@@ -82,7 +82,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     ]);
   });
 
-  test("makes one, with its parents, and another target", () => {
+  test("creates a link with its parent directories and updates its target", () => {
     bring({ name: "a/b/link", target: "-x y" });
     expect(readlinkSync(path("a/b/link"))).toBe("-x y");
     expect(linkKind.operate({ path: path("a/b/link"), target: "-x y" }, look("a/b/link")[0]!)).toEqual([]);
@@ -90,7 +90,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(readlinkSync(path("a/b/link"))).toBe("other");
   });
 
-  test("replaces a link to a directory, not what is in it", () => {
+  test("replaces a link to a directory instead of creating a link inside the directory", () => {
     mkdirSync(path("dir"));
     symlinkSync("dir", path("link"));
     bring({ name: "link", target: "elsewhere" });
@@ -98,7 +98,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(spawnSync("ls", ["-A", path("dir")]).stdout.toString()).toBe("");
   });
 
-  test("takes a file's place only when told to", () => {
+  test("replaces a file only if force is set", () => {
     writeFileSync(path("file"), "content");
     const want = { path: path("file"), target: "x", force: null };
     expect(linkKind.operate(want, look("file")[0]!)).toMatchObject([{ do: "refuse" }]);
@@ -107,7 +107,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect(lstatSync(path("file")).isSymbolicLink()).toBe(true);
   });
 
-  describe("of a hard link", () => {
+  describe("hard link", () => {
     const want = (name = "hard", target = "it's a file") => ({
       path: path(name),
       target: path(target),
@@ -126,7 +126,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     };
     const inode = (name: string) => lstatSync(path(name)).ino;
 
-    test("makes another name of the file, also where a link leads to it", () => {
+    test("creates a hard link to a file, resolving a target that is a symbolic link", () => {
       writeFileSync(path("it's a file"), "");
       symlinkSync("it's a file", path("link"));
       for (const object of [want("a/b/hard"), want("other", "link")]) {
@@ -139,7 +139,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       expect(lstatSync(path("other")).isFile()).toBe(true);
     });
 
-    test("links anew where the target is another file now, but only what it made", () => {
+    test("recreates the link after the target is replaced, but only if the step created it", () => {
       writeFileSync(path("it's a file"), "old");
       act(want());
       rmSync(path("it's a file"));
@@ -155,7 +155,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       expect(inode("hard")).toBe(inode("it's a file"));
     });
 
-    test("takes the place of a symbolic link, and the other way round", () => {
+    test("converts a symbolic link to a hard link and back", () => {
       writeFileSync(path("it's a file"), "");
       symlinkSync("it's a file", path("hard"));
       const [symbolic] = look("hard");
@@ -171,12 +171,12 @@ describe.each(shells)("with %s", (program, ...args) => {
     });
   });
 
-  test("takes the place of an empty directory only", () => {
+  test("replaces a directory only if it is empty", () => {
     mkdirSync(path("dir"));
     writeFileSync(path("dir/kept"), "");
     const want = { path: path("dir"), target: "x", force: true };
     expect(linkKind.operate(want, look("dir")[0]!)).toMatchObject([{ do: "refuse" }]);
-    // What comes into it once it was looked at stays.
+    // Files that are added to the directory after it was inspected must be preserved.
     const [operation] = linkKind.operate(want, { state: "present", facts: { kind: "empty" } });
     const { status } = spawnSync(program!, args, { input: (operation as ScriptOperation).script.text });
     expect(status).not.toBe(0);
@@ -187,7 +187,7 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 });
 
-test("a target with a line end spoils no other's answer", () => {
+test("rejects a response with a multiline target or an unknown entry type", () => {
   const links = [
     ["/a", ""],
     ["/b", ""],
@@ -196,7 +196,7 @@ test("a target with a line end spoils no other's answer", () => {
   expect(() => linkKind.facts.parse(Buffer.from("what\n"), [["/a", ""]])).toThrow(ResponseError);
 });
 
-test("removal leaves what has taken its place", () => {
+test("keeps a file that has replaced the link when the step is removed", () => {
   const prior = { path: "/srv/link", target: "x" };
   expect(linkKind.remove(prior, { state: "present", facts: { kind: "file" } })).toEqual([]);
   expect(linkKind.remove(prior, { state: "present", facts: { kind: "link", target: "y" } })).toHaveLength(1);
@@ -210,7 +210,7 @@ test("removal leaves what has taken its place", () => {
   ]);
 });
 
-test("a hard link has an absolute target", () => {
+test("requires an absolute target for a hard link", () => {
   const object = { path: "/srv/link", target: "x", kind: "hard" };
   expect(linkKind.check?.(object)).toMatchObject([{ summary: "Invalid hard link target" }]);
   expect(linkKind.check?.({ ...object, target: "/x" })).toEqual([]);

@@ -1,9 +1,11 @@
 /**
- * @module `conn3x_link`: a symbolic or hard link.
+ * @module The `conn3x_link` step, which manages a symbolic or hard link.
  *
- * Faults of its peers that it avoids: a new link lands inside the directory that the old one leads to; a file in its place is
- * overwritten without being asked; a hard link keeps the old content after its target was replaced; one
- * that exists fails the second run (ansible/ansible#3830), or cannot become a symbolic link (#5282).
+ * It avoids these problems of similar tools:
+ * - The new link is created inside the directory that the old link points to.
+ * - An existing file at the path is overwritten without an explicit setting.
+ * - A hard link keeps the old content after its target has been replaced.
+ * - An existing hard link fails the second run (ansible/ansible#3830), or cannot be changed to a symbolic link (#5282).
  */
 
 import {
@@ -87,7 +89,7 @@ function checkHardLinkTarget({ config }: ValidateRequest<LinkSettings>): Problem
   return [errorAt("target", "relative-link-target", "Invalid hard link target", detail)];
 }
 
-/** The observed target of a hard link that has another inode than its configured target. */
+/** The placeholder that is reported as `target` if a hard link no longer shares the inode of its configured target. */
 const anotherFile = "(another file)";
 
 function readValues({ facts }: ReadRequest<LinkSettings, LinkFacts>): PartialValues<LinkSettings> {
@@ -107,7 +109,10 @@ function setLink({
   return [makeLink(desired, replaced)];
 }
 
-/** Returns the type of the entry that the link may replace: another link, the step's own hard link, or one that `force` permits. */
+/**
+ * Returns the type of the existing entry if the link may replace it, and "nothing" otherwise. The link may replace
+ * another link, the step's own hard link, or, with `force`, a file or empty directory.
+ */
 function findReplaced(
   settings: Planned<LinkSettings>,
   { kind }: LinkFacts,
@@ -132,7 +137,7 @@ function warnOfOtherEntry({ planned, facts }: CheckRequest<LinkSettings, LinkFac
   return [pathConflictWarning(`${planned.path} is ${describeEntry(facts)}`)];
 }
 
-/** Keeps any other entry that has replaced the link. */
+/** Returns the operations that remove the link. Any other type of entry that has replaced the link is kept. */
 function removeLink({ prior, facts }: DeleteRequest<LinkSettings, LinkFacts | null>): readonly Operation[] {
   const purpose = `remove the link ${prior.path}`;
   const isHard = prior.kind === "hard";

@@ -1,6 +1,4 @@
-/**
- * @module Sets mode, owner and group of something whose content may be a hostile user's.
- */
+/** @module Safely sets the mode, owner and group of a file or directory that a hostile user may control. */
 
 import {
   changePinnedPath,
@@ -21,7 +19,10 @@ import {
 } from "../../framework/index.ts";
 import type { PermissionsSettings } from "./schema.ts";
 
-/** Computed here, so that a symbolic mode means the same whichever chmod a host has. */
+/**
+ * Returns the desired permission bits of a file or directory. Symbolic modes are evaluated on the controller, so that
+ * the result does not depend on the host's chmod.
+ */
 export const desiredBits = (
   settings: Pick<Planned<PermissionsSettings>, "mode">,
   { mode, kind }: PathFacts,
@@ -49,7 +50,10 @@ export function setPermissions(
   return [{ do: "script", script: changePinnedPath(path, action, change.operation), purpose, own: false }];
 }
 
-/** The new bits follow from those that were read: a user must not choose them on one object and then put another there. */
+/**
+ * Returns a script that fails if the object has changed since it was read. The new mode is derived from the old one, so
+ * a user must not be able to swap in a different object afterwards.
+ */
 const stillAsRead = ({ kind, mode, uid, gid }: PathFacts): Script =>
   script`# shellcheck disable=SC2046 # Each field of the output is an argument.
 set -- "$1" $(c3x_stat "%u:%g $c3x_f_perms" -L "$1")

@@ -31,7 +31,7 @@ test.each([
   ]);
 });
 
-test("leaves an externally managed mode as it is", () => {
+test("does not change an externally managed mode", () => {
   const desired = object({ owner: "root", drift: { ignore: ["mode"] } });
   expect(permissionsKind.operate(desired, file, object({ owner: "root", mode: "0600" }))).toEqual([]);
 });

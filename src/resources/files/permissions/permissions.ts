@@ -1,8 +1,10 @@
 /**
- * @module `conn3x_permissions`: mode, owner and group of something that exists already.
+ * @module The `conn3x_permissions` step, which manages the mode, owner and group of an existing file or directory.
  *
- * Faults of its peers that it avoids: several operators in one clause are an error (ansible/ansible#14634); `X` and `g=u` look at
- * the old mode and not at what the clauses before them left (#80128); `2755` is read as a decimal number (#18952).
+ * It avoids these problems of similar tools:
+ * - Several operators in one clause of a symbolic mode are an error (ansible/ansible#14634).
+ * - `X` and `g=u` use the original mode instead of the result of the preceding clauses (#80128).
+ * - `2755` is parsed as a decimal number (#18952).
  */
 
 import {
@@ -33,11 +35,14 @@ import { desiredBits, setPermissions } from "./operate.ts";
 import { type PermissionsSettings, permissionsSettings } from "./schema.ts";
 
 interface PermissionFacts {
-  /** Undefined where the path leads to nothing. */
+  /** The facts of the file or directory, or undefined if the path does not exist or is a dangling link. */
   readonly target?: PathFacts;
 }
 
-/** The query that other kinds share hashes each file, which may be a large log or a database here. */
+/**
+ * The query for the metadata of a path. The shared path query is not used because it hashes each file, which could be a
+ * large log or database here.
+ */
 const permissionFacts: FactQuery<PermissionFacts, PathSubject, Planned<PermissionsSettings>> = {
   subject: ({ path }) => [path, true],
   buildScript: (paths) => buildPathsScript(paths, false),
@@ -81,7 +86,7 @@ export const permissionsKind = defineStep({
   plan: {
     check: ({ planned, facts: { target }, context }) =>
       target && findKeyPathLockout(planned, target, context, desiredBits(planned, target)),
-    // If a program is not installed, its account is missing along with its files.
+    // With `ignore_missing`, the software may not be installed, in which case its user and group do not exist either.
     needs: ({ planned }) => (planned.ignore_missing ? [] : requireOwnerAndGroup(planned)),
   },
   apply: ({ desired, facts: { target } }) => (target ? setPermissions(desired, target) : []),
@@ -95,7 +100,10 @@ function asTarget(found: ReadResult<PathFacts | DanglingLink>): ReadResult<Permi
   return withRealNames({ state: "present", facts }, found.realNames);
 }
 
-/** An import takes all three values. Otherwise only the configured ones are observed. */
+/**
+ * Returns the observed mode, owner and group. An import reports all three, and a refresh only reports the configured
+ * ones.
+ */
 function readValues({
   settings,
   facts: { target },

@@ -28,7 +28,10 @@ function badMode(mode: string, show: Show): string | undefined {
 
 export type PermissionsSettings = typeof permissionsSettings;
 
-/** Nothing is computed: a value that was only found would be put back after another step of the run has changed it. */
+/**
+ * The settings of `conn3x_permissions`. None of them is computed, because enforcing an observed value would revert
+ * changes that other steps make in the same run.
+ */
 export const permissionsSettings = {
   path: absolutePath(() => ({ what: "nothing", followsLinks: true, adjusts: ["mode", "owner", "group"] })),
   mode: string({

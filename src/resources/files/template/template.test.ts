@@ -4,12 +4,12 @@ import { templateStep } from "./template.ts";
 
 const { attributes } = templateStep.schema;
 
-test("compiles to the resource type of a file", () => {
+test("compiles to the conn3x_file resource type", () => {
   expect(templateStep.type).toBe("conn3x_file");
 });
 
 test.each(["path", "mode", "owner", "group", "follow", "validate", "backup", "on_remove"])(
-  "shares the setting %s with a file",
+  "shares the setting %s with the file step",
   (name) => {
     expect(attributes[name]).toBeDefined();
     expect(attributes[name]).toBe(fileKind.schema.attributes[name]);

@@ -1,11 +1,12 @@
 /**
- * @module The step `template`: a `file` whose content is `templatefile(source, vars)`. The compiler writes it as that, so that
- * each engine renders it with its own functions and follows sensitive and unknown values through it, and so that a step can
- * change from one to the other without anything happening on a host.
+ * @module The `template` step, which compiles to a `file` whose content is `templatefile(source, vars)`. Each engine
+ * therefore renders the template with its own functions and tracks sensitive and unknown values through it. A step can
+ * also switch between `template` and `file` without changing the host.
  *
- * Faults of Ansible's `template` that this avoids: variables that reach the template from anywhere, and one that is missing
- * found only when the task runs; a last line end that is trimmed or added (ansible/ansible#4633, #69270); two lines run together
- * after an `endif` (#22531, #16344). Tested in test/contract/template.test.ts.
+ * It avoids these problems of Ansible's `template`, as tested in test/contract/template.test.ts:
+ * - The template can access variables from any scope, and a missing variable is only detected when the task runs.
+ * - A trailing newline is removed or added (ansible/ansible#4633, #69270).
+ * - Two lines are joined after an `endif` (#22531, #16344).
  */
 import { bool, dynamic, type KindReference, string } from "../../framework/index.ts";
 import { fileKind } from "../file/file.ts";

@@ -1,6 +1,4 @@
-/**
- * @module How a tree on a host differs from the wanted one.
- */
+/** @module Compares a directory tree on a host with its source and describes the differences. */
 
 import {
   createExcludeMatcher,
@@ -25,7 +23,10 @@ export const typeOf = ({ link, kind }: EntryFacts): Entry["type"] => (link ? "li
 export const exclusionsOf = ({ exclude }: Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "exclude">) =>
   createExcludeMatcher(knownStrings(exclude));
 
-/** What is there, in words; undefined where it is as wanted. */
+/**
+ * Describes how an entry on the host differs from the desired entry, such as "file with mode 0600". Returns undefined
+ * if it is up to date.
+ */
 export function difference(entry: Entry, found: EntryFacts, tree: Planned<TreeSettings>): string | undefined {
   if (entry.type === "other" || typeOf(found) !== entry.type) return "another type of file";
   if (entry.type === "link") return found.leadsAsWanted ? undefined : "link with another target";
@@ -39,7 +40,7 @@ export function difference(entry: Entry, found: EntryFacts, tree: Planned<TreeSe
   return differing.length === 0 ? undefined : `${entry.type} with ${differing.join(", ")}`;
 }
 
-/** What `purge` removes. */
+/** Returns the names of the entries that `purge` removes, or an empty list if `purge` is not set. */
 export function extraOf({ leaves = [] }: TreeFacts, tree: Planned<TreeSettings>): readonly Buffer[] {
   const [wanted, isExcluded] = [storedEntries(tree), exclusionsOf(tree)];
   return tree.purge === true
@@ -47,12 +48,12 @@ export function extraOf({ leaves = [] }: TreeFacts, tree: Planned<TreeSettings>)
     : [];
 }
 
-/** The hook `read.values` of `conn3x_tree`. */
+/** Returns the observed attribute values of a tree. This is the `read.values` hook of `conn3x_tree`. */
 export function readValues({
   facts,
   settings: tree,
 }: ReadRequest<TreeSettings, TreeFacts>): PartialValues<TreeSettings> {
-  // An import knows no source, and a state must have every required setting.
+  // The source is unknown during an import, but the state must contain every required setting.
   if (tree.files === null) return { source: tree.source ?? "" };
   const stored = storedEntries(tree);
   const files = [...manifestOf(tree)].flatMap(([name, entry]) => {
@@ -63,12 +64,12 @@ export function readValues({
   return { files: Object.fromEntries(files), extra };
 }
 
-/** A line of a plan for each path that changes. */
+/** Returns a plan line for each path that is added, changed or removed. */
 export function changedPaths(
   before: Displayed<TreeSettings>,
   after: Displayed<TreeSettings>,
 ): readonly PlanDetail[] {
-  // A stand-in for what is sensitive or not known yet.
+  // A string is a placeholder for a sensitive or unknown value.
   if ([before.files, after.files, after.exclude].some((value) => typeof value === "string")) return [];
   const [old, wanted, isExcluded] = [storedEntries(before), storedEntries(after), exclusionsOf(after)];
   return [...new Set([...old.keys(), ...wanted.keys()])].sort().flatMap((name): readonly PlanDetail[] => {
@@ -81,7 +82,10 @@ export function changedPaths(
   });
 }
 
-/** Describes the entries that differ on the host, which `files` records in the form that {@link difference} returns. */
+/**
+ * Describes the entries that differ on the host, which `files` records in the form that {@link describeEntryDrift}
+ * returns.
+ */
 export function describeEntries(
   expected: Displayed<TreeSettings>,
   found: Displayed<TreeSettings>,

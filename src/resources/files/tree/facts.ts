@@ -1,8 +1,9 @@
 /**
- * @module What a host has at the paths of a tree: one `stat` and one `sha256sum` for each hundred of them.
+ * @module Reads the entries of a tree from a host, using one `stat` and one `sha256sum` call for every hundred paths.
  *
- * Only our own names are asked about, and of hashes and link targets only whether they are the wanted ones is ever used. So a
- * user who turns a name into a link meanwhile gets nothing out of the host; what is written goes by the safe walk again.
+ * Only managed paths are queried, and hashes and link targets are only compared with the desired values. A user who
+ * replaces a path with a link during the query therefore cannot extract any data from the host. Writes resolve each
+ * path safely again.
  */
 
 import {
@@ -42,16 +43,21 @@ import { manifestOf, parentsOf } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";
 
 export interface EntryFacts extends Omit<PathFacts, "size" | "names"> {
-  /** Of a link: whether its target is the wanted one. */
+  /** Whether the entry is a symbolic link that points to the desired target. */
   readonly leadsAsWanted: boolean;
 }
 
 export interface TreeFacts extends ResolvedDirectory {
-  /** By relative path; nothing below what is not a directory. */
+  /** The existing entries, keyed by relative path. Entries whose parent is not a real directory are omitted. */
   readonly entries: ReadonlyMap<string, EntryFacts>;
-  /** The owner of the tree's own directory; set only if that directory is squatted. */
+  /**
+   * The owner of the tree's root directory. It is only set if another user may have created that directory in advance.
+   */
   readonly root?: EntryOwnership;
-  /** With `purge`: all that no other step put there, but for directories with something in them. Names need not be UTF-8. */
+  /**
+   * The entries that no other step manages, except for non-empty directories. They are only read with `purge`, and the
+   * names may not be valid UTF-8.
+   */
   readonly leaves?: readonly Buffer[];
 }
 
@@ -95,7 +101,7 @@ function parseTree(record: Sections): ReadResult<TreeFacts> {
   const printed = new Set(record.lines("entries"));
   const matching = (form: RegExp) =>
     [...printed].map((line) => form.exec(line)).filter((match) => match !== null);
-  // GNU's sha256sum doubles the backslashes of a name, and says so with one before the line.
+  // GNU sha256sum escapes backslashes in a file name and marks such a line with a leading backslash.
   const hashes = new Map(
     matching(/^(\\?)([0-9a-f]{64}) [ *]\.\/(.*)$/s).map(([, escaped, hash, name = ""]) => [
       escaped ? name.replaceAll("\\\\", "\\") : name,
@@ -122,7 +128,7 @@ function parseTree(record: Sections): ReadResult<TreeFacts> {
   return { state: "present", facts: { entries, realPath: record.get("real"), ...(root && { root }) } };
 }
 
-/** From `st_mode` in hexadecimal: inode(7). */
+/** Parses the file type and permission bits from a hexadecimal `st_mode` value (inode(7)). */
 function typeAndMode(hex: string): Pick<PathFacts, "kind" | "link" | "mode"> {
   const bits = Number.parseInt(hex, 16);
   const type = bits & 0o170000;
@@ -130,6 +136,7 @@ function typeAndMode(hex: string): Pick<PathFacts, "kind" | "link" | "mode"> {
   return { kind, link: type === 0o120000, mode: bits & 0o7777 };
 }
 
+/** The follow-up query that lists the candidates for `purge`. */
 export const otherLeaves: FollowUpHooks<TreeSettings, TreeFacts> = {
   buildProbe: ({ settings }) =>
     settings.purge === true && !hasUnknown([settings.managed, settings.files])

@@ -1,5 +1,5 @@
 /**
- * @module The attribute `files` of a tree: what is to be at each relative path.
+ * @module Plans and parses the `files` attribute of a tree, which describes the desired entry at each relative path.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -21,12 +21,12 @@ export type Entry =
   | { readonly type: "file"; readonly mode: string | undefined; readonly sha256: string }
   | { readonly type: "directory"; readonly mode: string | undefined }
   | { readonly type: "link"; readonly target: string }
-  /** Only observed: something of another type is there. */
+  /** An entry with an unexpected file type. This variant only occurs in observed values. */
   | { readonly type: "other" };
 
 function parseEntry(text: string): Entry {
   const [type, bits = "", sha256 = ""] = text.split(" ");
-  // After a read that found drift, words about that follow the type.
+  // If a refresh found drift, the type is followed by a description of the drift instead of a mode.
   const mode = /^[0-7]+$/.test(bits) ? bits : undefined;
   if (type === "file") return { type, mode, sha256 };
   if (type === "directory") return { type, mode };
@@ -35,24 +35,31 @@ function parseEntry(text: string): Entry {
 
 type WithFiles = Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "files">;
 
-/** Returns the stored form of the entries, with each directory before its contents. The map is empty while they are unknown. */
+/**
+ * Returns the unparsed entries of `files`, with each directory before its contents. The map is empty if `files` is
+ * unknown.
+ */
 export const storedEntries = ({ files }: WithFiles): ReadonlyMap<string, string> =>
   new Map(knownEntries(files));
 
-/** Like {@link storedEntries}, with parsed entries. */
+/** Returns the parsed entries of `files`, keyed by relative path. */
 export const manifestOf = (tree: WithFiles): ReadonlyMap<string, Entry> =>
   new Map([...storedEntries(tree)].map(([name, text]) => [name, parseEntry(text)]));
 
-/** The directories above a relative path, the innermost first. */
+/** Returns the parent directories of a relative path, starting with the innermost. */
 export function parentsOf(name: string): readonly string[] {
   const slash = name.lastIndexOf("/");
   return slash < 0 ? [] : [name.slice(0, slash), ...parentsOf(name.slice(0, slash))];
 }
 
-/** Settings with an effect on the host that `files` does not show. */
+/** The settings that affect the host but are not reflected in `files`. */
 export const besideFiles = ["owner", "group", "purge"] as const;
 
-/** @param tree undefined while `source` or `exclude` is not known */
+/**
+ * Plans the `files` attribute from the source directory, or rejects the plan if the source cannot be copied.
+ *
+ * @param tree the contents of the source directory, or undefined if `source` or `exclude` is unknown
+ */
 export function planFiles(diff: SettingsDiff<TreeSettings>, tree: LocalTree | undefined): void {
   if (tree === undefined || !diff.isKnown("file_mode") || !diff.isKnown("directory_mode")) {
     diff.setNewComputed("files");
@@ -82,7 +89,10 @@ function formatEntry(entry: LocalEntry, fileMode: number, directoryMode: number 
   return `file ${formatMode(entry.executable ? fileMode | ((fileMode & 0o444) >> 2) : fileMode)} ${entry.sha256}`;
 }
 
-/** Answers have a line for each name, and engines store all text in Unicode's normal form C. */
+/**
+ * Returns the reason why a source entry cannot be copied, or undefined if it can. Names cannot contain line breaks
+ * because responses are line-based, and must be in Unicode normal form C because engines normalise strings.
+ */
 function whyNotCopied([name, entry]: readonly [string, LocalEntry]): string | undefined {
   const texts = entry.type === "link" ? `${name}/${entry.target}` : name;
   if (entry.type === "other")

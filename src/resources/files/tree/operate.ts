@@ -1,6 +1,6 @@
 /**
- * @module The operations that bring a tree to a host and take it away. Each entry is written as a `file`, `directory` or `link`
- * step would write it.
+ * @module Builds the operations that copy a tree to a host and remove it. Each entry is written in the same way as by a
+ * `file`, `directory` or `link` step.
  */
 
 import {
@@ -42,7 +42,10 @@ import type { TreeSettings } from "./schema.ts";
 
 type Entries = readonly (readonly [name: string, entry: Entry])[];
 
-/** A plan builds the operations too, to report their refusals, so some settings may be unknown. */
+/**
+ * The settings of a tree. Some may be unknown, because the plan also builds the operations to report their errors
+ * early.
+ */
 type Tree = Planned<TreeSettings>;
 
 const rootOf = ({ path }: Tree): string => normalizeSlashes(path);
@@ -58,7 +61,10 @@ const refuse = (problem: string, cause?: FailureCause): Refusal => ({
 export const refuseUnreadable = (tree: Tree, why: string, cause?: FailureCause): Refusal =>
   refuse(`${rootOf(tree)} ${why}`, cause);
 
-/** Returns the operations that update a tree. Obsolete entries are deleted last, so that a site keeps working meanwhile. */
+/**
+ * Returns the operations that update a tree. Obsolete entries are deleted last, so that a website keeps working during
+ * the update.
+ */
 export function updateTree(
   tree: Tree,
   facts: TreeFacts | null,
@@ -102,7 +108,10 @@ export function updateTree(
   ];
 }
 
-/** Files come after all directories, and are then independent of each other. */
+/**
+ * Returns the operations that write all entries that differ. Files are written after all directories, so the file
+ * writes are independent of each other.
+ */
 function writeAll(tree: Tree, there: TreeFacts["entries"]): readonly Operation[] {
   const all = [...manifestOf(tree)].flatMap(([name, entry]) => write(tree, name, entry, there.get(name)));
   const others = all
@@ -139,7 +148,10 @@ function write(tree: Tree, name: string, entry: Entry, found: EntryFacts | undef
   return [{ ...putContent(content, toWriteOptions(settings)), concurrent: true, isNew: found === undefined }];
 }
 
-/** From inside the tree, following no link. A directory that has anything else in it stays. */
+/**
+ * Returns a script that removes the named entries without following links. It must run inside the tree, and it keeps
+ * non-empty directories.
+ */
 function removeNames(names: readonly Buffer[]): Script {
   const innermostFirst = names.toSorted((a, b) => Buffer.compare(b, a));
   const octal = (name: Buffer) =>
@@ -160,7 +172,7 @@ function removeEntries(tree: Tree, entries: Entries): readonly Operation[] {
   return [{ do: "script", script: remove, purpose: `remove copied files from ${rootOf(tree)}`, own: true }];
 }
 
-/** Removes the leaves, and the directories that held nothing else. */
+/** Returns the operation that removes unmanaged entries and the unmanaged directories that become empty. */
 function purge(tree: Tree, leaves: readonly Buffer[]): readonly Operation[] {
   if (leaves.length === 0) return [];
   const wanted = manifestOf(tree);
@@ -178,7 +190,10 @@ function purge(tree: Tree, leaves: readonly Buffer[]): readonly Operation[] {
   return [{ do: "script", script: inside(tree, "purge", remove), purpose, own: true }];
 }
 
-/** Deletes the copied entries that still have their type, and the root if Conn3x created it and it is empty. */
+/**
+ * Returns the operations that delete the copied entries whose file type is unchanged. The root directory is also
+ * deleted if Conn3x created it and it is empty.
+ */
 export function removeTree({
   prior,
   facts,

@@ -1,7 +1,7 @@
-# The action that deletes entries of a tree, for one-by-one.sh.
+# Defines the action that one-by-one.sh calls to delete entries of a tree.
 
 # c3x_act NAME...
-# Deletes the files, links and empty directories among the names. A directory that is not empty stays, without an error.
+# Deletes the named files, links and empty directories. A non-empty directory is kept without an error.
 c3x_act() {
   for f do
     shift

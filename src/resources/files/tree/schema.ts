@@ -17,7 +17,10 @@ import { directorySettings } from "../directory/schema.ts";
 
 const { follow, managed, extra } = directorySettings;
 
-/** What these come to is in `files`, where it is compared and counts for the revision. */
+/**
+ * The options for settings whose effect is reflected in `files`. Only a change to `files` counts as a change on the
+ * host and updates the revision.
+ */
 const inFiles = { optional: true, hostEffect: false } as const;
 
 export type TreeSettings = typeof treeSettings;

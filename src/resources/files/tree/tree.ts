@@ -1,12 +1,17 @@
 /**
- * @module `conn3x_tree`: the contents of a directory of the controller, in a directory of the host.
+ * @module The `conn3x_tree` step, which copies the contents of a directory on the controller to a directory on the
+ * host.
  *
- * Faults of Ansible's `copy` and `synchronize` that it avoids: several round trips for each file that has not changed; rsync
- * needed at both ends; a slash at the end of the source that changes where everything goes; a change reported for the times of
- * a fresh checkout; the target directory given the mode and owner of the local one; files that stay after they left the source;
- * excluded files deleted.
+ * It avoids these problems of Ansible's `copy` and `synchronize`:
+ * - Each unchanged file takes several round trips.
+ * - rsync must be installed on both machines.
+ * - A trailing slash on the source changes the destination of all files.
+ * - The timestamps of a fresh checkout are reported as a change.
+ * - The destination directory receives the mode and owner of the local directory.
+ * - Files remain on the host after they have been deleted from the source.
+ * - Excluded files are deleted.
  *
- * Reported in ansible/ansible#21513, #4899.
+ * See ansible/ansible#21513 and #4899.
  */
 
 import {
@@ -61,7 +66,7 @@ export const treeKind = defineStep({
     query: treeFacts,
     absent: null,
     followUp: otherLeaves,
-    // A killed run may have left only the directories.
+    // A tree that Conn3x created exists even without files, because a killed run may have created only the directories.
     exists: ({ facts, settings, wasCreated }) => wasCreated === true || hasAnyFile(facts, settings),
     values: readValues,
     differences: {
@@ -97,7 +102,10 @@ export const treeKind = defineStep({
   },
 });
 
-/** `drift { mode = "warn" }` leaves unchanged `files` to the host, but an edit of `owner`, `group` or `purge` still applies to them. */
+/**
+ * Returns the desired settings, with `files` restored from the prior state if `owner`, `group` or `purge` was edited.
+ * Such an edit must be applied even if `drift { mode = "warn" }` makes `files` externally managed.
+ */
 function withEditedFiles({
   desired,
   prior,
@@ -111,7 +119,10 @@ function withEditedFiles({
   return isEdited ? { ...desired, files: desired.files ?? prior.files } : desired;
 }
 
-/** A directory without any of the files does not count as an existing tree. The files are then deleted with the step. */
+/**
+ * Checks whether any of the tree's files exists on the host. A directory without any of them is not adopted, so the
+ * copied files are deleted when the step is removed.
+ */
 function hasAnyFile({ entries }: TreeFacts, settings: Planned<TreeSettings>): boolean {
   const files = [...manifestOf(settings)].filter(([, { type }]) => type !== "directory");
   return files.length === 0 || files.some(([name]) => entries.has(name));
@@ -150,7 +161,10 @@ function checkPlan({
   ];
 }
 
-/** `owner` and the modes also apply to existing entries, such as `.ssh` in a tree of dotfiles. */
+/**
+ * Warns about ownership and mode changes that would block SSH logins. `owner` and the modes also apply to existing
+ * entries, such as `.ssh` in a tree of dotfiles.
+ */
 const findLockouts = (
   planned: Planned<TreeSettings>,
   { entries }: TreeFacts,
