@@ -187,7 +187,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
         `cd ${purged}; echo '{"a":"text"}' >a.json; echo '# by hand' >>web1.conf; echo 2 | tee tree/stray >tree/sub/page`,
       );
       const output = await run(0, "apply", "-auto-approve", ...flags);
-      for (const shown of ["# by hand", "~ sub/page (has other content)", "stray"])
+      for (const shown of ["# by hand", "~ sub/page (has different content)", "stray"])
         expect(output).toContain(shown);
       expect(JSON.parse(await cat(`${purged}/a.json`))).toEqual({ a: { b: [1], c: null } });
     }

@@ -148,7 +148,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       expect(found(want())).toEqual({ state: "present", facts });
       expect(linkKind.exists?.(facts, want(), true)).toBe(true);
       expect(linkKind.exists?.(facts, want(), false)).toBe(false);
-      expect(linkKind.observe(facts, want())).toMatchObject({ kind: "hard", target: "(another file)" });
+      expect(linkKind.observe(facts, want())).toMatchObject({ kind: "hard", target: "(a different file)" });
       expect(linkKind.operate(want(), found(want()))).toMatchObject([{ do: "refuse" }]);
       act(want(), want());
       expect(readFileSync(path("hard"), "utf8")).toBe("new");

@@ -90,7 +90,7 @@ function checkHardLinkTarget({ config }: ValidateRequest<LinkSettings>): Problem
 }
 
 /** The placeholder that is reported as `target` if a hard link no longer shares the inode of its configured target. */
-const anotherFile = "(another file)";
+const anotherFile = "(a different file)";
 
 function readValues({ facts }: ReadRequest<LinkSettings, LinkFacts>): PartialValues<LinkSettings> {
   if (facts.kind === "link") return { kind: "symbolic", target: facts.target };

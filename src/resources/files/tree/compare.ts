@@ -28,10 +28,10 @@ export const exclusionsOf = ({ exclude }: Pick<Planned<TreeSettings> | Displayed
  * if it is up to date.
  */
 export function difference(entry: Entry, found: EntryFacts, tree: Planned<TreeSettings>): string | undefined {
-  if (entry.type === "other" || typeOf(found) !== entry.type) return "another type of file";
-  if (entry.type === "link") return found.leadsAsWanted ? undefined : "link with another target";
+  if (entry.type === "other" || typeOf(found) !== entry.type) return "different file type";
+  if (entry.type === "link") return found.leadsAsWanted ? undefined : "link with a different target";
   const differing = [
-    ...(entry.type === "file" && found.sha256 !== entry.sha256 ? ["other content"] : []),
+    ...(entry.type === "file" && found.sha256 !== entry.sha256 ? ["different content"] : []),
     ...(entry.mode !== undefined && entry.mode !== formatMode(found.mode)
       ? [`mode ${formatMode(found.mode)}`]
       : []),

@@ -23,9 +23,9 @@ const edited = withFile("81a4", "0".repeat(64));
 
 test.each([
   [files["css/a"], intact],
-  ["file with other content", edited],
+  ["file with different content", edited],
   ["file with mode 0600", withFile("8180", hello)],
-  ["another type of file", withFile("41ed", hello)],
+  ["different file type", withFile("41ed", hello)],
 ])("observes an entry as %j", (entry, found) => {
   expect(found.state === "present" && treeKind.observe(found.facts, object())).toMatchObject({
     files: { css: "directory", "css/a": entry },
