@@ -11,7 +11,7 @@ import type { Login } from "../../host/ssh/login/login.ts";
 import { resolveLogin } from "../../host/ssh/login/resolve-login.ts";
 import type { CommandResult, Session } from "../../host/ssh/session.ts";
 import { noAccess } from "../../host/ssh/testing/no-access.ts";
-import { askFacts, factsKind } from "../../resources/data/facts/facts.ts";
+import { factsKind, factsScript } from "../../resources/data/facts/facts.ts";
 import { emptyQuery } from "../../resources/framework/fact-query.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { buildHostResourceSchema, onRemove } from "../../resources/framework/settings.ts";
@@ -145,7 +145,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
       default:
         // Actions have no object on a host (C10), but planning a reload reads the status of the service.
         if (command.includes("systemctl show")) return simulateSystemctlShow(command);
-        if (command === askFacts.text) return `uname ${address} 6.1 x86_64\nreboot no\n`;
+        if (command === factsScript.text) return `uname ${address} 6.1 x86_64\nreboot no\n`;
         if (!command.includes("/etc/machine-id")) throw new Error(`Unexpected command: ${command}`);
         return "";
     }

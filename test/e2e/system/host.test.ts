@@ -3,7 +3,7 @@
  */
 
 import { beforeAll, expect, test } from "vitest";
-import { askFacts } from "../../../src/resources/data/facts/facts.ts";
+import { factsScript } from "../../../src/resources/data/facts/facts.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { systemStage } from "./stage.ts";
@@ -33,7 +33,7 @@ cd /usr/share/i18n/locales && sed '/^LC_CTYPE/,/^END LC_CTYPE/d' C | tee xx_XX y
     const trace = await must(`set -e; apt-get -qy install strace >&2
 mkdir /srv/stale; mount -t tmpfs /dev/stale /srv/stale
 strace -f -e trace=%file -o /run/trace sh <<'END' | grep '^mount /dev/stale /srv/stale' >&2
-${askFacts.text}
+${factsScript.text}
 END
 umount /srv/stale; cat /run/trace`);
     expect(trace).toContain("/proc/mounts");

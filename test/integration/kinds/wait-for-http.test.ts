@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { answers, noClient } from "../../../src/resources/control/wait_for/http.ts";
+import { buildHttpCheckScript, noHttpClientStatus } from "../../../src/resources/control/wait_for/http.ts";
 
 let server: Server;
 let base: string;
@@ -49,7 +49,7 @@ const ask = (path: string, url: string, statuses: readonly number[], wanted: boo
       said += chunk;
     });
     child.on("close", (status) => resolve({ status, said }));
-    child.stdin.end(answers(url, statuses, wanted).text);
+    child.stdin.end(buildHttpCheckScript(url, statuses, wanted).text);
   });
 
 const clients = [
@@ -99,7 +99,7 @@ describe.each(clients)("with %s of %s", (client, program, ...args) => {
 
 test("a host without a client says so", async () => {
   expect(await ask(only("", ""), `${base}/200`, [200], true)).toMatchObject({
-    status: noClient,
+    status: noHttpClientStatus,
     said: expect.stringContaining('http_from = "controller"'),
   });
 });

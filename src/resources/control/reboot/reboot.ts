@@ -24,7 +24,7 @@ import {
   runsWhenChanged,
   script,
 } from "../../framework/index.ts";
-import { type RebootSettings, rebootSettings, standardTimeout } from "./schema.ts";
+import { defaultTimeout, type RebootSettings, rebootSettings } from "./schema.ts";
 
 /** The boot state of a host. The fields are only read immediately before an apply, and are undefined otherwise. */
 interface BootFacts {
@@ -33,10 +33,10 @@ interface BootFacts {
   readonly isRequired?: boolean;
 }
 
-const condition = runsWhenChanged(rebootSettings, ["boot_id"]);
+const runCondition = runsWhenChanged(rebootSettings, ["boot_id"]);
 
 /** A query that reads nothing from the host, because a reboot outside Conn3x is not drift. */
-const noBootFacts: FactQuery<BootFacts, null, unknown> = {
+const emptyBootQuery: FactQuery<BootFacts, null, unknown> = {
   subject: () => null,
   buildScript: () => raw(""),
   parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: {} })),
@@ -61,32 +61,32 @@ step "boot" {
   settings: rebootSettings,
   occupies: { id: { from: [], format: () => "reboot" } },
   read: {
-    query: noBootFacts,
-    followUp: bootFacts(),
+    query: emptyBootQuery,
+    followUp: createBootFollowUp(),
     values: () => ({}),
     onFailure: ({ failure, phase, settings, prior }) =>
-      phase === "apply" && condition.hasToRun({ desired: settings, prior })
+      phase === "apply" && runCondition.hasToRun({ desired: settings, prior })
         ? [refuse(`it ${failure.state === "absent" ? "could not be inspected" : failure.why}.`)]
         : [],
   },
-  plan: { modify: condition.modifyPlan, checksHost: false },
+  plan: { modify: runCondition.modifyPlan, checksHost: false },
   apply: rebootIfNeeded,
   execution: {
     result: ({ responses, prior }) => ({
-      attributes: { boot_id: bootIdOf(responses.at(-1)) ?? prior?.boot_id ?? null },
+      attributes: { boot_id: parseBootId(responses.at(-1)) ?? prior?.boot_id ?? null },
       changed: true,
     }),
   },
 });
 
-const uuid = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+const uuidPattern = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
-const bootIdOf = (answer: CommandResponse | undefined): string | undefined => {
-  const id = answer?.stdout.toString("utf8").trim();
-  return id !== undefined && uuid.test(id) ? id : undefined;
+const parseBootId = (response: CommandResponse | undefined): string | undefined => {
+  const id = response?.stdout.toString("utf8").trim();
+  return id !== undefined && uuidPattern.test(id) ? id : undefined;
 };
 
-function bootFacts(): FollowUpHooks<RebootSettings, BootFacts> {
+function createBootFollowUp(): FollowUpHooks<RebootSettings, BootFacts> {
   return {
     buildProbe: ({ purpose }) =>
       purpose === "act"
@@ -99,7 +99,7 @@ ${detectRebootRequired}`,
         : undefined,
     parse({ response: { stdout } }) {
       const [bootId, uid, need] = stdout.toString("utf8").split("\n");
-      if (!uuid.test(bootId ?? ""))
+      if (!uuidPattern.test(bootId ?? ""))
         throw new ResponseError("did not report a boot ID, which is required to verify a reboot");
       return { bootId: bootId!, isRoot: uid === "0", isRequired: need === "required" };
     },
@@ -111,23 +111,23 @@ function rebootIfNeeded(request: ApplyRequest<RebootSettings, BootFacts>): reado
     desired,
     facts: { bootId, isRoot, isRequired },
   } = request;
-  if (!condition.hasToRun(request) || (desired.only_if_required && isRequired === false)) return [];
+  if (!runCondition.hasToRun(request) || (desired.only_if_required && isRequired === false)) return [];
   if (isRoot !== true) return [refuse("a reboot requires root privileges. Set become in the ssh block.")];
-  return [begin, comeBack(bootId!, desired.timeout ?? standardTimeout)];
+  return [startReboot, waitForNewBoot(bootId!, desired.timeout ?? defaultTimeout)];
 }
 
-const refuse = (why: string): Refusal => ({
+const refuse = (reason: string): Refusal => ({
   do: "refuse",
   code: "reboot-unavailable",
   summary: "Cannot reboot the host",
-  detail: `The host was not rebooted because ${why}`,
+  detail: `The host was not rebooted because ${reason}`,
 });
 
 /**
  * The operation that starts the reboot. `systemctl reboot` returns before the shutdown and reports any error. Without
  * systemd, a detached process reboots after a short delay, so that the response arrives before the connection drops.
  */
-const begin: Operation = {
+const startReboot: Operation = {
   do: "script",
   script: script`if [ -d /run/systemd/system ]; then systemctl reboot
 else setsid sh -c 'sleep 1; reboot || shutdown -r now' </dev/null >/dev/null 2>&1 & fi`,
@@ -141,7 +141,7 @@ else setsid sh -c 'sleep 1; reboot || shutdown -r now' </dev/null >/dev/null 2>&
  * Returns the operation that waits until the host has a new boot ID and permits logins (nologin(5)). A host that is
  * still shutting down reports the old ID.
  */
-const comeBack = (before: string, timeout: number): Operation => ({
+const waitForNewBoot = (before: string, timeout: number): Operation => ({
   do: "wait",
   question: {
     type: "script",

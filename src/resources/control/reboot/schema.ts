@@ -4,7 +4,7 @@
 import { bool, number, stepTriggers, string } from "../../framework/index.ts";
 
 /** The default time to wait for a reboot, in seconds. */
-export const standardTimeout = 600;
+export const defaultTimeout = 600;
 
 export type RebootSettings = typeof rebootSettings;
 
@@ -19,7 +19,7 @@ export const rebootSettings = {
   timeout: number({
     optional: true,
     hostEffect: false,
-    description: `The number of seconds to wait for the host to finish rebooting before the step fails. Defaults to ${standardTimeout}.`,
+    description: `The number of seconds to wait for the host to finish rebooting before the step fails. Defaults to ${defaultTimeout}.`,
     check: (value) => (value > 0 ? undefined : "must be a number of seconds greater than 0"),
   }),
   boot_id: string({

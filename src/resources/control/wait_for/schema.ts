@@ -13,9 +13,9 @@ import {
   stepTriggers,
   string,
 } from "../../framework/index.ts";
-import { standardStatuses } from "./http.ts";
+import { defaultHttpStatuses } from "./http.ts";
 
-const seconds = (standard: number, description: string) =>
+const secondsSetting = (standard: number, description: string) =>
   number({
     optional: true,
     hostEffect: false,
@@ -24,10 +24,10 @@ const seconds = (standard: number, description: string) =>
   });
 
 /** The default values of `timeout` and `interval`, in seconds. */
-export const standard = { timeout: 300, interval: 1 };
+export const waitDefaults = { timeout: 300, interval: 1 };
 
 /** Checks whether two URLs are equal after normalising the case of the host name, default ports and dot segments. */
-const sameUrl = (a: string, b: string): boolean =>
+const isSameUrl = (a: string, b: string): boolean =>
   URL.canParse(a) && URL.canParse(b) && new URL(a).href === new URL(b).href;
 
 export type WaitForSettings = typeof waitForSettings;
@@ -59,17 +59,17 @@ export const waitForSettings = {
   http: string({
     optional: true,
     oneOf: "what",
-    equivalent: sameUrl,
+    equivalent: isSameUrl,
     description:
       "The URL to wait for, such as `http://localhost:8080/health`. The condition is met when the response has one of the status codes in `http_status`. The response body is ignored, redirects are not followed, and TLS certificates are verified. If the host only has BusyBox wget, the URL is visible in the process list during the request.",
     check: (url, show) =>
       checkHttpUrl(url, show, "set http_status = [401], or wait for a command that authenticates"),
   }),
   http_status: numberList({
-    default: standardStatuses,
+    default: defaultHttpStatuses,
     equivalent: (a, b) => isSameSet(a.map(String), b.map(String)),
     optional: true,
-    description: `The HTTP status codes that meet the condition. Defaults to \`[${standardStatuses.join(", ")}]\`.`,
+    description: `The HTTP status codes that meet the condition. Defaults to \`[${defaultHttpStatuses.join(", ")}]\`.`,
     check: (statuses) =>
       statuses.length > 0 && statuses.every((one) => Number.isInteger(one) && one >= 100 && one <= 599)
         ? undefined
@@ -88,6 +88,6 @@ export const waitForSettings = {
       "The state to wait for: `present` (the default) or `absent`. With `absent`, the step waits until the port is closed, the path no longer exists, the command fails, or the URL no longer returns a status in `http_status`.",
   }),
   triggers: stepTriggers,
-  timeout: seconds(standard.timeout, "The number of seconds to wait before the step fails."),
-  interval: seconds(standard.interval, "The number of seconds between checks."),
+  timeout: secondsSetting(waitDefaults.timeout, "The number of seconds to wait before the step fails."),
+  interval: secondsSetting(waitDefaults.interval, "The number of seconds between checks."),
 };

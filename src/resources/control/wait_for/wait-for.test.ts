@@ -9,7 +9,7 @@ import { showValues } from "../../../values/schema/schema.ts";
 import type { WaitOperation } from "../../framework/operation.ts";
 import { waitForKind } from "./wait-for.ts";
 
-const want = (settings: PlainObject): PlainObject => ({
+const waitObject = (settings: PlainObject): PlainObject => ({
   port: null,
   path: null,
   command: null,
@@ -22,8 +22,9 @@ const want = (settings: PlainObject): PlainObject => ({
   interval: null,
   ...settings,
 });
-const found = { state: "present", facts: null } as const;
-const wait = (settings: PlainObject) => waitForKind.operate(want(settings), found)[0] as WaitOperation;
+const emptyReadResult = { state: "present", facts: null } as const;
+const waitOperation = (settings: PlainObject) =>
+  waitForKind.operate(waitObject(settings), emptyReadResult)[0] as WaitOperation;
 
 describe("operate", () => {
   test.each<[PlainObject, string]>([
@@ -37,20 +38,27 @@ describe("operate", () => {
     [{ http: "http://h", state: "absent" }, "http://h to stop responding with status 200"],
     [{ command: "app busy", state: "absent" }, "the command to fail"],
   ])("%j waits for %s", (settings, purpose) => {
-    expect(wait(settings)).toMatchObject({ purpose, timeout: 300, interval: 1 });
+    expect(waitOperation(settings)).toMatchObject({ purpose, timeout: 300, interval: 1 });
   });
 
   test("waits again only if the condition or a trigger changes", () => {
-    const prior = want({ port: 80, triggers: { a: "1" } });
-    expect(waitForKind.operate(want({ port: 80, triggers: { a: "1" }, timeout: 9 }), found, prior)).toEqual(
-      [],
-    );
-    expect(waitForKind.operate(want({ port: 80, triggers: { a: "2" } }), found, prior)).toHaveLength(1);
-    expect(waitForKind.operate(want({ port: 81, triggers: { a: "1" } }), found, prior)).toHaveLength(1);
+    const prior = waitObject({ port: 80, triggers: { a: "1" } });
+    expect(
+      waitForKind.operate(waitObject({ port: 80, triggers: { a: "1" }, timeout: 9 }), emptyReadResult, prior),
+    ).toEqual([]);
+    expect(
+      waitForKind.operate(waitObject({ port: 80, triggers: { a: "2" } }), emptyReadResult, prior),
+    ).toHaveLength(1);
+    expect(
+      waitForKind.operate(waitObject({ port: 81, triggers: { a: "1" } }), emptyReadResult, prior),
+    ).toHaveLength(1);
   });
 
   test("sends the user's command as a command probe, not as an internal script", () => {
-    expect(wait({ command: "app ready" }).question).toEqual({ type: "command", script: "app ready" });
+    expect(waitOperation({ command: "app ready" }).question).toEqual({
+      type: "command",
+      script: "app ready",
+    });
   });
 });
 
@@ -70,39 +78,39 @@ describe("probe run in a local shell", () => {
     server.close();
     rmSync(root, { recursive: true, force: true });
   });
-  const holds = (settings: PlainObject) => {
-    const { question } = wait(settings);
+  const isConditionMet = (settings: PlainObject) => {
+    const { question } = waitOperation(settings);
     if (question.type === "url") throw new Error("not for a shell");
     const text = question.type === "command" ? question.script : question.script.text;
     return spawnSync("/bin/sh", ["-c", text]).status === 0;
   };
 
   test("detects whether a port is open", () => {
-    expect(holds({ port })).toBe(true);
-    expect(holds({ port, state: "absent" })).toBe(false);
-    expect(holds({ port: 1 })).toBe(false);
-    expect(holds({ port: 1, state: "absent" })).toBe(true);
+    expect(isConditionMet({ port })).toBe(true);
+    expect(isConditionMet({ port, state: "absent" })).toBe(false);
+    expect(isConditionMet({ port: 1 })).toBe(false);
+    expect(isConditionMet({ port: 1, state: "absent" })).toBe(true);
   });
   test.each([
     ["there", true],
     ["dangling", true],
     ["missing", false],
-  ])("detects whether the path %s exists", (name, there) => {
-    expect(holds({ path: join(root, name) })).toBe(there);
-    expect(holds({ path: join(root, name), state: "absent" })).toBe(!there);
+  ])("detects whether the path %s exists", (name, exists) => {
+    expect(isConditionMet({ path: join(root, name) })).toBe(exists);
+    expect(isConditionMet({ path: join(root, name), state: "absent" })).toBe(!exists);
   });
   test("uses the exit status of a command", () => {
-    expect(holds({ command: "exit 0" })).toBe(true);
-    expect(holds({ command: "exit 4" })).toBe(false);
-    expect(holds({ command: "exit 4 # not 0", state: "absent" })).toBe(true);
-    expect(holds({ command: "true", state: "absent" })).toBe(false);
+    expect(isConditionMet({ command: "exit 0" })).toBe(true);
+    expect(isConditionMet({ command: "exit 4" })).toBe(false);
+    expect(isConditionMet({ command: "exit 4 # not 0", state: "absent" })).toBe(true);
+    expect(isConditionMet({ command: "true", state: "absent" })).toBe(false);
   });
 });
 
 test("rejects a missing condition and invalid URLs, ports and paths", () => {
-  expect(waitForKind.check?.(want({}))).toMatchObject([{ summary: "Missing wait condition" }]);
-  expect(waitForKind.check?.(want({ port: 80 }))).toEqual([]);
-  expect(waitForKind.check?.(want({ port: 80, http_status: [200] }))).toMatchObject([
+  expect(waitForKind.check?.(waitObject({}))).toMatchObject([{ summary: "Missing wait condition" }]);
+  expect(waitForKind.check?.(waitObject({ port: 80 }))).toEqual([]);
+  expect(waitForKind.check?.(waitObject({ port: 80, http_status: [200] }))).toMatchObject([
     { summary: "Missing URL to wait for" },
   ]);
   for (const url of ["localhost:80", "ftp://h/", "http://", 'http://h/"x', "http://h/a b", "http://h/\n"]) {

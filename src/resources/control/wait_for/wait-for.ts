@@ -24,12 +24,12 @@ import {
   Unknown,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { answers, noClient } from "./http.ts";
-import { standard, type WaitForSettings, waitForSettings } from "./schema.ts";
+import { buildHttpCheckScript, noHttpClientStatus } from "./http.ts";
+import { type WaitForSettings, waitDefaults, waitForSettings } from "./schema.ts";
 
-type Wait = Desired<WaitForSettings>;
+type DesiredWait = Desired<WaitForSettings>;
 
-const condition = runsWhenChanged(waitForSettings, []);
+const runCondition = runsWhenChanged(waitForSettings, []);
 
 export const waitForKind = defineStep({
   name: "wait_for",
@@ -44,10 +44,10 @@ export const waitForKind = defineStep({
   settings: waitForSettings,
   validate: validateCondition,
   occupies: {
-    id: { from: ["port", "path", "command", "http"], format: ({ settings }) => describe(settings) },
+    id: { from: ["port", "path", "command", "http"], format: ({ settings }) => describeTarget(settings) },
   },
   read: { query: emptyQuery, values: () => ({}) },
-  apply: (request) => (condition.hasToRun(request) ? [wait(request.desired)] : []),
+  apply: (request) => (runCondition.hasToRun(request) ? [buildWaitOperation(request.desired)] : []),
 });
 
 function validateCondition({ config, isSet }: ValidateRequest<WaitForSettings>): Problems {
@@ -59,36 +59,36 @@ function validateCondition({ config, isSet }: ValidateRequest<WaitForSettings>):
       errorDiagnostic("missing-wait-condition", "Missing wait condition", detail, { attribute: at("port") }),
     ];
   }
-  const idle = (["http_status", "http_from"] as const).find(
+  const unusedSetting = (["http_status", "http_from"] as const).find(
     (name) => isSet(name) && !(config[name] instanceof Unknown),
   );
-  if (http !== null || idle === undefined) return [];
+  if (http !== null || unusedSetting === undefined) return [];
   return [
     errorDiagnostic(
       "missing-wait-url",
       "Missing URL to wait for",
-      `The setting "${idle}" only applies to HTTP requests, but "http" is not set. Set "http" or remove "${idle}".`,
+      `The setting "${unusedSetting}" only applies to HTTP requests, but "http" is not set. Set "http" or remove "${unusedSetting}".`,
       {
-        attribute: at(idle),
+        attribute: at(unusedSetting),
       },
     ),
   ];
 }
 
-function describe({ port, path, http }: Wait): string {
+function describeTarget({ port, path, http }: DesiredWait): string {
   if (port !== null) return `TCP port ${port}`;
-  if (http !== null) return withoutLogin(http);
+  if (http !== null) return redactUrl(http);
   return path !== null ? path : "command";
 }
 
-function wait(desired: Wait): Operation {
+function buildWaitOperation(desired: DesiredWait): Operation {
   return {
     do: "wait",
-    question: question(desired),
-    interval: desired.interval ?? standard.interval,
-    timeout: desired.timeout ?? standard.timeout,
-    purpose: purpose(desired, desired.state === "absent"),
-    ...(desired.http !== null ? { fatalStatus: noClient } : {}),
+    question: buildProbe(desired),
+    interval: desired.interval ?? waitDefaults.interval,
+    timeout: desired.timeout ?? waitDefaults.timeout,
+    purpose: describeCondition(desired, desired.state === "absent"),
+    ...(desired.http !== null ? { fatalStatus: noHttpClientStatus } : {}),
   };
 }
 
@@ -96,13 +96,13 @@ function wait(desired: Wait): Operation {
  * Removes the user information and the query string from a URL, so that credentials do not appear in messages or in the
  * ID.
  */
-const withoutLogin = (url: string): string => url.replace(/\/\/[^/@]*@/, "//").replace(/\?.*/, "?…");
+const redactUrl = (url: string): string => url.replace(/\/\/[^/@]*@/, "//").replace(/\?.*/, "?…");
 
-function purpose(desired: Wait, absent: boolean): string {
+function describeCondition(desired: DesiredWait, absent: boolean): string {
   const { port, path, http } = desired;
   if (http !== null) {
     const word = absent ? "to stop responding" : "to respond";
-    return `${withoutLogin(http)} ${word} with status ${desired.http_status.join(" or ")}`;
+    return `${redactUrl(http)} ${word} with status ${desired.http_status.join(" or ")}`;
   }
   if (port !== null) return `TCP port ${port} to be ${absent ? "closed" : "open"}`;
   if (path !== null) return `${path} to ${absent ? "be removed" : "exist"}`;
@@ -113,32 +113,32 @@ function purpose(desired: Wait, absent: boolean): string {
  * Builds the probe that succeeds once the wait condition is met. A negated user command runs in a subshell, so that an
  * `exit` in it does not end the script.
  */
-function question(desired: Wait): Probe {
+function buildProbe(desired: DesiredWait): Probe {
   const { command, path, port, state } = desired;
   if (command !== null) {
     return { type: "command", script: state === "absent" ? `! (\n${command}\n)` : command };
   }
-  if (desired.http !== null) return urlQuestion(desired, desired.http);
-  const test = path !== null ? exists(path) : listens(port!);
+  if (desired.http !== null) return buildUrlProbe(desired, desired.http);
+  const test = path !== null ? buildPathTest(path) : buildPortTest(port!);
   return { type: "script", script: state === "absent" ? script`! { ${test}; }` : test };
 }
 
-function urlQuestion(desired: Wait, url: string): Probe {
+function buildUrlProbe(desired: DesiredWait, url: string): Probe {
   const statuses = desired.http_status;
   const wanted = desired.state !== "absent";
   return desired.http_from === "controller"
     ? { type: "url", url, statuses, wanted }
-    : { type: "slow", script: answers(url, statuses, wanted), timeout: 30 };
+    : { type: "slow", script: buildHttpCheckScript(url, statuses, wanted), timeout: 30 };
 }
 
-const exists = (path: string): Script => script`[ -e ${path} ] || [ -L ${path} ]`;
+const buildPathTest = (path: string): Script => script`[ -e ${path} ] || [ -L ${path} ]`;
 
 /**
  * Returns a script that tests whether a TCP port is listening. It matches state 0A in `/proc/net/tcp` (proc(5)), and
  * falls back to netstat.
  */
-const listens = (port: number): Script => script`if [ -r /proc/net/tcp ]; then
-  cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | grep -q ${`^ *[0-9]*: [0-9A-F]*:${hexadecimal(port)} [0-9A-F]*:0000 0A `}
+const buildPortTest = (port: number): Script => script`if [ -r /proc/net/tcp ]; then
+  cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | grep -q ${`^ *[0-9]*: [0-9A-F]*:${formatHexPort(port)} [0-9A-F]*:0000 0A `}
 else netstat -an | grep -q ${`^tcp.*[.:]${port} .*LISTEN`}; fi`;
 
-const hexadecimal = (port: number): string => port.toString(16).toUpperCase().padStart(4, "0");
+const formatHexPort = (port: number): string => port.toString(16).toUpperCase().padStart(4, "0");

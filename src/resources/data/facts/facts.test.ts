@@ -137,15 +137,15 @@ describe("parseFacts", () => {
   });
 
   test("omits disks and interfaces with invalid names", () => {
-    const answer = "uname a 6.1 x\ndisk ../a|1|\ndisk cciss!c0d0|1|\nlink $(id)||1|up|\nreboot unneeded";
-    const { disks, interfaces } = parseFacts(answer);
+    const output = "uname a 6.1 x\ndisk ../a|1|\ndisk cciss!c0d0|1|\nlink $(id)||1|up|\nreboot unneeded";
+    const { disks, interfaces } = parseFacts(output);
     expect(Object.keys({ ...(disks as object), ...(interfaces as object) })).toEqual(["cciss!c0d0"]);
   });
 
   test.each(["", "Permission denied\n", "uname a 6.1 x\n"])(
     "rejects the incomplete response %j",
-    (answer) => {
-      expect(() => parseFacts(answer)).toThrow(ResponseError);
+    (output) => {
+      expect(() => parseFacts(output)).toThrow(ResponseError);
     },
   );
 });

@@ -21,7 +21,7 @@ import { parseFacts } from "./parse.ts";
 import { type FactsSettings, factsSettings } from "./schema.ts";
 
 /** The script that prints the facts of a host. */
-export const askFacts: Script = script`${detectPackageManager}
+export const factsScript: Script = script`${detectPackageManager}
 ${detectInitSystem}
 ${raw(printFacts)}
 printf 'reboot '; ${detectRebootRequired}`;
@@ -29,7 +29,7 @@ printf 'reboot '; ${detectRebootRequired}`;
 /** The query that reads the facts of a host. The step and the data source both use it. */
 export const factsQuery: FactQuery<PartialValues<FactsSettings>, null, unknown> = {
   subject: () => null,
-  buildScript: () => askFacts,
+  buildScript: () => factsScript,
   parse(stdout, subjects) {
     const facts = parseFacts(stdout.toString("utf8"));
     return subjects.map(() => ({ state: "present", facts }));

@@ -2,14 +2,14 @@
 
 import type { PartialValues } from "../../framework/index.ts";
 import type { FactsSettings } from "./schema.ts";
-import { clouds } from "./schema.ts";
+import { cloudPatterns } from "./schema.ts";
 import { isName, nameOrEmpty } from "./syntax.ts";
 
 /**
  * Patterns that identify a hypervisor from DMI data on hosts without systemd-detect-virt(1). The keys are the names
  * that this tool uses.
  */
-const hypervisors: Readonly<Record<string, RegExp>> = {
+const hypervisorPatterns: Readonly<Record<string, RegExp>> = {
   kvm: /\|(?:KVM|OpenStack)/,
   qemu: /^QEMU\|/,
   vmware: /^VMware/,
@@ -23,23 +23,26 @@ const hypervisors: Readonly<Record<string, RegExp>> = {
  *
  * @param getLines returns the output lines that have a given tag, without the tag
  */
-export function hardwareFacts(reported: (word: string) => readonly string[]): PartialValues<FactsSettings> {
-  const count = (word: string) => Number.parseInt(reported(word)[0] ?? "", 10) || 0;
-  const [dmi = ""] = reported("dmi");
+export function parseHardwareFacts(
+  getLines: (tag: string) => readonly string[],
+): PartialValues<FactsSettings> {
+  const count = (tag: string) => Number.parseInt(getLines(tag)[0] ?? "", 10) || 0;
+  const [dmi = ""] = getLines("dmi");
   const [vendor = "", product = ""] = dmi.split("|");
-  const marked = (marks: typeof clouds) => Object.keys(marks).find((name) => marks[name]!.test(dmi)) ?? "";
+  const matchDmi = (patterns: typeof cloudPatterns) =>
+    Object.keys(patterns).find((name) => patterns[name]!.test(dmi)) ?? "";
   return {
     cpus: count("cpus") || 1,
     memory_mib: Math.floor(count("MemTotal") / 1024),
     swap_mib: Math.floor(count("SwapTotal") / 1024),
     disks: Object.fromEntries(
-      reported("disk")
-        .map(disk)
+      getLines("disk")
+        .map(parseDisk)
         .filter(([name]) => isName(name)),
     ),
     hardware: { vendor, product },
-    virtualization: nameOrEmpty(reported("virtualization")[0]) || marked(hypervisors),
-    cloud: marked(clouds),
+    virtualization: nameOrEmpty(getLines("virtualization")[0]) || matchDmi(hypervisorPatterns),
+    cloud: matchDmi(cloudPatterns),
   };
 }
 
@@ -47,7 +50,7 @@ export function hardwareFacts(reported: (word: string) => readonly string[]): Pa
  * Parses a `disk` line into the device name and its properties. sysfs always reports sizes in 512-byte sectors,
  * regardless of the disk's sector size.
  */
-function disk(line: string): readonly [string, Disk] {
+function parseDisk(line: string): readonly [string, Disk] {
   const [name = "", sectors, rotational, removable, model = ""] = line.split("|");
   return [
     name,

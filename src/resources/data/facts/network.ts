@@ -8,24 +8,28 @@ import { addressOrEmpty, isAddress, isName, nameOrEmpty } from "./syntax.ts";
 /**
  * Matches the loopback interface and the short-lived interfaces that are created for containers and virtual machines.
  */
-const unlisted = /^(?:lo$|veth|vnet\d|cali|lxc[0-9a-f]{6})/;
+const omittedInterfacePattern = /^(?:lo$|veth|vnet\d|cali|lxc[0-9a-f]{6})/;
 
 /**
  * Parses the network facts from the output of `facts.sh`.
  *
  * @param getLines returns the output lines that have a given tag, without the tag
  */
-export function networkFacts(reported: (word: string) => readonly string[]): PartialValues<FactsSettings> {
-  const assigned = reported("ip").flatMap(assignedAddress);
+export function parseNetworkFacts(
+  getLines: (word: string) => readonly string[],
+): PartialValues<FactsSettings> {
+  const assigned = getLines("ip").flatMap(parseInterfaceAddress);
   const byInterface = groupBy(assigned, ({ name }) => name);
   const addresses = [
-    ...new Set([...assigned.map(({ address }) => address), ...reported("address").filter(isAddress)]),
+    ...new Set([...assigned.map(({ address }) => address), ...getLines("address").filter(isAddress)]),
   ].sort();
-  const interfaces = reported("link")
+  const interfaces = getLines("link")
     .map((line) => line.split("|"))
-    .filter(([name = ""]) => isName(name) && (!unlisted.test(name) || byInterface.has(name)))
+    .filter(([name = ""]) => isName(name) && (!omittedInterfacePattern.test(name) || byInterface.has(name)))
     .map(([name = "", mac = "", mtu, state]) => {
-      const own = (byInterface.get(name) ?? []).map(({ address, prefix }) => `${address}/${prefix}`);
+      const interfaceAddresses = (byInterface.get(name) ?? []).map(
+        ({ address, prefix }) => `${address}/${prefix}`,
+      );
       // Tunnels never report a carrier: their state is "unknown" while they are up.
       return [
         name,
@@ -33,19 +37,19 @@ export function networkFacts(reported: (word: string) => readonly string[]): Par
           mac: /^[\da-f:]+$/.test(mac) ? mac : "",
           mtu: Number(mtu) || 0,
           up: state === "up" || state === "unknown",
-          addresses: own,
+          addresses: interfaceAddresses,
         },
       ];
     });
   return {
     addresses: [...addresses.filter(isIPv4), ...addresses.filter((address) => !isIPv4(address))],
     interfaces: Object.fromEntries(interfaces),
-    default_route: defaultRoute(reported("route"), assigned),
-    dns: resolver(reported("resolver"), reported("upstream")),
+    default_route: parseDefaultRoute(getLines("route"), assigned),
+    dns: parseResolverConfig(getLines("resolver"), getLines("upstream")),
   };
 }
 
-interface Assigned {
+interface InterfaceAddress {
   readonly name: string;
   readonly address: string;
   readonly prefix: string;
@@ -55,7 +59,7 @@ interface Assigned {
  * Parses a line of `ip -o addr`, such as `2: eth0 inet 10.0.0.5/24 brd …`. Temporary addresses (RFC 8981) are omitted
  * because they change daily.
  */
-function assignedAddress(line: string): readonly Assigned[] {
+function parseInterfaceAddress(line: string): readonly InterfaceAddress[] {
   const [, name, address = "", prefix = ""] =
     /^\d+: (\S+) +inet6? ([^/ ]+)(?: peer [^/ ]+)?\/(\d+)/.exec(line) ?? [];
   return name === undefined || !isAddress(address) || line.includes(" temporary ")
@@ -67,20 +71,26 @@ function assignedAddress(line: string): readonly Assigned[] {
  * Parses the first default route, such as `default via 10.0.0.1 dev eth0 src 10.0.0.5 metric 100`. The kernel lists the
  * preferred route first.
  */
-function defaultRoute(routes: readonly string[], assigned: readonly Assigned[]) {
+function parseDefaultRoute(routes: readonly string[], assigned: readonly InterfaceAddress[]) {
   const route = routes.find((line) => line.startsWith("default ")) ?? "";
   const after = (word: string) => new RegExp(`\\b${word} (?:inet6 )?(\\S+)`).exec(route)?.[1] ?? "";
   const [device, gateway] = [nameOrEmpty(after("dev")), addressOrEmpty(after("via"))];
-  const own = assigned.filter(({ name }) => name === device).map(({ address }) => address);
-  const fitting = own.find((address) => address.includes(":") === gateway.includes(":"));
-  return { interface: device, gateway, address: addressOrEmpty(after("src")) || (fitting ?? own[0] ?? "") };
+  const interfaceAddresses = assigned.filter(({ name }) => name === device).map(({ address }) => address);
+  const sameFamilyAddress = interfaceAddresses.find(
+    (address) => address.includes(":") === gateway.includes(":"),
+  );
+  return {
+    interface: device,
+    gateway,
+    address: addressOrEmpty(after("src")) || (sameFamilyAddress ?? interfaceAddresses[0] ?? ""),
+  };
 }
 
 /**
  * Parses the name servers and search domains from resolv.conf(5). If the only server is the systemd-resolved stub, its
  * upstream servers are returned instead.
  */
-function resolver(lines: readonly string[], upstream: readonly string[]) {
+function parseResolverConfig(lines: readonly string[], upstream: readonly string[]) {
   const values = (from: readonly string[], keyword: RegExp) =>
     from.filter((line) => keyword.test(line)).map((line) => line.split(/\s+/).slice(1));
   const servers = (from: readonly string[]) => values(from, /^nameserver\s/).map(([address = ""]) => address);

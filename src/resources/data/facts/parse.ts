@@ -3,8 +3,8 @@
  */
 
 import { groupBy, type PartialValues, ResponseError } from "../../framework/index.ts";
-import { hardwareFacts } from "./hardware.ts";
-import { networkFacts } from "./network.ts";
+import { parseHardwareFacts } from "./hardware.ts";
+import { parseNetworkFacts } from "./network.ts";
 import type { FactsSettings } from "./schema.ts";
 import { isName, nameOrEmpty } from "./syntax.ts";
 
@@ -13,35 +13,35 @@ import { isName, nameOrEmpty } from "./syntax.ts";
  *
  * @throws ResponseError if the output is incomplete
  */
-export function parseFacts(answer: string): PartialValues<FactsSettings> {
-  const byWord = groupBy(answer.matchAll(/(?<=^|\n)(\S+?):? +([^\n]*)/g), ([, word]) => word);
-  const reported = (word: string) => (byWord.get(word) ?? []).map(([, , rest]) => rest!.trim());
-  const text = (word: string) => reported(word)[0] ?? "";
+export function parseFacts(output: string): PartialValues<FactsSettings> {
+  const linesByTag = groupBy(output.matchAll(/(?<=^|\n)(\S+?):? +([^\n]*)/g), ([, tag]) => tag);
+  const getLines = (tag: string) => (linesByTag.get(tag) ?? []).map(([, , rest]) => rest!.trim());
+  const text = (tag: string) => getLines(tag)[0] ?? "";
   const [hostname = "", kernel, architecture = ""] = text("uname").split(" ");
-  if (kernel === undefined || !byWord.has("reboot"))
+  if (kernel === undefined || !linesByTag.has("reboot"))
     throw new ResponseError("could not be read because the host returned an incomplete response");
   const timezone = text("timezone").replace(/^.*\/zoneinfo\/(?:posix\/)?/, "");
   return {
-    os: operatingSystem(reported("os")),
+    os: parseOsRelease(getLines("os")),
     kernel: nameOrEmpty(kernel),
     architecture: nameOrEmpty(architecture),
     hostname: nameOrEmpty(hostname),
     fqdn: nameOrEmpty(text("fqdn")) || nameOrEmpty(hostname),
-    ...hardwareFacts(reported),
-    ...networkFacts(reported),
-    mounts: mounts(reported("mount")),
+    ...parseHardwareFacts(getLines),
+    ...parseNetworkFacts(getLines),
+    mounts: parseMounts(getLines("mount")),
     package_manager: nameOrEmpty(text("package_manager")),
     init_system: nameOrEmpty(text("init_system")),
     machine_id: nameOrEmpty(text("machine_id")),
     reboot_required: text("reboot") === "required",
     selinux: text("selinux") === "" ? "disabled" : text("selinux") === "1" ? "enforcing" : "permissive",
     timezone: timezone.split("/").every(isName) ? timezone : "",
-    logged_in_users: [...new Set(reported("who").map((line) => line.split(/\s/, 1)[0]!))].sort(),
+    logged_in_users: [...new Set(getLines("who").map((line) => line.split(/\s/, 1)[0]!))].sort(),
   };
 }
 
 /** Parses the shell-style variable assignments of os-release(5) into the `os` fact. */
-function operatingSystem(lines: readonly string[]) {
+function parseOsRelease(lines: readonly string[]) {
   const values = new Map(
     lines
       .map((line) => /^([A-Z_]+)=(?:"(.*)"|'(.*)'|(.*))$/.exec(line))
@@ -49,9 +49,11 @@ function operatingSystem(lines: readonly string[]) {
       .map(([, name, double, single, plain]) => [name!, double ?? single ?? plain ?? ""] as const),
   );
   const name = nameOrEmpty(values.get("ID"));
-  const kin = [name, ...(values.get("ID_LIKE") ?? "").split(" ")];
+  const distributionIds = [name, ...(values.get("ID_LIKE") ?? "").split(" ")];
   return {
-    family: families.find(([, members]) => members.some((member) => kin.includes(member)))?.[0] ?? name,
+    family:
+      osFamilies.find(([, members]) => members.some((member) => distributionIds.includes(member)))?.[0] ??
+      name,
     name,
     version: nameOrEmpty(values.get("VERSION_ID")),
     major: Number.parseInt(values.get("VERSION_ID") ?? "", 10) || 0,
@@ -59,7 +61,7 @@ function operatingSystem(lines: readonly string[]) {
   };
 }
 
-const families: readonly (readonly [string, readonly string[]])[] = [
+const osFamilies: readonly (readonly [string, readonly string[]])[] = [
   ["debian", ["debian", "ubuntu"]],
   ["rhel", ["rhel", "fedora", "centos"]],
   ["suse", ["suse", "opensuse", "sles"]],
@@ -75,11 +77,11 @@ const isUserMount = (line: string): boolean =>
   /^[^ ]+ [^ ]+ fuse(?:\.[^ ]*)? [^ ]*\buser_id=[1-9]/.test(line);
 
 /** Parses the mount table and returns the last mount for each path, because a later mount hides an earlier one. */
-const mounts = (lines: readonly string[]) => [
+const parseMounts = (lines: readonly string[]) => [
   ...new Map(
     lines
       .filter((line) => !isUserMount(line))
-      .map(mount)
+      .map(parseMountLine)
       .map((one) => [one.path, one]),
   ).values(),
 ];
@@ -87,7 +89,7 @@ const mounts = (lines: readonly string[]) => [
 /**
  * Parses the device, path and type from a line of `/proc/mounts`, in which whitespace is escaped in octal (proc(5)).
  */
-function mount(line: string) {
+function parseMountLine(line: string) {
   const [device = "", path = "", type = ""] = line
     .split(" ")
     .map((field) =>

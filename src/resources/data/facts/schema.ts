@@ -19,7 +19,7 @@ import {
  * Patterns that identify cloud providers, taken from the cloud-init documentation. They are matched against the DMI
  * vendor, product, asset tag and BIOS version, each followed by `|`.
  */
-export const clouds: Readonly<Record<string, RegExp>> = {
+export const cloudPatterns: Readonly<Record<string, RegExp>> = {
   aws: /^Amazon EC2\||\.amazon\|$/,
   azure: /\|7783-7084-3265-9085-8269-3286-77\|/,
   gcp: /\|Google Compute Engine\|/,
@@ -33,7 +33,7 @@ export const clouds: Readonly<Record<string, RegExp>> = {
   openstack: /\|OpenStack (?:Nova|Compute)\|/,
 };
 
-const fact = { computed: true, observed: true } as const;
+const factOptions = { computed: true, observed: true } as const;
 
 export type FactsSettings = typeof factsSettings;
 
@@ -53,97 +53,103 @@ export const factsSettings = {
       codename: stringType,
     }),
     {
-      ...fact,
+      ...factOptions,
       description:
         "The operating system. `name`, `version` and `codename` come from os-release(5) and are empty if that file does not define them. `family` is `debian`, `rhel`, `suse`, `alpine` or `arch`, and equals `name` for other distributions. `major` is the first number of the version, or 0 if the version has no number.",
     },
   ),
-  kernel: string({ ...fact, description: "The kernel release, as reported by `uname -r`." }),
+  kernel: string({ ...factOptions, description: "The kernel release, as reported by `uname -r`." }),
   architecture: string({
-    ...fact,
+    ...factOptions,
     description: "The CPU architecture as reported by `uname -m`, such as `x86_64` or `aarch64`.",
   }),
-  hostname: string({ ...fact, description: "The hostname that is configured on the host." }),
+  hostname: string({ ...factOptions, description: "The hostname that is configured on the host." }),
   fqdn: string({
-    ...fact,
+    ...factOptions,
     description: "The fully qualified domain name, or the hostname if the host has no domain.",
   }),
-  cpus: number({ ...fact, description: "The number of online processors." }),
-  memory_mib: number({ ...fact, description: "The total memory in MiB." }),
-  swap_mib: number({ ...fact, description: "The total swap space in MiB." }),
+  cpus: number({ ...factOptions, description: "The number of online processors." }),
+  memory_mib: number({ ...factOptions, description: "The total memory in MiB." }),
+  swap_mib: number({ ...factOptions, description: "The total swap space in MiB." }),
   disks: ofType(
     mapOf(objectOf({ size_mib: numberType, rotational: boolType, removable: boolType, model: stringType })),
     {
-      ...fact,
+      ...factOptions,
       description:
         "A map of whole disks, keyed by device name such as `sda` or `nvme0n1`. Each disk has the attributes `size_mib`, `rotational`, `removable` and `model`.",
     },
   ),
   hardware: ofType(objectOf({ vendor: stringType, product: stringType }), {
-    ...fact,
+    ...factOptions,
     description:
       "The machine's `vendor` and `product` as reported by DMI. Both are empty if DMI data is unavailable.",
   }),
   cloud: string({
-    ...fact,
+    ...factOptions,
     description: `The cloud provider, detected from DMI data without any network request. The value is one of ${Object.keys(
-      clouds,
+      cloudPatterns,
     )
       .map((name) => `\`${name}\``)
       .join(", ")}, or empty if no provider is detected.`,
   }),
   addresses: stringList({
-    ...fact,
+    ...factOptions,
     description:
       "The host's IP addresses with global scope. IPv4 addresses are listed before IPv6 addresses, and each group is sorted.",
   }),
   interfaces: ofType(
     mapOf(objectOf({ mac: stringType, mtu: numberType, up: boolType, addresses: listOf(stringType) })),
     {
-      ...fact,
+      ...factOptions,
       description:
         "A map of network interfaces, keyed by name. Each interface has the attributes `mac`, `mtu`, `up` and `addresses`, which uses CIDR notation such as `10.0.1.5/24`. The loopback interface and per-container interfaces are omitted.",
     },
   ),
   default_route: ofType(objectOf({ interface: stringType, gateway: stringType, address: stringType }), {
-    ...fact,
+    ...factOptions,
     description:
       "The IPv4 default route, or the IPv6 default route if the host has no IPv4 one. It has the attributes `interface`, `gateway` and `address`, which is the host's address on that route. All three are empty if the host has no default route.",
   }),
   dns: ofType(objectOf({ servers: listOf(stringType), search: listOf(stringType) }), {
-    ...fact,
+    ...factOptions,
     description:
       "The DNS resolver configuration, with the name servers in `servers` and the search domains in `search`. If the host uses systemd-resolved, `servers` lists the upstream servers.",
   }),
   mounts: ofType(listOf(objectOf({ path: stringType, device: stringType, type: stringType })), {
-    ...fact,
+    ...factOptions,
     description:
       "The mounted file systems that are backed by a device, each with its mount point (`path`), `device` and `type`. FUSE file systems mounted by non-root users are omitted.",
   }),
   virtualization: string({
-    ...fact,
+    ...factOptions,
     description:
       "The virtualization technology, such as `kvm`, `lxc`, `docker` or `none`. It is empty if it cannot be detected.",
   }),
   package_manager: string({
-    ...fact,
+    ...factOptions,
     description: "The package manager: `apt`, `dnf`, `yum`, `zypper`, `apk`, `pacman` or `none`.",
   }),
-  init_system: string({ ...fact, description: "The init system: `systemd`, `openrc`, `sysv` or `none`." }),
+  init_system: string({
+    ...factOptions,
+    description: "The init system: `systemd`, `openrc`, `sysv` or `none`.",
+  }),
   machine_id: string({
-    ...fact,
+    ...factOptions,
     description: "The content of `/etc/machine-id`, or an empty string if that file does not exist.",
   }),
-  selinux: string({ ...fact, description: "The SELinux mode: `enforcing`, `permissive` or `disabled`." }),
+  selinux: string({
+    ...factOptions,
+    description: "The SELinux mode: `enforcing`, `permissive` or `disabled`.",
+  }),
   timezone: string({
-    ...fact,
+    ...factOptions,
     description: "The time zone, such as `Europe/Berlin`. It is empty if it cannot be detected.",
   }),
   logged_in_users: stringList({
-    ...fact,
+    ...factOptions,
     volatile: true,
     description:
       "A sorted list of the users who have a terminal session, as reported by `who`. The value is unknown in the first plan for a host.",
   }),
-  reboot_required: bool({ ...fact, description: "Whether the host reports that it needs a reboot." }),
+  reboot_required: bool({ ...factOptions, description: "Whether the host reports that it needs a reboot." }),
 };

@@ -19,7 +19,7 @@ import {
   filePartHooks,
   splitImportId,
 } from "../../framework/index.ts";
-import { blockPart, contentLines, markersOf } from "./edit.ts";
+import { blockPart, formatMarkers, splitContentLines } from "./edit.ts";
 import { type BlockSettings, blockSettings } from "./schema.ts";
 
 const file = filePartHooks(blockPart);
@@ -63,8 +63,8 @@ export const blockKind = defineStep({
 
 function checkContent({ content, name, marker }: Config<BlockSettings>): readonly Diagnostic[] {
   if (typeof content !== "string" || typeof name !== "string" || typeof marker !== "string") return [];
-  const markers = markersOf({ name, marker }).map((line) => line.trim());
-  if (!contentLines(content).some((line) => markers.includes(line.trim()))) return [];
+  const markers = formatMarkers({ name, marker }).map((line) => line.trim());
+  if (!splitContentLines(content).some((line) => markers.includes(line.trim()))) return [];
   const detail =
     'The setting "content" includes a marker line of this block. Conn3x adds the markers automatically, so remove that line from "content".';
   return [

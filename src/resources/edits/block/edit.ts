@@ -9,27 +9,27 @@ import {
   type TextLine,
 } from "../../framework/index.ts";
 
-export const standardMarker = "# {mark} {name} (managed by Conn3x)";
+export const defaultMarker = "# {mark} {name} (managed by Conn3x)";
 
 /** The settings that locate a block. The default marker applies if `marker` is null. */
 type BlockName = { readonly name: string; readonly marker: string | null };
 
 /** Returns the begin and end marker lines of a block. */
-export function markersOf({ marker, name }: BlockName): readonly [begin: string, end: string] {
+export function formatMarkers({ marker, name }: BlockName): readonly [begin: string, end: string] {
   const line = (mark: string) =>
-    (marker ?? standardMarker).replace(/\{(mark|name)\}/g, (_, field) => (field === "mark" ? mark : name));
+    (marker ?? defaultMarker).replace(/\{(mark|name)\}/g, (_, field) => (field === "mark" ? mark : name));
   return [line("BEGIN"), line("END")];
 }
 
 /** Splits the content of a block into lines without their line endings. A trailing newline is optional. */
-export const contentLines = (content: string): readonly string[] =>
+export const splitContentLines = (content: string): readonly string[] =>
   splitLines(Buffer.from(content)).map(({ text }) => text);
 
-const asText = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
+const joinWithNewlines = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
 
 /** Checks whether two block contents are equal, ignoring the style of line endings and a trailing newline. */
-export const sameContent = (a: string, b: string): boolean =>
-  asText(contentLines(a)) === asText(contentLines(b));
+export const isSameContent = (a: string, b: string): boolean =>
+  joinWithNewlines(splitContentLines(a)) === joinWithNewlines(splitContentLines(b));
 
 /**
  * Returns the line indexes of a block's markers, ignoring their indentation, or undefined if the file has neither
@@ -37,16 +37,16 @@ export const sameContent = (a: string, b: string): boolean =>
  *
  * @throws EditError if the markers do not form exactly one pair
  */
-function locate(
+function findMarkers(
   lines: readonly TextLine[],
   block: BlockName,
 ): readonly [begin: number, end: number] | undefined {
-  const [begins = [], ends = []] = markersOf(block).map((marker) =>
+  const [begins = [], ends = []] = formatMarkers(block).map((marker) =>
     lines.flatMap(({ text }, index) => (text.trim() === marker.trim() ? [index] : [])),
   );
   if (begins.length + ends.length === 0) return undefined;
   if (begins.length === 1 && ends.length === 1 && begins[0]! < ends[0]!) return [begins[0]!, ends[0]!];
-  const where = (indexes: readonly number[]) =>
+  const describeLines = (indexes: readonly number[]) =>
     indexes.length === 0
       ? "missing"
       : `on line ${indexes
@@ -54,7 +54,7 @@ function locate(
           .map((index) => index + 1)
           .join(", ")}`;
   throw new EditError(
-    `has unpaired markers for this block (BEGIN ${where(begins)}; END ${where(ends)}), so Conn3x cannot determine which lines belong to the block. Repair or remove the markers`,
+    `has unpaired markers for this block (BEGIN ${describeLines(begins)}; END ${describeLines(ends)}), so Conn3x cannot determine which lines belong to the block. Repair or remove the markers`,
   );
 }
 
@@ -65,24 +65,24 @@ export const blockPart: FilePart<BlockName, { readonly content: string | null }>
   anchoredAs: "block",
   find(file, block) {
     const lines = splitLines(file);
-    const range = locate(lines, block);
+    const range = findMarkers(lines, block);
     if (range === undefined) return undefined;
-    const found = asText(lines.slice(range[0] + 1, range[1]).map(({ text }) => text));
+    const found = joinWithNewlines(lines.slice(range[0] + 1, range[1]).map(({ text }) => text));
     const { content } = block;
-    return { content: content !== null && sameContent(content, found) ? content : found };
+    return { content: content !== null && isSameContent(content, found) ? content : found };
   },
   set(file, desired) {
     const lines = splitLines(file);
-    const range = locate(lines, desired);
-    const body = contentLines(desired.content ?? "");
+    const range = findMarkers(lines, desired);
+    const body = splitContentLines(desired.content ?? "");
     if (range !== undefined)
       return joinLines(spliceLines(lines, range[0] + 1, range[1] - range[0] - 1, body));
-    const [begin, end] = markersOf(desired);
-    return joinLines(spliceLines(lines, outsideBlocks(lines, desired), 0, [begin, ...body, end]));
+    const [begin, end] = formatMarkers(desired);
+    return joinLines(spliceLines(lines, findInsertionIndex(lines, desired), 0, [begin, ...body, end]));
   },
   unset(file, block) {
     const lines = splitLines(file);
-    const [begin, end] = locate(lines, block)!;
+    const [begin, end] = findMarkers(lines, block)!;
     return joinLines(lines.toSpliced(begin, end - begin + 1));
   },
 };
@@ -91,9 +91,9 @@ export const blockPart: FilePart<BlockName, { readonly content: string | null }>
  * Returns the line index at which to insert a new block. If the anchor is inside another block, the index is moved
  * outside that block, because the step that manages it would remove the inserted lines.
  */
-function outsideBlocks(lines: readonly TextLine[], desired: BlockName & Anchors): number {
+function findInsertionIndex(lines: readonly TextLine[], desired: BlockName & Anchors): number {
   const index = insertionIndex(lines, desired);
-  const [isBegin, isEnd] = markersOf({ ...desired, name: "\0" }).map((marker) => {
+  const [isBegin, isEnd] = formatMarkers({ ...desired, name: "\0" }).map((marker) => {
     const [prefix = "", ...rest] = marker.trim().split("\0");
     return ({ text }: TextLine) => text.trim().startsWith(prefix) && text.trim().endsWith(rest.at(-1) ?? "");
   });

@@ -13,7 +13,7 @@ import {
   string,
   writeSettings,
 } from "../../framework/index.ts";
-import { blockPart, sameContent, standardMarker } from "./edit.ts";
+import { blockPart, defaultMarker, isSameContent } from "./edit.ts";
 
 export type BlockSettings = typeof blockSettings;
 
@@ -28,14 +28,14 @@ export const blockSettings = {
   content: string({
     optional: true,
     observed: true,
-    equivalent: sameContent,
+    equivalent: isSameContent,
     description:
       "The lines between the markers. They are written with the file's existing line endings. This setting is required unless `state` is `absent`.",
   }),
   marker: string({
     optional: true,
-    default: standardMarker,
-    description: `The template for the marker lines around the block. It should be a comment in the file's syntax. \`{mark}\` is replaced with \`BEGIN\` or \`END\`, and \`{name}\` with the name of the block. Changing it forces replacement. Defaults to \`${standardMarker}\`. To adopt a block that Ansible wrote, use \`# {mark} {name}\` with the name \`ANSIBLE MANAGED BLOCK\`.`,
+    default: defaultMarker,
+    description: `The template for the marker lines around the block. It should be a comment in the file's syntax. \`{mark}\` is replaced with \`BEGIN\` or \`END\`, and \`{name}\` with the name of the block. Changing it forces replacement. Defaults to \`${defaultMarker}\`. To adopt a block that Ansible wrote, use \`# {mark} {name}\` with the name \`ANSIBLE MANAGED BLOCK\`.`,
     check: (marker) =>
       marker.includes("{mark}") && marker.includes("{name}") && !/[\r\n]/.test(marker)
         ? undefined

@@ -22,7 +22,7 @@ type HostValues = {
   readonly aliases: readonly string[] | null;
 };
 
-interface Entry {
+interface HostsLine {
   readonly line: TextLine;
   readonly address: string;
   /** The canonical host name, followed by its aliases. */
@@ -31,17 +31,17 @@ interface Entry {
 }
 
 /** Normalises a host name or IP address, so that equivalent spellings compare as equal. */
-const canonical = (word: string): string =>
+const normalizeNameOrAddress = (word: string): string =>
   isIPv6(word) && !word.includes("%") ? canonicalIPv6(word) : word.toLowerCase();
 
-const has = (words: readonly string[], word: string): boolean =>
-  words.map(canonical).includes(canonical(word));
+const includesEquivalent = (words: readonly string[], word: string): boolean =>
+  words.map(normalizeNameOrAddress).includes(normalizeNameOrAddress(word));
 
 /** Checks whether two lists contain the same host names or addresses, ignoring order and spelling. */
-export const sameWords = (a: readonly string[], b: readonly string[]): boolean =>
-  a.every((word) => has(b, word)) && b.every((word) => has(a, word));
+export const haveEquivalentItems = (a: readonly string[], b: readonly string[]): boolean =>
+  a.every((word) => includesEquivalent(b, word)) && b.every((word) => includesEquivalent(a, word));
 
-function entriesOf(lines: readonly TextLine[], host: HostName): readonly Entry[] {
+function findEntries(lines: readonly TextLine[], host: HostName): readonly HostsLine[] {
   const name = host.name.toLowerCase();
   return lines.flatMap((line) => {
     const fields = line.text.split("#", 1)[0]!.trimEnd();
@@ -52,33 +52,35 @@ function entriesOf(lines: readonly TextLine[], host: HostName): readonly Entry[]
 }
 
 /** Returns the aliases of a host name in an entry. The list is empty if the name is itself an alias in that entry. */
-const aliasesIn = ({ names }: Entry, { name }: HostName): readonly string[] =>
-  has(names.slice(0, 1), name) ? names.slice(1) : [];
+const getAliases = ({ names }: HostsLine, { name }: HostName): readonly string[] =>
+  includesEquivalent(names.slice(0, 1), name) ? names.slice(1) : [];
 
-const format = ({ address, names, comment }: Omit<Entry, "line">): string =>
+const formatEntry = ({ address, names, comment }: Omit<HostsLine, "line">): string =>
   `${address}\t${names.join(" ")}${comment}`;
 
 /**
  * Returns the lines of the file with the names of the given entries replaced. An entry that has no names left is
  * removed.
  */
-function rename(
+function replaceNames(
   lines: readonly TextLine[],
-  entries: readonly Entry[],
-  namesOf: (entry: Entry) => readonly string[],
+  entries: readonly HostsLine[],
+  getNames: (entry: HostsLine) => readonly string[],
 ) {
   const byLine = new Map(entries.map((entry) => [entry.line, entry]));
   return lines.flatMap((line) => {
     const entry = byLine.get(line);
-    const names = entry && namesOf(entry);
-    if (entry === undefined || names === undefined || sameWords(names, entry.names)) return [line];
-    return names.length === 0 ? [] : [newLine(format({ ...entry, names }), lines)];
+    const names = entry && getNames(entry);
+    if (entry === undefined || names === undefined || haveEquivalentItems(names, entry.names)) return [line];
+    return names.length === 0 ? [] : [newLine(formatEntry({ ...entry, names }), lines)];
   });
 }
 
 /** Returns the names in an entry that the step does not manage. */
-const othersIn = ({ names }: Entry, { name, aliases }: HostName & HostValues): readonly string[] =>
-  names.filter((one) => !has([name, ...(aliases ?? [])], one));
+const getUnmanagedNames = (
+  { names }: HostsLine,
+  { name, aliases }: HostName & HostValues,
+): readonly string[] => names.filter((one) => !includesEquivalent([name, ...(aliases ?? [])], one));
 
 /** The functions that find, write and remove a host name in the content of `/etc/hosts`. */
 export const hostsPart: FilePart<HostName, HostValues> = {
@@ -86,46 +88,50 @@ export const hostsPart: FilePart<HostName, HostValues> = {
   locatedBy: ["name"],
   holds: ["addresses", "aliases"],
   find(content, host) {
-    const entries = entriesOf(splitLines(content), host);
+    const entries = findEntries(splitLines(content), host);
     if (entries.length === 0) return undefined;
     const found = entries.map(({ address }) => address);
     const [addresses, aliases] = [host.addresses ?? [], host.aliases ?? []];
     return {
-      addresses: sameWords(found, addresses) ? addresses : found,
+      addresses: haveEquivalentItems(found, addresses) ? addresses : found,
       aliases:
-        entries.map((entry) => aliasesIn(entry, host)).find((some) => !sameWords(some, aliases)) ?? aliases,
+        entries.map((entry) => getAliases(entry, host)).find((some) => !haveEquivalentItems(some, aliases)) ??
+        aliases,
     };
   },
   set(content, desired) {
     const lines = splitLines(content);
-    const entries = entriesOf(lines, desired);
+    const entries = findEntries(lines, desired);
     const addresses = desired.addresses ?? entries.map(({ address }) => address);
     const { aliases } = desired;
     const names = [desired.name, ...(aliases ?? [])];
-    const isOwn = (entry: Entry) => aliases !== null && has(entry.names.slice(0, 1), names[0]!);
-    const staying = entries.filter(
-      (entry) => has(addresses, entry.address) && (aliases === null || isOwn(entry)),
+    const isManagedEntry = (entry: HostsLine) =>
+      aliases !== null && includesEquivalent(entry.names.slice(0, 1), names[0]!);
+    const retained = entries.filter(
+      (entry) => includesEquivalent(addresses, entry.address) && (aliases === null || isManagedEntry(entry)),
     );
-    const edited = rename(lines, entries, (entry) => {
-      if (staying.includes(entry)) return isOwn(entry) ? names : entry.names;
-      return othersIn(entry, desired).filter(
-        (name) => !isOwn(entry) || /^(ip6-)?lo(calhost|opback)/.test(name),
+    const edited = replaceNames(lines, entries, (entry) => {
+      if (retained.includes(entry)) return isManagedEntry(entry) ? names : entry.names;
+      return getUnmanagedNames(entry, desired).filter(
+        (name) => !isManagedEntry(entry) || /^(ip6-)?lo(calhost|opback)/.test(name),
       );
     });
     const added = addresses
       .filter(
         (address) =>
-          !has(
-            staying.map((entry) => entry.address),
+          !includesEquivalent(
+            retained.map((entry) => entry.address),
             address,
           ),
       )
-      .map((address) => format({ address, names, comment: "" }));
+      .map((address) => formatEntry({ address, names, comment: "" }));
     const index = entries[0] === undefined ? edited.length : lines.indexOf(entries[0].line);
     return joinLines(spliceLines(edited, index, 0, added));
   },
   unset(content, host) {
     const lines = splitLines(content);
-    return joinLines(rename(lines, entriesOf(lines, host), (entry) => othersIn(entry, host)));
+    return joinLines(
+      replaceNames(lines, findEntries(lines, host), (entry) => getUnmanagedNames(entry, host)),
+    );
   },
 };

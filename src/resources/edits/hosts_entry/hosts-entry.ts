@@ -21,7 +21,7 @@ import {
   nameImport,
   occupiesSystemFilePart,
 } from "../../framework/index.ts";
-import { hostsFile, hostsPart, sameWords } from "./edit.ts";
+import { haveEquivalentItems, hostsFile, hostsPart } from "./edit.ts";
 import { type HostsEntrySettings, hostsEntrySettings } from "./schema.ts";
 
 const file = filePartHooks(hostsPart);
@@ -54,7 +54,8 @@ const localhost = /^(?:localhost[46]?(?:\.localdomain[46]?)?|ip6-localhost|ip6-l
  * credentials to `localhost`, and a compromised host could report it as its own name.
  */
 function checkLocalhost({ name, aliases, addresses }: Config<HostsEntrySettings>): readonly Diagnostic[] {
-  const isLoopback = (address: string) => address.startsWith("127.") || sameWords([address], ["::1"]);
+  const isLoopback = (address: string) =>
+    address.startsWith("127.") || haveEquivalentItems([address], ["::1"]);
   const names = [...knownStrings([name]), ...knownStrings(aliases)];
   if (!names.some((one) => localhost.test(one)) || knownStrings(addresses).every(isLoopback)) return [];
   const detail =

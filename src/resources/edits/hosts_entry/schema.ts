@@ -12,9 +12,9 @@ import {
   stringList,
   unsafeWrite,
 } from "../../framework/index.ts";
-import { sameWords } from "./edit.ts";
+import { haveEquivalentItems } from "./edit.ts";
 
-const badHostName = (name: string, show: Show): string | undefined =>
+const checkHostName = (name: string, show: Show): string | undefined =>
   /^\w[\w.-]*$/.test(name) && isIP(name) === 0
     ? undefined
     : `must be a host name that consists of letters, digits, hyphens and dots${show(`, not "${name}"`)}`;
@@ -22,11 +22,11 @@ const badHostName = (name: string, show: Show): string | undefined =>
 export type HostsEntrySettings = typeof hostsEntrySettings;
 
 export const hostsEntrySettings = {
-  name: string({ required: true, identity: true, description: "The host name.", check: badHostName }),
+  name: string({ required: true, identity: true, description: "The host name.", check: checkHostName }),
   addresses: stringList({
     optional: true,
     observed: true,
-    equivalent: sameWords,
+    equivalent: haveEquivalentItems,
     description:
       "The complete list of IPv4 and IPv6 addresses for the name. Each address is written on its own line, and the name is removed from lines with any other address. This setting is required unless `state` is `absent`.",
     check(addresses, show) {
@@ -40,10 +40,10 @@ export const hostsEntrySettings = {
   aliases: stringList({
     optional: true,
     observed: true,
-    equivalent: sameWords,
+    equivalent: haveEquivalentItems,
     description:
       "The complete list of additional names on the entry's lines. If it is not set, other names keep their current addresses.",
-    check: (names, show) => names.map((name) => badHostName(name, show)).find(Boolean),
+    check: (names, show) => names.map((name) => checkHostName(name, show)).find(Boolean),
   }),
   state: partPresence(),
   backup,

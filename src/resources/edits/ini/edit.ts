@@ -1,5 +1,5 @@
 import { type FilePart, joinLines, spliceLines, splitLines, type TextLine } from "../../framework/index.ts";
-import { type Assignment, type Dialect, type Entry, headerOf, parseIni } from "./syntax.ts";
+import { type Assignment, type Dialect, type Entry, parseIni, parseSectionHeader } from "./syntax.ts";
 
 /**
  * The settings that identify a key in an INI file. The flags can be null because the conflict check does not apply
@@ -15,7 +15,7 @@ type IniKey = {
 
 type IniValues = { readonly value: string | null; readonly values: readonly string[] | null };
 
-function dialectOf(settings: IniKey): Dialect {
+function getDialect(settings: IniKey): Dialect {
   const separator = settings.separator || "=";
   const delimiter = separator.includes("=") ? "=" : separator.includes(":") ? ":" : " ";
   return { delimiter, inlineComments: settings.inline_comments === true };
@@ -25,9 +25,9 @@ function dialectOf(settings: IniKey): Dialect {
  * Parses an INI file and finds the section and the entries for a key. Sections with the same name are treated as one
  * section.
  */
-function locate(content: Buffer, settings: IniKey) {
+function findKey(content: Buffer, settings: IniKey) {
   const lines = splitLines(content);
-  const all = parseIni(lines, dialectOf(settings));
+  const all = parseIni(lines, getDialect(settings));
   const fold = (name: unknown) =>
     settings.ignore_case === true && typeof name === "string" ? name.toLowerCase() : name;
   const sections = all.filter(({ name }) => fold(name) === fold(settings.section));
@@ -47,21 +47,23 @@ export const iniPart: FilePart<IniKey, IniValues> = {
   locatedBy: ["section", "key", "separator", "inline_comments", "ignore_case"],
   holds: ["value", "values"],
   find(content, settings) {
-    const values = locate(content, settings).entries.map(({ value }) => value);
+    const values = findKey(content, settings).entries.map(({ value }) => value);
     if (values.length === 0) return undefined;
     const isList = settings.values !== null || (settings.value === null && values.length > 1);
     return isList ? { values } : { value: values.join("\n") };
   },
   set(content, desired) {
-    const { lines, section, entries, disabled, model } = locate(content, desired);
+    const { lines, section, entries, disabled, model } = findKey(content, desired);
     const values = desired.values ?? [desired.value ?? ""];
     const separator = desired.separator ?? (model ?? disabled)?.separator.replace(/\s+/g, " ") ?? " = ";
     const [first, ...others] = entries;
     if (first !== undefined) {
       const written = values.map((value, i) =>
-        rewrite(entries[i] ?? { ...first, trailer: "" }, value, separator),
+        formatAssignment(entries[i] ?? { ...first, trailer: "" }, value, separator),
       );
-      return joinLines(spliceLines(without(lines, others), first.start, first.end - first.start, written));
+      return joinLines(
+        spliceLines(removeEntries(lines, others), first.start, first.end - first.start, written),
+      );
     }
     const indent = model?.indent.replace("\ufeff", "") ?? "";
     const added = values.map((value) => `${indent}${desired.key}${separator}${value}`.trimEnd());
@@ -71,19 +73,20 @@ export const iniPart: FilePart<IniKey, IniValues> = {
     return joinLines(spliceLines(lines, lines.length, 0, [...gap, `[${desired.section}]`, ...added]));
   },
   unset(content, settings) {
-    const { lines, entries } = locate(content, settings);
-    return joinLines(without(lines, entries));
+    const { lines, entries } = findKey(content, settings);
+    return joinLines(removeEntries(lines, entries));
   },
-  isEmpty: (content) => splitLines(content).every(({ text }) => text === "" || headerOf(text) !== undefined),
+  isEmpty: (content) =>
+    splitLines(content).every(({ text }) => text === "" || parseSectionHeader(text) !== undefined),
 };
 
 /** Formats an existing assignment with a new value, preserving its original spacing if it has any. */
-function rewrite(old: Assignment, value: string, usual: string): string {
-  const separator = /^(\n|$)/.test(old.value) || usual === "" ? usual : old.separator;
+function formatAssignment(old: Assignment, value: string, defaultSeparator: string): string {
+  const separator = /^(\n|$)/.test(old.value) || defaultSeparator === "" ? defaultSeparator : old.separator;
   return `${old.indent}${old.key}${separator}${value}${old.trailer}`.trimEnd();
 }
 
-function without(lines: readonly TextLine[], entries: readonly Entry[]): readonly TextLine[] {
-  const going = new Set(entries.flatMap(({ start, end }) => lines.slice(start, end)));
-  return lines.filter((line) => !going.has(line));
+function removeEntries(lines: readonly TextLine[], entries: readonly Entry[]): readonly TextLine[] {
+  const removed = new Set(entries.flatMap(({ start, end }) => lines.slice(start, end)));
+  return lines.filter((line) => !removed.has(line));
 }

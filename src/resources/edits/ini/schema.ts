@@ -21,14 +21,14 @@ import { iniPart } from "./edit.ts";
  * Validates a section name. Text after a closing bracket is rejected because Git would parse it as further sections and
  * keys (git-config(1), "Syntax").
  */
-function badSection(name: string): string | undefined {
+function checkSectionName(name: string): string | undefined {
   if (/^\[.*\]$/.test(name)) return "must not be enclosed in brackets";
   if (/\]./.test(name.replace(/"(?:\\.|[^"\\])*"/g, '""')))
     return 'must not have text after a "]" outside double quotes, because the bracket ends the section header';
   return checkEntryName(name);
 }
 
-const badValue = (value: string): string | undefined =>
+const checkValue = (value: string): string | undefined =>
   value !== value.trim() || hasLineBreak(value)
     ? "must be a single line without leading or trailing whitespace"
     : undefined;
@@ -42,7 +42,7 @@ export const iniSettings = {
     identity: true,
     description:
       "The name of the section, which is created if it does not exist. If this setting is omitted, the key is placed before the first section.",
-    check: badSection,
+    check: checkSectionName,
   }),
   key: string({
     required: true,
@@ -57,7 +57,7 @@ export const iniSettings = {
     oneOf: "value",
     description:
       "The value exactly as it should appear in the file, including any quotes. Duplicate occurrences of the key are removed. Conn3x rejects a line that is so long that the program reading the file would split it. The limit is 4000 bytes in MySQL option files and 900 bytes in `login.defs`.",
-    check: badValue,
+    check: checkValue,
   }),
   values: stringList({
     optional: true,
@@ -68,7 +68,7 @@ export const iniSettings = {
     check: (values) =>
       values.length === 0
         ? 'must not be empty. To remove the key, set state = "absent"'
-        : values.map(badValue).find(Boolean),
+        : values.map(checkValue).find(Boolean),
   }),
   separator: string({
     optional: true,

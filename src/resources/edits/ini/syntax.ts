@@ -39,7 +39,7 @@ export interface Section {
 }
 
 /** Returns the section name if the line is a section header, and undefined otherwise. */
-export const headerOf = (line: string): string | undefined =>
+export const parseSectionHeader = (line: string): string | undefined =>
   /^\[(.*?)\]\s*(?:[#;].*)?$/s.exec(line.trim())?.[1]?.trim();
 
 /**
@@ -51,14 +51,14 @@ export function parseIni(lines: readonly TextLine[], dialect: Dialect): readonly
   for (let start = 0, end = 1; start < lines.length; start = end++) {
     const { text } = lines[start]!;
     const { entries, disabled } = sections.at(-1)!;
-    const name = headerOf(text);
+    const name = parseSectionHeader(text);
     if (name !== undefined) sections.push({ name, start: end, entries: [], disabled: [] });
     else if (/^\s*[#;]/.test(text)) {
       const assignment = parseAssignment(text.replace(/[#;]+\s*/, ""), dialect);
       if (assignment.separator !== "") disabled.push({ ...assignment, start, end });
     } else if (text.trim() !== "") {
       const first = parseAssignment(text, dialect);
-      while (end < lines.length && continues(first, lines[end - 1]!.text, lines[end]!.text)) end++;
+      while (end < lines.length && isContinuationLine(first, lines[end - 1]!.text, lines[end]!.text)) end++;
       const more = lines.slice(start + 1, end).map((line) => line.text.trim());
       entries.push({ ...first, value: [first.value, ...more].join("\n"), start, end });
     }
@@ -70,16 +70,16 @@ export function parseIni(lines: readonly TextLine[], dialect: Dialect): readonly
  * Checks whether a line continues the previous value, either after a backslash (systemd, Samba) or by being indented
  * further without being an assignment (`configparser`).
  */
-function continues({ indent, separator }: Assignment, previous: string, line: string): boolean {
-  if (headerOf(line) !== undefined) return false;
+function isContinuationLine({ indent, separator }: Assignment, previous: string, line: string): boolean {
+  if (parseSectionHeader(line) !== undefined) return false;
   const isDeeper = line.search(/\S/) > indent.length;
-  const isOwn = /^(?:[#;]|[\w. :*[\]\t-]+(?:=(?!=)|: ))/.test(line.trim());
-  if (previous.endsWith("\\")) return isDeeper || !isOwn;
-  return isDeeper && !isOwn && separator.trim() !== "";
+  const isStatement = /^(?:[#;]|[\w. :*[\]\t-]+(?:=(?!=)|: ))/.test(line.trim());
+  if (previous.endsWith("\\")) return isDeeper || !isStatement;
+  return isDeeper && !isStatement && separator.trim() !== "";
 }
 
 function parseAssignment(line: string, { delimiter, inlineComments }: Dialect): Assignment {
-  const code = line.slice(0, inlineComments ? commentStart(line) : undefined).trimEnd();
+  const code = line.slice(0, inlineComments ? findCommentStart(line) : undefined).trimEnd();
   const body = code.trimStart();
   const at = delimiter === " " ? body.search(/\s/) : body.indexOf(delimiter);
   const key = at < 0 ? body : body.slice(0, at).trimEnd();
@@ -94,5 +94,5 @@ function parseAssignment(line: string, { delimiter, inlineComments }: Dialect): 
 }
 
 /** Returns the offset of an inline comment, which starts with whitespace followed by `#` or `;` outside quotes. */
-const commentStart = (line: string): number | undefined =>
+const findCommentStart = (line: string): number | undefined =>
   [...line.matchAll(/"[^"]*"|'[^']*'|(\s[#;])/g)].find((match) => match[1] !== undefined)?.index;

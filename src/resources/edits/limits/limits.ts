@@ -48,12 +48,12 @@ interface LimitsFacts extends TextFile {
   readonly database?: AccountDatabase;
 }
 
-const types = ["soft", "hard"] as const;
+const limitTypes = ["soft", "hard"] as const;
 
 type Limits = Planned<LimitsSettings>["soft"];
 
 /** Returns the limits keyed by item name, or an empty object if the map is null or unknown. */
-const limitsIn = (limits: Limits) => (limits === null || limits instanceof Unknown ? {} : limits);
+const getKnownLimits = (limits: Limits) => (limits === null || limits instanceof Unknown ? {} : limits);
 
 const file = renderedFileHooks({
   render,
@@ -114,7 +114,7 @@ export const limitsKind = defineStep({
   },
   plan: {
     modify: ({ diff }) => planRenderedText(diff, { settings: limitsSettings, from: renderedFrom, render }),
-    needs: ({ planned }) => namedDomain(planned),
+    needs: ({ planned }) => requireDomainAccount(planned),
     check: ({ planned, facts, context }) => [
       ...checkOpenFiles(planned, facts).map(({ code, summary, detail }) =>
         errorDiagnostic(code, summary, detail),
@@ -129,7 +129,7 @@ export const limitsKind = defineStep({
 });
 
 function render(settings: Pick<Settings<LimitsSettings>, "domain" | "soft" | "hard">): string {
-  const lines = types.flatMap((type) =>
+  const lines = limitTypes.flatMap((type) =>
     Object.entries(settings[type] ?? {})
       .map(([item, value]) => `${settings.domain} ${type} ${item} ${value}\n`)
       .sort(),
@@ -145,8 +145,8 @@ function parseLimits(text: string): Pick<Settings<LimitsSettings>, "domain" | "s
     .filter((row) => row.length === 4);
   const domain = rows[0]?.[0] ?? "*";
   const limits = (type: string) => {
-    const own = rows.filter((row) => row[0] === domain && (row[1] === type || row[1] === "-"));
-    return own.length === 0 ? null : Object.fromEntries(own.map((row) => row.slice(2)));
+    const matchingRows = rows.filter((row) => row[0] === domain && (row[1] === type || row[1] === "-"));
+    return matchingRows.length === 0 ? null : Object.fromEntries(matchingRows.map((row) => row.slice(2)));
   };
   return { domain, soft: limits("soft"), hard: limits("hard") };
 }
@@ -157,10 +157,10 @@ function checkLimits({ soft, hard }: Config<LimitsSettings>): readonly Diagnosti
     return [errorDiagnostic("missing-argument", "Missing limits", 'Set "soft", "hard" or both.', where)];
   const amount = (value: Plain | undefined) =>
     typeof value !== "string" ? NaN : /^\d+$/.test(value) ? Number(value) : Infinity;
-  return Object.entries(limitsIn(soft))
+  return Object.entries(getKnownLimits(soft))
     .filter(
       ([item, value]) =>
-        item !== "nice" && item !== "priority" && amount(value) > amount(limitsIn(hard)[item]),
+        item !== "nice" && item !== "priority" && amount(value) > amount(getKnownLimits(hard)[item]),
     )
     .map(([item]) => ({
       ...errorDiagnostic(
@@ -174,7 +174,7 @@ function checkLimits({ soft, hard }: Config<LimitsSettings>): readonly Diagnosti
     }));
 }
 
-function namedDomain({ domain }: Planned<LimitsSettings>): readonly AccountRequirement[] {
+function requireDomainAccount({ domain }: Planned<LimitsSettings>): readonly AccountRequirement[] {
   if (typeof domain !== "string" || /[*%:]/.test(domain)) return [];
   return [
     { what: domain.startsWith("@") ? "group" : "user", name: domain.replace(/^@/, ""), attribute: "domain" },
@@ -182,9 +182,9 @@ function namedDomain({ domain }: Planned<LimitsSettings>): readonly AccountRequi
 }
 
 function checkOpenFiles(planned: Planned<LimitsSettings>, facts: LimitsFacts): readonly Refusal[] {
-  const most = facts.mostOpenFiles || Infinity;
-  if (!types.some((type) => Number(limitsIn(planned[type]).nofile) > most)) return [];
-  const detail = `The nofile limit exceeds the host's fs.nr_open value of ${most}. The kernel rejects such a limit, which can cause logins to fail. Lower the limit, or raise fs.nr_open in an earlier step.`;
+  const maxOpenFiles = facts.mostOpenFiles || Infinity;
+  if (!limitTypes.some((type) => Number(getKnownLimits(planned[type]).nofile) > maxOpenFiles)) return [];
+  const detail = `The nofile limit exceeds the host's fs.nr_open value of ${maxOpenFiles}. The kernel rejects such a limit, which can cause logins to fail. Lower the limit, or raise fs.nr_open in an earlier step.`;
   return [
     { do: "refuse", code: "open-files-limit-too-high", summary: "Open files limit is too high", detail },
   ];

@@ -25,7 +25,7 @@ test.each([
 });
 
 test("warns about nonewprivs only if the run uses sudo", () => {
-  const want = { domain: "*", soft: { nonewprivs: "1", maxlogins: "10" } };
-  expect(findLockouts(want, database, login)).toHaveLength(1);
-  expect(findLockouts(want, database, { user: "me", port: 22 })).toEqual([]);
+  const planned = { domain: "*", soft: { nonewprivs: "1", maxlogins: "10" } };
+  expect(findLockouts(planned, database, login)).toHaveLength(1);
+  expect(findLockouts(planned, database, { user: "me", port: 22 })).toEqual([]);
 });

@@ -15,7 +15,7 @@ import {
 import type { LimitsSettings } from "./schema.ts";
 
 /** Checks whether a limits domain applies to a user, by name, wildcard, group, or range of user or group IDs. */
-function coversUser(domain: string, name: string, database: AccountDatabase): boolean {
+function appliesToUser(domain: string, name: string, database: AccountDatabase): boolean {
   const groups = listUserGroups(database, name);
   const [, sign, min, max] = /^([@%]?)(\d*):(\d*)$/.exec(domain) ?? [];
   if (sign === undefined)
@@ -34,7 +34,7 @@ export function findLockouts(
   database: AccountDatabase,
   { user, sudo }: RunLogin,
 ): readonly Diagnostic[] {
-  if (user === "root" || typeof planned.domain !== "string" || !coversUser(planned.domain, user, database))
+  if (user === "root" || typeof planned.domain !== "string" || !appliesToUser(planned.domain, user, database))
     return [];
   return (["soft", "hard"] as const).flatMap((type) =>
     knownEntries(planned[type]).flatMap(([item, value]) => {

@@ -15,14 +15,14 @@ export const limitsPath = (name: string): string => `/etc/security/limits.d/${na
 /** The settings from which the content of the limits file is rendered. */
 export const renderedFrom = ["domain", "soft", "hard"] as const;
 
-const items =
+const limitItems =
   "as core cpu data fsize locks maxlogins maxsyslogins memlock msgqueue nice nofile nonewprivs nproc priority rss rtprio rttime sigpending stack".split(
     " ",
   );
 
-function badLimit(item: string, value: string, show: Show): string | undefined {
-  if (!items.includes(item))
-    return `must use item names from limits.conf(5) as keys${show(`, not "${item}". ${suggestOrListChoices(item, items).replace(/\.$/, "")}`)}`;
+function checkLimit(item: string, value: string, show: Show): string | undefined {
+  if (!limitItems.includes(item))
+    return `must use item names from limits.conf(5) as keys${show(`, not "${item}". ${suggestOrListChoices(item, limitItems).replace(/\.$/, "")}`)}`;
   const found = show(`, not ${item} = "${value}"`);
   if (item === "nice" || item === "priority")
     return /^(-?1?\d|-20)$/.test(value)
@@ -40,20 +40,20 @@ function badLimit(item: string, value: string, show: Show): string | undefined {
  */
 const maxDomainBytes = 512;
 
-function badDomain(domain: string): string | undefined {
+function checkDomain(domain: string): string | undefined {
   if (Buffer.byteLength(domain) > maxDomainBytes) return `must not be longer than ${maxDomainBytes} bytes`;
   return /^[^\s#]+$/.test(domain) && !hasLineBreak(domain)
     ? undefined
     : "must be a user name, @group, an ID range or *, and must not contain whitespace";
 }
 
-const limits = (description: string) =>
+const limitsSetting = (description: string) =>
   stringMap({
     optional: true,
     description,
     check: (all, show) =>
       Object.entries(all)
-        .map(([item, value]) => badLimit(item, value, show))
+        .map(([item, value]) => checkLimit(item, value, show))
         .find(Boolean),
   });
 
@@ -74,12 +74,12 @@ export const limitsSettings = {
     required: true,
     description:
       "The users that the limits apply to: a user name, `@group`, an ID range such as `1000:`, or `*`. On Debian and Ubuntu, limits apply to root only if the domain is `root`.",
-    check: badDomain,
+    check: checkDomain,
   }),
-  soft: limits(
+  soft: limitsSetting(
     "The soft limits, keyed by item, such as `{ nofile = 4096 }`. These limits are in effect when a session starts. Sizes are in KiB and `cpu` is in minutes. Use `unlimited` to remove a limit.",
   ),
-  hard: limits(
+  hard: limitsSetting(
     "The hard limits, in the same format as `soft`. A user can raise a soft limit up to its hard limit.",
   ),
   rendered: renderedText(renderedFrom),

@@ -14,7 +14,7 @@ import {
   warnAboutHardLinks,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { consequences } from "./edit.ts";
+import { predictEditEffects } from "./edit.ts";
 import type { LineSettings } from "./schema.ts";
 
 /**
@@ -28,33 +28,35 @@ export function checkEdit(
   file: Pick<PathFacts, "names" | "mode" | "shared">,
   isKnown: boolean,
 ): readonly Diagnostic[] {
-  const about = [...warnAboutHardLinks(planned, file.names), ...checkInPlaceWrite(planned, file)];
-  if (!isKnown) return about;
-  const { goes, misses } = consequences(content, planned);
+  const fileWarnings = [...warnAboutHardLinks(planned, file.names), ...checkInPlaceWrite(planned, file)];
+  if (!isKnown) return fileWarnings;
+  const { goes, misses } = predictEditEffects(content, planned);
   return [
-    ...about,
-    ...(goes.length === 0 ? [] : [linesGo(planned, goes, file)]),
+    ...fileWarnings,
+    ...(goes.length === 0 ? [] : [warnAboutRemovedLines(planned, goes, file)]),
     ...(misses === undefined ? [] : [unmatchedAnchorWarning(planned.path, misses, "line")]),
   ];
 }
 
-const mostShown = 10;
+const maxLinesShown = 10;
 /** The maximum number of characters of a line that a warning shows. */
-const longestShown = 200;
+const maxLineLengthShown = 200;
 
 /**
  * Returns a warning that lists the lines that an edit will replace or remove. The lines are omitted if the file is
  * private.
  */
-export function linesGo(
+export function warnAboutRemovedLines(
   { path, state }: Pick<Planned<LineSettings>, "path"> & Partial<Pick<Planned<LineSettings>, "state">>,
   goes: readonly string[],
   file: Pick<PathFacts, "mode">,
 ): Diagnostic {
   const subject = goes.length === 1 ? "1 line" : `${goes.length} lines`;
   const sentence = `On the host, ${subject} will be ${state === "absent" ? "removed from" : "replaced in"} ${path}`;
-  const shown = goes.slice(0, mostShown).map((text) => `  ${JSON.stringify(text.slice(0, longestShown))}`);
-  const more = goes.length > mostShown ? [`  (and ${goes.length - mostShown} more)`] : [];
+  const shown = goes
+    .slice(0, maxLinesShown)
+    .map((text) => `  ${JSON.stringify(text.slice(0, maxLineLengthShown))}`);
+  const more = goes.length > maxLinesShown ? [`  (and ${goes.length - maxLinesShown} more)`] : [];
   const found = warningDiagnostic(
     state === "absent" ? "lines-removed" : "line-replaced",
     state === "absent" ? "Lines will be removed" : "Line will be replaced",

@@ -14,18 +14,23 @@ import type { LineSettings } from "./schema.ts";
 
 /** Validates the settings of a line step. Warnings are only returned if there are no errors. */
 export function checkLine(config: Config<LineSettings>): readonly Diagnostic[] {
-  const wrong = [
-    ...whyWrong(config),
+  const errors = [
+    ...findSettingErrors(config),
     ...(typeof config.line === "string" ? checkLineLength(config, "line", config.line) : []),
   ];
-  return wrong.length > 0 ? wrong : regexpMisses(config);
+  return errors.length > 0 ? errors : warnIfRegexpMissesLine(config);
 }
 
 /**
  * Warns if `regexp` does not match `line`. A later change to `line` would then add a second line instead of replacing
  * the first.
  */
-function regexpMisses({ line, regexp, state, backrefs }: Config<LineSettings>): readonly Diagnostic[] {
+function warnIfRegexpMissesLine({
+  line,
+  regexp,
+  state,
+  backrefs,
+}: Config<LineSettings>): readonly Diagnostic[] {
   const isKnown = typeof line === "string" && typeof regexp === "string" && backrefs !== true;
   if (!isKnown || state !== "present" || compileRegexp(regexp).test(line)) return [];
   return [
@@ -38,7 +43,7 @@ function regexpMisses({ line, regexp, state, backrefs }: Config<LineSettings>): 
   ];
 }
 
-function whyWrong(config: Config<LineSettings>): readonly Diagnostic[] {
+function findSettingErrors(config: Config<LineSettings>): readonly Diagnostic[] {
   const wrong = (attribute: string, code: string, summary: string, detail: string) => [
     errorDiagnostic(code, summary, detail, { attribute: at(attribute) }),
   ];
@@ -59,7 +64,7 @@ function whyWrong(config: Config<LineSettings>): readonly Diagnostic[] {
       'The setting "line" is required when "state" is "present". Set "line", or set state = "absent" to remove the matching lines.',
     );
   }
-  if (typeof regexp === "string" && matchesAll(regexp)) {
+  if (typeof regexp === "string" && matchesEveryLine(regexp)) {
     return wrong(
       "regexp",
       "regexp-matches-every-line",
@@ -93,7 +98,7 @@ function whyWrong(config: Config<LineSettings>): readonly Diagnostic[] {
 }
 
 /** Checks whether a regular expression appears to match every line, by testing it against a few unrelated strings. */
-function matchesAll(source: string): boolean {
+function matchesEveryLine(source: string): boolean {
   const regexp = compileRegexp(source);
   return ["", "\u0001", "conn3x 0 #"].every((text) => regexp.test(text));
 }

@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { measureCpuSeconds } from "../../../../test/support/timing.ts";
 import { joinLines, splitLines } from "../../framework/text/lines.ts";
-import { findLine, hasUnwanted, type Line, withLine, withoutUnwanted } from "./edit.ts";
+import { findLine, hasUnwantedLine, type LineEdit, removeUnwantedLines, withLine } from "./edit.ts";
 
-const wish = (settings: Partial<Line>): Line => ({
+const lineSettings = (settings: Partial<LineEdit>): LineEdit => ({
   line: null,
   regexp: null,
   state: "present",
@@ -13,11 +13,11 @@ const wish = (settings: Partial<Line>): Line => ({
   insert_before: null,
   ...settings,
 });
-const edited = (content: string, settings: Partial<Line>, before?: string) =>
-  withLine(Buffer.from(content), wish(settings), before).toString();
+const editText = (content: string, settings: Partial<LineEdit>, before?: string) =>
+  withLine(Buffer.from(content), lineSettings(settings), before).toString();
 
 describe("withLine", () => {
-  test.each<[string, string, Partial<Line>, string]>([
+  test.each<[string, string, Partial<LineEdit>, string]>([
     ["appends the line to the end of the file", "a\nb\n", { line: "c" }, "a\nb\nc\n"],
     ["writes the first line of an empty file", "", { line: "c" }, "c\n"],
     ["adds a missing line ending before appending", "a\nUseDNS no", { line: "c" }, "a\nUseDNS no\nc\n"],
@@ -73,15 +73,15 @@ describe("withLine", () => {
     ],
     ["supports case-insensitive patterns", "PORT 1\n", { line: "Port 2", regexp: "(?i)^port" }, "Port 2\n"],
   ])("%s", (_, content, settings, result) => {
-    expect(edited(content, settings)).toBe(result);
+    expect(editText(content, settings)).toBe(result);
   });
 
   test("replaces the previously applied line, or appends the line if the previous one is gone", () => {
-    expect(edited("a\nold\nb\n", { line: "new" }, "old")).toBe("a\nnew\nb\n");
-    expect(edited("a\nb\n", { line: "new" }, "old")).toBe("a\nb\nnew\n");
+    expect(editText("a\nold\nb\n", { line: "new" }, "old")).toBe("a\nnew\nb\n");
+    expect(editText("a\nb\n", { line: "new" }, "old")).toBe("a\nb\nnew\n");
   });
 
-  test.each<[string, string, Partial<Line>, string]>([
+  test.each<[string, string, Partial<LineEdit>, string]>([
     [
       "allows a digit after a reference",
       "host=x\n",
@@ -99,20 +99,20 @@ describe("withLine", () => {
       "a\n",
     ],
   ])("with backrefs, %s", (_, content, settings, result) => {
-    expect(edited(content, { ...settings, backrefs: true })).toBe(result);
+    expect(editText(content, { ...settings, backrefs: true })).toBe(result);
   });
 
   test("treats a backreference as literal text without backrefs", () => {
-    expect(edited("host=x\n", { regexp: "^(host=).*", line: "\\1y" })).toBe("\\1y\n");
+    expect(editText("host=x\n", { regexp: "^(host=).*", line: "\\1y" })).toBe("\\1y\n");
   });
 
   test("matches pathological patterns without catastrophic backtracking", () => {
     const content = `${"a".repeat(50_000)}!\n`;
     const seconds = measureCpuSeconds(() => {
       for (const regexp of ["^(a+)+$", "^(a|aa)+$", "(a*)*b"]) {
-        expect(edited(content, { regexp, line: "x" })).toBe(`${content}x\n`);
-        expect(edited(content, { insert_after: regexp, line: "x" })).toBe(`${content}x\n`);
-        expect(hasUnwanted(Buffer.from(content), wish({ regexp }))).toBe(false);
+        expect(editText(content, { regexp, line: "x" })).toBe(`${content}x\n`);
+        expect(editText(content, { insert_after: regexp, line: "x" })).toBe(`${content}x\n`);
+        expect(hasUnwantedLine(Buffer.from(content), lineSettings({ regexp }))).toBe(false);
       }
     });
     expect(seconds).toBeLessThan(10);
@@ -120,7 +120,7 @@ describe("withLine", () => {
 
   test("preserves bytes that are not valid UTF-8", () => {
     const content = Buffer.from([0xff, 0xfe, 0x0a, 0x00, 0x0a]);
-    expect(withLine(content, wish({ line: "x" }), undefined)).toEqual(
+    expect(withLine(content, lineSettings({ line: "x" }), undefined)).toEqual(
       Buffer.concat([content, Buffer.from("x\n")]),
     );
   });
@@ -128,7 +128,7 @@ describe("withLine", () => {
 
 describe("findLine", () => {
   test("returns the matching line if it differs from the desired line", () => {
-    expect(findLine(Buffer.from("a\nx=1\n"), wish({ line: "x=2", regexp: "^x=" }))).toEqual({
+    expect(findLine(Buffer.from("a\nx=1\n"), lineSettings({ line: "x=2", regexp: "^x=" }))).toEqual({
       state: "other",
       index: 1,
       text: "x=1",
@@ -136,19 +136,19 @@ describe("findLine", () => {
     });
   });
   test("does not match part of a line", () => {
-    expect(findLine(Buffer.from("abc\n"), wish({ line: "b" }))).toEqual({ state: "missing" });
+    expect(findLine(Buffer.from("abc\n"), lineSettings({ line: "b" }))).toEqual({ state: "missing" });
   });
 });
 
 describe("removeUnwantedLines", () => {
-  test.each<[string, Partial<Line>, string]>([
+  test.each<[string, Partial<LineEdit>, string]>([
     ["a\nb\na\n", { line: "a" }, "b\n"],
     ["a\nb", { line: "b" }, "a\n"],
     ["x=1\ny\nx=2\n", { regexp: "^x=" }, "y\n"],
   ])("removes all matching lines from %j", (content, settings, result) => {
-    expect(hasUnwanted(Buffer.from(content), wish(settings))).toBe(true);
-    expect(withoutUnwanted(Buffer.from(content), wish(settings)).toString()).toBe(result);
-    expect(hasUnwanted(Buffer.from(result), wish(settings))).toBe(false);
+    expect(hasUnwantedLine(Buffer.from(content), lineSettings(settings))).toBe(true);
+    expect(removeUnwantedLines(Buffer.from(content), lineSettings(settings)).toString()).toBe(result);
+    expect(hasUnwantedLine(Buffer.from(result), lineSettings(settings))).toBe(false);
   });
 });
 
@@ -171,11 +171,11 @@ describe("properties", () => {
     });
     fc.assert(
       fc.property(bytes, settings, (content, chosen) => {
-        const once = withLine(Buffer.from(content), wish(chosen), undefined);
-        const again = withLine(once, wish(chosen), undefined);
+        const once = withLine(Buffer.from(content), lineSettings(chosen), undefined);
+        const again = withLine(once, lineSettings(chosen), undefined);
         // Replacing a line can expose an earlier match of the same pattern, so the second edit may still change the
         // file.
-        const settled = findLine(again, wish(chosen)).state;
+        const settled = findLine(again, lineSettings(chosen)).state;
         if (chosen.regexp === null) expect(again).toEqual(once);
         expect(["as_wanted", "other"]).toContain(settled);
       }),

@@ -15,7 +15,7 @@ import {
 } from "../../framework/index.ts";
 
 /** The settings that determine a line edit. Some values may be unknown during a plan. */
-export type Line = Anchors & {
+export type LineEdit = Anchors & {
   readonly line: MaybeUnknown<string | null>;
   readonly regexp: MaybeUnknown<string | null>;
   readonly state: MaybeUnknown<"present" | "absent">;
@@ -23,7 +23,7 @@ export type Line = Anchors & {
 };
 
 /** The result of searching a file for the desired line. */
-export type LineFound =
+export type LineSearchResult =
   | { readonly state: "as_wanted" }
   /** A line matches the pattern, but its text differs from the desired line. */
   | { readonly state: "other"; readonly index: number; readonly text: string; readonly wanted: string }
@@ -34,11 +34,11 @@ export type LineFound =
  *
  * @param settings the settings of a `conn3x_line` step whose `state` is `present`
  */
-export function findLine(content: Buffer, settings: Line): LineFound {
-  return find(splitLines(content), settings);
+export function findLine(content: Buffer, settings: LineEdit): LineSearchResult {
+  return searchLines(splitLines(content), settings);
 }
 
-function find(lines: readonly TextLine[], settings: Line): LineFound {
+function searchLines(lines: readonly TextLine[], settings: LineEdit): LineSearchResult {
   const line = String(settings.line);
   if (typeof settings.regexp === "string") {
     const regexp = compileRegexp(settings.regexp);
@@ -55,24 +55,24 @@ function find(lines: readonly TextLine[], settings: Line): LineFound {
 }
 
 /** Checks whether applying the line settings would change the file. */
-export const changes = (content: Buffer, settings: Line): boolean =>
+export const wouldChange = (content: Buffer, settings: LineEdit): boolean =>
   settings.state === "absent"
-    ? hasUnwanted(content, settings)
+    ? hasUnwantedLine(content, settings)
     : findLine(content, settings).state !== "as_wanted";
 
 /** Checks whether the file contains a line that `state = "absent"` would remove. */
-export const hasUnwanted = (content: Buffer, settings: Line): boolean =>
-  splitLines(content).some(isUnwanted(settings));
+export const hasUnwantedLine = (content: Buffer, settings: LineEdit): boolean =>
+  splitLines(content).some(createUnwantedLineMatcher(settings));
 
-const isUnwanted = (settings: Line): ((line: TextLine) => boolean) => {
+const createUnwantedLineMatcher = (settings: LineEdit): ((line: TextLine) => boolean) => {
   if (typeof settings.regexp !== "string") return ({ text }) => text === settings.line;
   const regexp = compileRegexp(settings.regexp);
   return ({ text }) => regexp.test(text);
 };
 
 /** Returns the content of the file without the lines that `state = "absent"` removes. */
-export const withoutUnwanted = (content: Buffer, settings: Line): Buffer => {
-  const unwanted = isUnwanted(settings);
+export const removeUnwantedLines = (content: Buffer, settings: LineEdit): Buffer => {
+  const unwanted = createUnwantedLineMatcher(settings);
   return joinLines(splitLines(content).filter((line) => !unwanted(line)));
 };
 
@@ -81,9 +81,9 @@ export const withoutUnwanted = (content: Buffer, settings: Line): Buffer => {
  *
  * @param before the line that the previous apply wrote, which is replaced if it is still in the file
  */
-export function withLine(content: Buffer, settings: Line, before: string | undefined): Buffer {
+export function withLine(content: Buffer, settings: LineEdit, before: string | undefined): Buffer {
   const lines = splitLines(content);
-  const found = find(lines, settings);
+  const found = searchLines(lines, settings);
   if (found.state === "as_wanted") return content;
   if (found.state === "other") return joinLines(replaceLine(lines, found.index, found.wanted));
   const line = String(settings.line);
@@ -99,14 +99,14 @@ export function withLine(content: Buffer, settings: Line, before: string | undef
  *
  * @param settings the settings of a `conn3x_line` step, all of which must be known
  */
-export function consequences(
+export function predictEditEffects(
   content: Buffer,
-  settings: Line,
+  settings: LineEdit,
 ): { readonly goes: readonly string[]; readonly misses?: "insert_before" | "insert_after" } {
   const lines = splitLines(content);
   if (settings.state === "absent")
-    return { goes: lines.filter(isUnwanted(settings)).map(({ text }) => text) };
-  const found = find(lines, settings);
+    return { goes: lines.filter(createUnwantedLineMatcher(settings)).map(({ text }) => text) };
+  const found = searchLines(lines, settings);
   if (found.state === "other") return { goes: [found.text] };
   if (found.state === "as_wanted") return { goes: [] };
   const misses = findUnmatchedAnchor(lines, settings);

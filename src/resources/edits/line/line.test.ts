@@ -11,7 +11,7 @@ import type { PathSubject } from "../../framework/paths/subject.ts";
 import { regularFile } from "../../framework/text/testing/files.ts";
 import { lineKind } from "./line.ts";
 
-const want = (settings: PlainObject): PlainObject => ({
+const lineObject = (settings: PlainObject): PlainObject => ({
   path: "/etc/conf",
   line: null,
   regexp: null,
@@ -80,45 +80,47 @@ describe("facts", () => {
 });
 
 describe("plan warnings", () => {
-  const reported = (settings: PlainObject, content: string, mode = 0o644) => {
+  const planDiagnostics = (settings: PlainObject, content: string, mode = 0o644) => {
     const found = file(content);
     if (found.state !== "present") throw new Error("is there");
     const facts = { ...found.facts, file: { ...regularFile, mode } };
-    return (lineKind.planCheck?.(want(settings), { state: "present", facts }) ?? []).map(
+    return (lineKind.planCheck?.(lineObject(settings), { state: "present", facts }) ?? []).map(
       ({ severity, summary, detail }) => [severity, summary, detail],
     );
   };
 
   test("lists the lines that will be removed or replaced", () => {
-    expect(reported({ regexp: "^a", state: "absent" }, "a1\nb\na 2\n")).toEqual([
+    expect(planDiagnostics({ regexp: "^a", state: "absent" }, "a1\nb\na 2\n")).toEqual([
       [
         "warning",
         "Lines will be removed",
         'On the host, 2 lines will be removed from /etc/conf:\n  "a1"\n  "a 2"',
       ],
     ]);
-    expect(reported({ regexp: "^a", line: "a=2" }, "a=1\nb\n")).toEqual([
+    expect(planDiagnostics({ regexp: "^a", line: "a=2" }, "a=1\nb\n")).toEqual([
       ["warning", "Line will be replaced", 'On the host, 1 line will be replaced in /etc/conf:\n  "a=1"'],
     ]);
-    expect(reported({ regexp: "^a", line: "a=1" }, "a=1\nb\n")).toEqual([]);
-    expect(reported({ line: "c" }, "a\n")).toEqual([]);
+    expect(planDiagnostics({ regexp: "^a", line: "a=1" }, "a=1\nb\n")).toEqual([]);
+    expect(planDiagnostics({ line: "c" }, "a\n")).toEqual([]);
   });
 
   test("hides the lines of a private file and truncates a long list", () => {
-    expect(reported({ regexp: "^a", state: "absent" }, "a SECRET\n", 0o600)).toEqual([
+    expect(planDiagnostics({ regexp: "^a", state: "absent" }, "a SECRET\n", 0o600)).toEqual([
       ["warning", "Lines will be removed", "On the host, 1 line will be removed from /etc/conf."],
     ]);
-    const [[, , detail = ""] = []] = reported({ regexp: "^a", state: "absent" }, "a\n".repeat(30));
+    const [[, , detail = ""] = []] = planDiagnostics({ regexp: "^a", state: "absent" }, "a\n".repeat(30));
     expect(detail.split("\n")).toHaveLength(12);
     expect(detail).toContain("(and 20 more)");
   });
 
   test.each(["insert_before", "insert_after"])("warns if %s matches no line", (name) => {
     const warned = [["warning", "Insertion point not found", expect.stringContaining(name)]];
-    expect(reported({ line: "c", [name]: "^Match" }, "a\n")).toEqual(warned);
-    expect(reported({ line: "c", [name]: "^a" }, "a\n")).toEqual([]);
-    expect(reported({ line: "a", [name]: "^Match" }, "a\n")).toEqual([]);
-    expect(reported({ line: "c", [name]: name === "insert_before" ? "BOF" : "EOF" }, "a\n")).toEqual([]);
+    expect(planDiagnostics({ line: "c", [name]: "^Match" }, "a\n")).toEqual(warned);
+    expect(planDiagnostics({ line: "c", [name]: "^a" }, "a\n")).toEqual([]);
+    expect(planDiagnostics({ line: "a", [name]: "^Match" }, "a\n")).toEqual([]);
+    expect(planDiagnostics({ line: "c", [name]: name === "insert_before" ? "BOF" : "EOF" }, "a\n")).toEqual(
+      [],
+    );
   });
 });
 
@@ -126,15 +128,15 @@ describe("file with multiple hard links", () => {
   const linked = file("a\n", 2);
 
   test("warns during the plan only if the file will be replaced", () => {
-    expect(lineKind.planCheck?.(want({ line: "b" }), linked)).toMatchObject([
+    expect(lineKind.planCheck?.(lineObject({ line: "b" }), linked)).toMatchObject([
       { severity: "warning", detail: expect.stringContaining("2 hard links") },
     ]);
-    expect(lineKind.planCheck?.(want({ line: "a" }), linked)).toEqual([]);
-    expect(lineKind.planCheck?.(want({ line: "b", unsafe_write: true }), linked)).toEqual([]);
+    expect(lineKind.planCheck?.(lineObject({ line: "a" }), linked)).toEqual([]);
+    expect(lineKind.planCheck?.(lineObject({ line: "b", unsafe_write: true }), linked)).toEqual([]);
   });
 
   test("writes the file in place if unsafe_write is set", () => {
-    expect(lineKind.operate(want({ line: "b", unsafe_write: true }), linked)).toMatchObject([
+    expect(lineKind.operate(lineObject({ line: "b", unsafe_write: true }), linked)).toMatchObject([
       { inPlace: true },
     ]);
   });
@@ -142,12 +144,12 @@ describe("file with multiple hard links", () => {
 
 describe("operate", () => {
   test("does nothing if the line already exists", () => {
-    expect(lineKind.operate(want({ line: "a" }), file("a\n"))).toEqual([]);
+    expect(lineKind.operate(lineObject({ line: "a" }), file("a\n"))).toEqual([]);
   });
 
   test("rewrites the whole file and passes on follow, validate and backup", () => {
-    const careful = want({ line: "b", follow: true, validate: "sshd -tf %s", backup: true });
-    expect(lineKind.operate(careful, file("a\n"))).toEqual([
+    const withOptions = lineObject({ line: "b", follow: true, validate: "sshd -tf %s", backup: true });
+    expect(lineKind.operate(withOptions, file("a\n"))).toEqual([
       {
         do: "put",
         path: "/etc/conf",
@@ -160,45 +162,51 @@ describe("operate", () => {
   });
 
   test("creates a missing file only if create is set", () => {
-    expect(lineKind.operate(want({ line: "a" }), file(undefined))).toMatchObject([{ do: "refuse" }]);
-    expect(lineKind.planCheck?.(want({ line: "a" }), file(undefined))).toMatchObject([{ severity: "error" }]);
-    const create = want({ line: "a", create: true });
+    expect(lineKind.operate(lineObject({ line: "a" }), file(undefined))).toMatchObject([{ do: "refuse" }]);
+    expect(lineKind.planCheck?.(lineObject({ line: "a" }), file(undefined))).toMatchObject([
+      { severity: "error" },
+    ]);
+    const create = lineObject({ line: "a", create: true });
     expect(lineKind.operate(create, file(undefined))).toMatchObject([{ content: Buffer.from("a\n") }]);
     expect(lineKind.planCheck?.(create, file(undefined))).toEqual([]);
   });
 
   test("treats a missing file as up to date if the line must be absent", () => {
-    const absent = want({ line: "a", state: "absent" });
+    const absent = lineObject({ line: "a", state: "absent" });
     expect(lineKind.operate(absent, file(undefined))).toEqual([]);
     expect(lineKind.exists?.({ content: undefined }, absent)).toBe(true);
     expect(lineKind.planCheck?.(absent, file(undefined))).toEqual([]);
   });
 
   test("keeps a matching line if the state is externally managed and no text is configured", () => {
-    const object = want({ regexp: "^x=", state: "present", drift: { mode: null, ignore: ["state"] } });
+    const object = lineObject({ regexp: "^x=", state: "present", drift: { mode: null, ignore: ["state"] } });
     expect(lineKind.operate(object, file("x=1\n"), object)).toEqual([]);
   });
 
   test("replaces the previously applied line when the text changes", () => {
-    const operations = lineKind.operate(want({ line: "new" }), file("old\nz\n"), want({ line: "old" }));
+    const operations = lineKind.operate(
+      lineObject({ line: "new" }),
+      file("old\nz\n"),
+      lineObject({ line: "old" }),
+    );
     expect(operations).toMatchObject([{ content: Buffer.from("new\nz\n") }]);
   });
 });
 
 describe("observe", () => {
   test("reports the actual text of the matching line", () => {
-    const object = want({ regexp: "^x=", line: "x=1" });
+    const object = lineObject({ regexp: "^x=", line: "x=1" });
     expect(lineKind.observe({ content: Buffer.from("x=2\n") }, object)).toEqual({ ...object, line: "x=2" });
     expect(lineKind.observe({ content: Buffer.from("x=1\n") }, object)).toEqual(object);
   });
   test("reports the state as present if a line that must be absent exists", () => {
-    const object = want({ regexp: "^x=", state: "absent" });
+    const object = lineObject({ regexp: "^x=", state: "absent" });
     expect(lineKind.observe({ content: Buffer.from("x=2\n") }, object)).toMatchObject({ state: "present" });
   });
 });
 
 test("removes only the exact line that the step wrote", () => {
-  const prior = want({ regexp: "^x=", line: "x=1", validate: "false %s" });
+  const prior = lineObject({ regexp: "^x=", line: "x=1", validate: "false %s" });
   expect(lineKind.remove(prior, file("x=0\nx=1\n"))).toEqual([
     { do: "put", path: "/etc/conf", content: Buffer.from("x=0\n"), follow: false },
   ]);
@@ -220,26 +228,32 @@ describe("file created for the line", () => {
   });
 
   test("deletes the file with its last line, even through a link, unless it has other content", () => {
-    const remove = (path: string, content: string, made: boolean) =>
-      lineKind.remove(want({ path, line: "a", follow: true }), file(content), made).flatMap((operation) => {
-        if (operation.do === "put") writeFileSync(operation.path, operation.content as Buffer);
-        if (operation.do !== "script") return [];
-        return [spawnSync("/bin/sh", [], { input: operation.script.text }).status];
-      });
+    const remove = (path: string, content: string, wasCreated: boolean) =>
+      lineKind
+        .remove(lineObject({ path, line: "a", follow: true }), file(content), wasCreated)
+        .flatMap((operation) => {
+          if (operation.do === "put") writeFileSync(operation.path, operation.content as Buffer);
+          if (operation.do !== "script") return [];
+          return [spawnSync("/bin/sh", [], { input: operation.script.text }).status];
+        });
     symlinkSync("target", join(root, "link"));
     for (const name of ["plain", "link"]) {
       writeFileSync(join(root, name), "a\n");
       expect(remove(join(root, name), "a\n", true)).toEqual([0]);
       expect(readdirSync(root)).toEqual(["link"]);
     }
-    for (const [content, made] of [
+    for (const [content, wasCreated] of [
       ["a\nb\n", true],
       ["a\n", false],
     ] as const) {
-      expect(remove(join(root, "plain"), content, made)).toEqual([]);
+      expect(remove(join(root, "plain"), content, wasCreated)).toEqual([]);
       expect(readdirSync(root)).toEqual(["link", "plain"]);
     }
-    const [removal] = lineKind.remove(want({ path: join(root, "plain"), line: "a" }), file("a\n"), true);
+    const [removal] = lineKind.remove(
+      lineObject({ path: join(root, "plain"), line: "a" }),
+      file("a\n"),
+      true,
+    );
     if (removal?.do !== "script") throw new Error("not a script");
     writeFileSync(join(root, "plain"), "written meanwhile");
     expect(spawnSync("/bin/sh", [], { input: removal.script.text }).status).toBe(1);
@@ -269,31 +283,33 @@ describe("check", () => {
     ["Unknown capture group", { line: "\\2", regexp: "(a)", backrefs: true }],
     ["Unknown capture group", { line: "\\g<b>", regexp: "(?<a>a)", backrefs: true }],
   ])("reports the error %s for %j", (summary, settings) => {
-    expect(lineKind.check?.(want(settings))).toMatchObject([{ summary }]);
+    expect(lineKind.check?.(lineObject(settings))).toMatchObject([{ summary }]);
   });
   test.each<PlainObject>([
     { regexp: "", state: "absent" },
     { regexp: ".*", state: "absent" },
     { regexp: "^", line: "a" },
   ])("rejects a pattern that matches every line: %j", (settings) => {
-    expect(lineKind.check?.(want(settings))).toMatchObject([
+    expect(lineKind.check?.(lineObject(settings))).toMatchObject([
       { severity: "error", summary: "Regular expression matches every line" },
     ]);
   });
   test("warns if the pattern does not match the configured line", () => {
     const warned = [{ severity: "warning", summary: "Regular expression does not match the line" }];
-    expect(lineKind.check?.(want({ line: "b=1", regexp: "^a=" }))).toMatchObject(warned);
-    expect(lineKind.check?.(want({ line: "b=1", regexp: "^a=", state: "present" }))).toMatchObject(warned);
-    expect(lineKind.check?.(want({ line: "a=1", regexp: "^#?a=" }))).toEqual([]);
-    expect(lineKind.check?.(want({ line: "b=1", regexp: "^a=", state: "absent" }))).toEqual([]);
-    expect(lineKind.check?.(want({ line: "b\\1", regexp: "^(a)", backrefs: true }))).toEqual([]);
+    expect(lineKind.check?.(lineObject({ line: "b=1", regexp: "^a=" }))).toMatchObject(warned);
+    expect(lineKind.check?.(lineObject({ line: "b=1", regexp: "^a=", state: "present" }))).toMatchObject(
+      warned,
+    );
+    expect(lineKind.check?.(lineObject({ line: "a=1", regexp: "^#?a=" }))).toEqual([]);
+    expect(lineKind.check?.(lineObject({ line: "b=1", regexp: "^a=", state: "absent" }))).toEqual([]);
+    expect(lineKind.check?.(lineObject({ line: "b\\1", regexp: "^(a)", backrefs: true }))).toEqual([]);
   });
   test.each<PlainObject>([
     { line: "a" },
     { regexp: "^a", state: "absent" },
     { line: "\\1\\g<1>\\\\", regexp: "(a)", backrefs: true },
   ])("accepts %j", (settings) => {
-    expect(lineKind.check?.(want(settings))).toEqual([]);
+    expect(lineKind.check?.(lineObject(settings))).toEqual([]);
   });
   test.each([
     ["regexp", "(a"],

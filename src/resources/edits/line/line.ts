@@ -33,7 +33,7 @@ import {
 } from "../../framework/index.ts";
 import { checkLine } from "./check.ts";
 import { checkEdit } from "./check-edit.ts";
-import { findLine, hasUnwanted, withLine, withoutUnwanted } from "./edit.ts";
+import { findLine, hasUnwantedLine, removeUnwantedLines, withLine } from "./edit.ts";
 import { type LineSettings, lineSettings } from "./schema.ts";
 
 export const lineKind = defineStep({
@@ -89,7 +89,7 @@ export const lineKind = defineStep({
  * masking secrets.
  */
 function formatId({ path, regexp, line }: Pick<Stored<LineSettings>, "path" | "regexp" | "line">): string {
-  const suffix = regexp ?? (line === null ? null : digest(line));
+  const suffix = regexp ?? (line === null ? null : hashLine(line));
   return suffix === null ? path : `${path}:${suffix}`;
 }
 
@@ -97,7 +97,7 @@ function formatId({ path, regexp, line }: Pick<Stored<LineSettings>, "path" | "r
  * Returns the first 12 hexadecimal digits of a line's SHA-256 hash, which are enough to distinguish the lines of a
  * file.
  */
-const digest = (line: string): string => createHash("sha256").update(line).digest("hex").slice(0, 12);
+const hashLine = (line: string): string => createHash("sha256").update(line).digest("hex").slice(0, 12);
 
 /**
  * Upgrades a version 0 ID, which contained the applied line, to the hashed form. The hash is computed from the ID
@@ -107,7 +107,7 @@ function hashStoredId(stored: JsonObject): JsonObject {
   const { id, path, regexp } = stored;
   if (typeof id !== "string" || typeof path !== "string" || typeof regexp === "string") return stored;
   const before = `${path}:`;
-  return id.startsWith(before) ? { ...stored, id: before + digest(id.slice(before.length)) } : stored;
+  return id.startsWith(before) ? { ...stored, id: before + hashLine(id.slice(before.length)) } : stored;
 }
 
 function readValues({
@@ -115,12 +115,12 @@ function readValues({
   facts: { content },
 }: ReadRequest<LineSettings, TextFile>): PartialValues<LineSettings> {
   if (content === undefined) return {};
-  if (settings.state === "absent") return hasUnwanted(content, settings) ? { state: "present" } : {};
+  if (settings.state === "absent") return hasUnwantedLine(content, settings) ? { state: "present" } : {};
   const found = findLine(content, settings);
   return found.state === "other" ? { line: found.text } : {};
 }
 
-const missingFile = (path: string) => ({
+const describeMissingFile = (path: string) => ({
   code: "file-not-found",
   summary: "File not found",
   detail: `The file ${path} does not exist on the host. Create it in an earlier step, or set create = true.`,
@@ -135,7 +135,7 @@ function checkPlan({ planned, facts }: CheckRequest<LineSettings, TextFile>): re
     return checkEdit(planned, content, file, isKnown);
   }
   if (planned.state === "absent" || planned.create === true) return [];
-  const { code, summary, detail } = missingFile(planned.path);
+  const { code, summary, detail } = describeMissingFile(planned.path);
   return [errorDiagnostic(code, summary, detail, { attribute: at("path") })];
 }
 
@@ -146,13 +146,13 @@ function writeLine(
 ): readonly Operation[] {
   const { content } = facts;
   if (desired.state === "absent") {
-    if (content === undefined || !hasUnwanted(content, desired)) return [];
-    return writeText(facts, withoutUnwanted(content, desired), toWriteOptions(desired));
+    if (content === undefined || !hasUnwantedLine(content, desired)) return [];
+    return writeText(facts, removeUnwantedLines(content, desired), toWriteOptions(desired));
   }
   // The step is configured as absent, but its state is externally managed and a matching line exists.
   if (desired.line === null) return [];
   if (content === undefined && desired.create !== true)
-    return [{ do: "refuse", ...missingFile(desired.path) }];
+    return [{ do: "refuse", ...describeMissingFile(desired.path) }];
   // If `regexp` is not set, the previously applied text identifies the line to replace.
   const previous = desired.regexp === null ? (prior?.line ?? undefined) : undefined;
   return writeText(facts, withLine(content ?? Buffer.alloc(0), desired, previous), toWriteOptions(desired));
@@ -169,8 +169,13 @@ function deleteLine({
 }: DeleteRequest<LineSettings, TextFile>): readonly Operation[] {
   const { content } = facts;
   const byText = { ...prior, regexp: null };
-  if (prior.state === "absent" || prior.backrefs || content === undefined || !hasUnwanted(content, byText))
+  if (
+    prior.state === "absent" ||
+    prior.backrefs ||
+    content === undefined ||
+    !hasUnwantedLine(content, byText)
+  )
     return [];
-  const rest = withoutUnwanted(content, byText);
+  const rest = removeUnwantedLines(content, byText);
   return writeRemainder(facts, rest, toWriteOptions({ ...prior, validate: null }), createdContainer);
 }

@@ -16,7 +16,7 @@ import {
   string,
   writeSettings,
 } from "../../framework/index.ts";
-import { changes, type Line } from "./edit.ts";
+import { type LineEdit, wouldChange } from "./edit.ts";
 
 const editSettings = ["line", "regexp", "state", "backrefs"] as const;
 
@@ -26,8 +26,8 @@ type EditSetting = (typeof editSettings)[number];
  * Describes how a line step uses its path, for conflict detection. A line that must be absent does not require the file
  * to exist.
  */
-const fileOfLine: Occupies<EditSetting | "follow"> = (known) => {
-  const edits = editOf(known);
+const describeOccupiedFile: Occupies<EditSetting | "follow"> = (known) => {
+  const edits = createChangeTest(known);
   const what = known("state") === "absent" ? "nothing" : "file";
   return { what, followsLinks: known("follow") === true, ...(edits && { edits }) };
 };
@@ -36,20 +36,20 @@ const fileOfLine: Occupies<EditSetting | "follow"> = (known) => {
  * Returns a function that checks whether the step would change a given file content, or undefined if a setting is
  * unknown or invalid.
  */
-function editOf(known: SettingReader<EditSetting>): Occupant["edits"] {
+function createChangeTest(known: SettingReader<EditSetting>): Occupant["edits"] {
   const [line, regexp, state, backrefs] = editSettings.map(known);
   const isKnown = line !== undefined && regexp !== undefined && state !== undefined && backrefs !== undefined;
   if (!isKnown || (typeof regexp === "string" && checkRegexp(regexp, hideValues) !== undefined))
     return undefined;
   // The cast is safe because the values come from this step's settings. The reader only returns them untyped.
-  const settings = { line, regexp, state, backrefs } as Line;
-  return (content) => changes(Buffer.from(content), settings);
+  const settings = { line, regexp, state, backrefs } as LineEdit;
+  return (content) => wouldChange(Buffer.from(content), settings);
 }
 
 export type LineSettings = typeof lineSettings;
 
 export const lineSettings = {
-  path: absolutePath(fileOfLine),
+  path: absolutePath(describeOccupiedFile),
   line: string({
     optional: true,
     observed: true,

@@ -21,7 +21,7 @@ export type Replacement = {
  * Returns the replacement settings, or undefined if one of them is unknown or an imported object has no `replacement`
  * yet.
  */
-export function knownReplacement(
+export function getKnownReplacement(
   settings: { readonly [K in keyof Replacement]: Plain | undefined },
 ): Replacement | undefined {
   const { regexp, replacement, after, before } = settings;
@@ -32,24 +32,24 @@ export function knownReplacement(
 }
 
 /** Compiles a regular expression in multiline mode, in which `^` and `$` match at the start and end of each line. */
-const multiline = (source: string) => compileRegexp(`(?m)${source}`);
+const compileMultiline = (source: string) => compileRegexp(`(?m)${source}`);
 
 /**
  * Returns the offsets of the text between the matches of `after` and `before`, or undefined if either pattern does not
  * match.
  */
-function region(
+function findSearchRange(
   text: string,
   { after, before }: Replacement,
 ): readonly [start: number, end: number] | undefined {
-  const [opening] = after !== null ? multiline(after).matches(text) : [{ end: 0 }];
+  const [opening] = after !== null ? compileMultiline(after).matches(text) : [{ end: 0 }];
   if (opening === undefined) return undefined;
   if (before === null) return [opening.end, text.length];
-  const [closing] = multiline(before).matches(text.slice(opening.end));
+  const [closing] = compileMultiline(before).matches(text.slice(opening.end));
   return closing && [opening.end, opening.end + closing.start];
 }
 
-export interface Replaced {
+export interface ReplaceResult {
   readonly text: string;
   readonly matches: number;
   /** The number of matches that differ from their replacement. */
@@ -57,13 +57,13 @@ export interface Replaced {
 }
 
 /** Replaces every match in the search range and counts the matches. The original line endings are preserved. */
-export function replaceAll(original: string, settings: Replacement): Replaced {
+export function replaceAll(original: string, settings: Replacement): ReplaceResult {
   const [text, restore] = normalizeLineEndings(original);
-  const bounds = region(text, settings);
+  const bounds = findSearchRange(text, settings);
   if (bounds === undefined) return { text: original, matches: 0, changes: 0 };
   const [start, end] = bounds;
   let [result, position, matches, changes] = ["", 0, 0, 0];
-  for (const match of multiline(settings.regexp).matches(text.slice(start, end))) {
+  for (const match of compileMultiline(settings.regexp).matches(text.slice(start, end))) {
     const replacement = expandMatch(settings.replacement, match);
     result += text.slice(position, start + match.start) + replacement;
     position = start + match.end;
@@ -78,7 +78,7 @@ export function replaceAll(original: string, settings: Replacement): Replaced {
  *
  * @throws EditError if a second run would change the result again
  */
-export function replaceForGood(original: string, settings: Replacement): string {
+export function replaceIdempotently(original: string, settings: Replacement): string {
   const { text } = replaceAll(original, settings);
   if (replaceAll(text, settings).changes === 0) return text;
   throw new EditError(

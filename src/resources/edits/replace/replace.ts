@@ -38,8 +38,8 @@ import {
   warningDiagnostic,
   writeText,
 } from "../../framework/index.ts";
-import { linesGo } from "../line/check-edit.ts";
-import { knownReplacement, type Replacement, replaceAll, replaceForGood } from "./edit.ts";
+import { warnAboutRemovedLines } from "../line/check-edit.ts";
+import { getKnownReplacement, type Replacement, replaceAll, replaceIdempotently } from "./edit.ts";
 import { editSettings, type ReplaceSettings, replaceSettings } from "./schema.ts";
 
 export const replaceKind = defineStep({
@@ -63,7 +63,7 @@ export const replaceKind = defineStep({
     query: defineTextFileQuery(({ path, follow }: Planned<ReplaceSettings>) => [path, follow === true]),
     exists: ({ facts }) => facts.content !== undefined,
     values({ settings, facts }) {
-      const edit = knownReplacement(settings);
+      const edit = getKnownReplacement(settings);
       return { pending: edit === undefined ? 0 : replaceAll(getFileText(facts), edit).changes };
     },
     differences: {
@@ -86,8 +86,8 @@ export const replaceKind = defineStep({
     check: checkPlan,
   },
   apply({ desired, facts, prior }) {
-    const isLeftToHost = desired.pending === null && (prior?.pending ?? 0) > 0;
-    return isLeftToHost && facts.content !== undefined ? [] : replaceInFile(desired, facts);
+    const isExternallyManaged = desired.pending === null && (prior?.pending ?? 0) > 0;
+    return isExternallyManaged && facts.content !== undefined ? [] : replaceInFile(desired, facts);
   },
   import: importByRegexp,
   display: { title: ({ settings }) => `in ${settings.path}` },
@@ -111,14 +111,14 @@ function replaceInFile(desired: Replacement & WriteSettings, facts: TextFile): r
   if (content === undefined)
     return [refuseEdit(desired.path, new EditError("does not exist. Create it in an earlier step"))];
   if (replaceAll(getFileText(facts), desired).changes === 0) return [];
-  const text = tryEdit(() => replaceForGood(decodeUtf8(content), desired));
+  const text = tryEdit(() => replaceIdempotently(decodeUtf8(content), desired));
   return text instanceof EditError
     ? [refuseEdit(desired.path, text)]
     : writeText(facts, text, toWriteOptions(desired));
 }
 
 function checkPlan({ planned, facts }: CheckRequest<ReplaceSettings, TextFile>): readonly Diagnostic[] {
-  const edit = knownReplacement(planned);
+  const edit = getKnownReplacement(planned);
   if (edit === undefined) return [];
   const operations = replaceInFile({ ...planned, ...edit }, facts);
   const problems = checkWrite(planned, facts, operations);
@@ -126,24 +126,24 @@ function checkPlan({ planned, facts }: CheckRequest<ReplaceSettings, TextFile>):
   if (file === undefined || operations[0]?.do === "refuse") return problems;
   const old = getFileText(facts);
   const { text, matches } = replaceAll(old, edit);
-  if (matches === 0) return mayBeReplaced(old, edit.replacement) ? [] : [noMatch(planned.path)];
-  const staying = new Set(text.split(/\r?\n/));
-  const going = old.split(/\r?\n/).filter((line) => !staying.has(line));
+  if (matches === 0) return mayAlreadyBeReplaced(old, edit.replacement) ? [] : [noMatchWarning(planned.path)];
+  const remainingLines = new Set(text.split(/\r?\n/));
+  const replacedLines = old.split(/\r?\n/).filter((line) => !remainingLines.has(line));
   // If the replacement is sensitive, the old text is probably a secret too. Attaching the warning to `replacement`
   // hides both.
-  return going.length === 0
+  return replacedLines.length === 0
     ? problems
-    : [...problems, { ...linesGo(planned, going, file), attribute: at("replacement") }];
+    : [...problems, { ...warnAboutRemovedLines(planned, replacedLines, file), attribute: at("replacement") }];
 }
 
 /**
  * Checks whether the replacement may already have been applied, which is the case if the text contains all of its
  * literal parts.
  */
-const mayBeReplaced = (text: string, replacement: string): boolean =>
+const mayAlreadyBeReplaced = (text: string, replacement: string): boolean =>
   replacement.split(/\\(?:g<\w+>|.)/).every((literal) => text.includes(literal));
 
-const noMatch = (path: string): Diagnostic =>
+const noMatchWarning = (path: string): Diagnostic =>
   warningDiagnostic(
     "no-match-to-replace",
     "No match to replace",

@@ -11,23 +11,24 @@ import {
   string,
   writeSettings,
 } from "../../framework/index.ts";
-import { knownReplacement, replaceAll } from "./edit.ts";
+import { getKnownReplacement, replaceAll } from "./edit.ts";
 
 export const editSettings = ["regexp", "replacement", "after", "before"] as const;
 
-const editedFile: Occupies<(typeof editSettings)[number] | "follow"> = (known) => {
+const describeOccupiedFile: Occupies<(typeof editSettings)[number] | "follow"> = (known) => {
   const file = { what: "file", followsLinks: known("follow") === true } as const;
   const [regexp, replacement, after, before] = editSettings.map(known);
-  const edit = knownReplacement({ regexp, replacement, after, before });
-  const isBad = (source: string | null) => source !== null && checkRegexp(source, hideValues) !== undefined;
-  if (edit === undefined || [edit.regexp, edit.after, edit.before].some(isBad)) return file;
+  const edit = getKnownReplacement({ regexp, replacement, after, before });
+  const isInvalid = (source: string | null) =>
+    source !== null && checkRegexp(source, hideValues) !== undefined;
+  if (edit === undefined || [edit.regexp, edit.after, edit.before].some(isInvalid)) return file;
   return { ...file, edits: (content) => replaceAll(Buffer.from(content).toString(), edit).changes > 0 };
 };
 
 export type ReplaceSettings = typeof replaceSettings;
 
 export const replaceSettings = {
-  path: absolutePath(editedFile),
+  path: absolutePath(describeOccupiedFile),
   regexp: string({
     required: true,
     inheritsHostValue: true,

@@ -14,19 +14,24 @@ import {
   type Plain,
   tryEdit,
 } from "../../framework/index.ts";
-import { type Key, nested, type Parse } from "./format.ts";
+import { type DocumentParser, type KeyPath, nestValue } from "./format.ts";
 
 /** Returns the functions that find, write and remove a value in a file, using the parser for its format. */
-export const valuePart = (parse: Parse): FilePart<{ readonly key: Key }, { readonly value: Plain }> => ({
+export const createValuePart = (
+  parse: DocumentParser,
+): FilePart<{ readonly key: KeyPath }, { readonly value: Plain }> => ({
   locatedBy: ["key"],
   holds: ["value"],
   find(content, { key }) {
-    const value = valueAt(dataOf(parse, content), key);
+    const value = getValueAt(getCachedData(parse, content), key);
     return value === undefined ? undefined : { value };
   },
-  set: (content, { key, value }) => checked(parse, content, key, (text) => set(parse, text, key, value)),
-  unset: (content, { key }) => checked(parse, content, key, (text) => unset(parse, text, key)),
-  isEmpty: (content) => isHollow(dataOf(parse, content)) && !/#|\/[/*]/.test(content.toString()),
+  set: (content, { key, value }) =>
+    applyVerifiedEdit(parse, content, key, (text) => setValue(parse, text, key, value)),
+  unset: (content, { key }) =>
+    applyVerifiedEdit(parse, content, key, (text) => removeValue(parse, text, key)),
+  isEmpty: (content) =>
+    hasOnlyEmptyObjects(getCachedData(parse, content)) && !/#|\/[/*]/.test(content.toString()),
 });
 
 /**
@@ -43,30 +48,35 @@ function decode(content: Buffer): readonly [text: string, encode: (edited: strin
  * Runs `work` with a time limit, unless the file is small and cannot expand through YAML aliases. Enforcing the limit
  * requires an extra thread.
  */
-const limited = <T>(content: Buffer, work: () => T): T =>
-  content.length < 2048 && !(content.includes("&") && content.includes("*")) ? work() : withinTime(work);
+const runLimitedIfLarge = <T>(content: Buffer, work: () => T): T =>
+  content.length < 2048 && !(content.includes("&") && content.includes("*"))
+    ? work()
+    : runWithTimeLimit(work);
 
 /**
  * Caches the parsed data by buffer. All steps that edit the same file on a host share one buffer, so the file is parsed
  * only once.
  */
-const parsed = new WeakMap<Buffer, { readonly parse: Parse; readonly data: Plain | EditError }>();
+const parseCache = new WeakMap<
+  Buffer,
+  { readonly parse: DocumentParser; readonly data: Plain | EditError }
+>();
 
-function dataOf(parse: Parse, content: Buffer): Plain {
-  if (parsed.get(content)?.parse !== parse)
-    parsed.set(content, { parse, data: tryEdit(() => readData(parse, content)) });
-  const { data } = parsed.get(content)!;
+function getCachedData(parse: DocumentParser, content: Buffer): Plain {
+  if (parseCache.get(content)?.parse !== parse)
+    parseCache.set(content, { parse, data: tryEdit(() => readData(parse, content)) });
+  const { data } = parseCache.get(content)!;
   if (data instanceof EditError) throw data;
   return data;
 }
 
-function readData(parse: Parse, content: Buffer): Plain {
+function readData(parse: DocumentParser, content: Buffer): Plain {
   try {
-    const data = limited(content, () => parse(decode(content)[0]).value);
-    if (isDeeperThan(data, deepest)) throw new RangeError();
+    const data = runLimitedIfLarge(content, () => parse(decode(content)[0]).value);
+    if (isDeeperThan(data, maxDepth)) throw new RangeError();
     return data;
   } catch (error) {
-    throw error instanceof RangeError ? new EditError(`is nested more than ${deepest} levels deep`) : error;
+    throw error instanceof RangeError ? new EditError(`is nested more than ${maxDepth} levels deep`) : error;
   }
 }
 
@@ -74,59 +84,68 @@ function readData(parse: Parse, content: Buffer): Plain {
  * The maximum nesting depth of a document. It prevents a malicious file from overflowing the stack when its values are
  * compared or stored.
  */
-const deepest = 100;
+const maxDepth = 100;
 
 const isDeeperThan = (data: Plain, levels: number): boolean =>
   typeof data === "object" &&
   data !== null &&
   (levels === 0 || Object.values(data).some((item) => isDeeperThan(item, levels - 1)));
 
-const valueAt = (data: Plain, key: Key): Plain | undefined => key.reduce<Plain | undefined>(childOf, data);
+const getValueAt = (data: Plain, key: KeyPath): Plain | undefined =>
+  key.reduce<Plain | undefined>(getChild, data);
 
-function childOf(data: Plain | undefined, name: string): Plain | undefined {
+function getChild(data: Plain | undefined, name: string): Plain | undefined {
   if (Array.isArray(data)) return /^(0|[1-9]\d*)$/.test(name) ? data[Number(name)] : undefined;
   return isPlainObject(data) && Object.hasOwn(data, name) ? data[name] : undefined;
 }
 
-function set(parse: Parse, text: string, key: Key, value: Plain): string {
+function setValue(parse: DocumentParser, text: string, key: KeyPath, value: Plain): string {
   const document = parse(text);
-  const old = valueAt(document.value, key);
+  const old = getValueAt(document.value, key);
   if (isPlainObject(old) && isPlainObject(value) && Object.keys(value).length > 0) {
     // Update the members individually to preserve the comments between them.
     const differing = Object.keys(value).filter(
-      (name) => !isDeepStrictEqual(childOf(old, name), value[name]),
+      (name) => !isDeepStrictEqual(getChild(old, name), value[name]),
     );
     const surplus = Object.keys(old).filter((name) => !Object.hasOwn(value, name));
-    const added = differing.reduce((edited, name) => set(parse, edited, [...key, name], value[name]!), text);
-    return surplus.reduce((edited, name) => unset(parse, edited, [...key, name]), added);
+    const added = differing.reduce(
+      (edited, name) => setValue(parse, edited, [...key, name], value[name]!),
+      text,
+    );
+    return surplus.reduce((edited, name) => removeValue(parse, edited, [...key, name]), added);
   }
   if (old !== undefined) return document.replace(key, value);
-  const depth = key.findIndex((_, i) => valueAt(document.value, key.slice(0, i + 1)) === undefined);
+  const depth = key.findIndex((_, i) => getValueAt(document.value, key.slice(0, i + 1)) === undefined);
   const [parentKey, rest] = [key.slice(0, depth), key.slice(depth)];
-  const parent = valueAt(document.value, parentKey);
+  const parent = getValueAt(document.value, parentKey);
   if (isPlainObject(parent)) return document.insert(parentKey, rest, value);
-  if (parent === null && depth > 0) return document.replace(parentKey, nested(rest, value));
+  if (parent === null && depth > 0) return document.replace(parentKey, nestValue(rest, value));
   const found = Array.isArray(parent) ? "the list has no such element" : "its parent is a scalar value";
   throw new EditError(
     `has no place for key[${depth}] because ${found}. Correct "key", or set the parent value as a whole`,
   );
 }
 
-function unset(parse: Parse, text: string, key: Key): string {
+function removeValue(parse: DocumentParser, text: string, key: KeyPath): string {
   const document = parse(text);
-  if (!Array.isArray(valueAt(document.value, key.slice(0, -1)))) return document.remove(key);
+  if (!Array.isArray(getValueAt(document.value, key.slice(0, -1)))) return document.remove(key);
   throw new EditError(
     "has a list element at this key. Removing it would shift the next element into its position, so set the whole list instead",
   );
 }
 
-function checked(parse: Parse, content: Buffer, key: Key, edit: (text: string) => string): Buffer {
+function applyVerifiedEdit(
+  parse: DocumentParser,
+  content: Buffer,
+  key: KeyPath,
+  edit: (text: string) => string,
+): Buffer {
   const [text, encode] = decode(content);
-  const result = encode(limited(content, () => edit(text)));
-  const after = tryEdit(() => dataOf(parse, result));
+  const result = encode(runLimitedIfLarge(content, () => edit(text)));
+  const after = tryEdit(() => getCachedData(parse, result));
   if (
     !(after instanceof EditError) &&
-    isDeepStrictEqual(besides(after, key), besides(dataOf(parse, content), key))
+    isDeepStrictEqual(omitKey(after, key), omitKey(getCachedData(parse, content), key))
   )
     return result;
   throw new EditError(
@@ -138,14 +157,15 @@ function checked(parse: Parse, content: Buffer, key: Key, edit: (text: string) =
  * Returns a comparable form of the data that excludes the value at `key` and any parent objects that contain nothing
  * else.
  */
-function besides(data: Plain | undefined, [name, ...rest]: Key): unknown {
+function omitKey(data: Plain | undefined, [name, ...rest]: KeyPath): unknown {
   if (name === undefined || data === undefined || data === null) return undefined;
   const others = Object.entries(data).filter(([other]) => other !== name);
-  const inner = besides(childOf(data, name), rest);
+  const inner = omitKey(getChild(data, name), rest);
   return others.length === 0 && inner === undefined ? undefined : [new Map(others), inner];
 }
 
-const isHollow = (data: Plain): boolean => isPlainObject(data) && Object.values(data).every(isHollow);
+const hasOnlyEmptyObjects = (data: Plain): boolean =>
+  isPlainObject(data) && Object.values(data).every(hasOnlyEmptyObjects);
 
 let context: Context | undefined;
 
@@ -156,7 +176,7 @@ let context: Context | undefined;
  *
  * @throws EditError if the time limit is exceeded
  */
-export function withinTime<T>(work: () => T, seconds = 20): T {
+export function runWithTimeLimit<T>(work: () => T, seconds = 20): T {
   context ??= createContext();
   context.work = work;
   try {

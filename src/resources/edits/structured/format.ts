@@ -6,21 +6,21 @@
 import { EditError, type Plain } from "../../framework/index.ts";
 
 /** The path from the root of a document to a value. A list element is identified by its index as a string of digits. */
-export type Key = readonly string[];
+export type KeyPath = readonly string[];
 
 /** A parsed document with LF line endings. Each edit method returns the complete new text. */
 export interface Document {
   /** The data in the document. It is an empty object if the document contains no data. */
   readonly value: Plain;
   /** Replaces the value at `key`, which must exist. */
-  replace(key: Key, value: Plain): string;
+  replace(key: KeyPath, value: Plain): string;
   /**
    * Inserts a value at the relative path `rest` in the object at `parent`. That object must exist and must not contain
    * `rest[0]`.
    */
-  insert(parent: Key, rest: Key, value: Plain): string;
+  insert(parent: KeyPath, rest: KeyPath, value: Plain): string;
   /** Removes the object member at `key`, which must exist. */
-  remove(key: Key): string;
+  remove(key: KeyPath): string;
 }
 
 /**
@@ -28,7 +28,7 @@ export interface Document {
  *
  * @throws EditError if the text has a syntax error
  */
-export type Parse = (text: string) => Document;
+export type DocumentParser = (text: string) => Document;
 
 /** A range of text, given as offsets in UTF-16 code units. `end` is exclusive. */
 export interface Span {
@@ -53,11 +53,12 @@ export function lineEnd(text: string, at: number): number {
   return end < 0 ? text.length : end;
 }
 
-export const indentAt = (text: string, at: number): string =>
+export const getIndentAt = (text: string, at: number): string =>
   /^[ \t]*/.exec(text.slice(lineStart(text, at), at))![0];
 
 /** Indents every line except the first, which is appended to an existing line of the document. */
-export const hang = (text: string, indent: string): string => text.replace(/\n(?=[^\n])/g, `\n${indent}`);
+export const indentContinuationLines = (text: string, indent: string): string =>
+  text.replace(/\n(?=[^\n])/g, `\n${indent}`);
 
 export const removeLines = (text: string, { start, end }: Span): string =>
   splice(text, { start: lineStart(text, start), end: lineEnd(text, end) + 1 }, "");
@@ -66,17 +67,17 @@ export const appendLines = (text: string, lines: string): string =>
   `${text}${text === "" || text.endsWith("\n") ? "" : "\n"}${lines}\n`;
 
 /** Wraps a value in one nested object for each name in `key`. */
-export const nested = (key: Key, value: Plain): Plain =>
+export const nestValue = (key: KeyPath, value: Plain): Plain =>
   key.reduceRight<Plain>((inner, name) => ({ [name]: inner }), value);
 
 /**
  * Converts a parsed number to a configuration value without losing precision. Infinity and NaN become strings, because
  * configurations cannot represent them.
  */
-export function plainNumber(number: number | bigint): Plain {
+export function toPlainNumber(number: number | bigint): Plain {
   if (typeof number === "bigint") return Number.isSafeInteger(Number(number)) ? Number(number) : number;
   if (!Number.isFinite(number)) return String(number);
-  return Number.isInteger(number) ? plainNumber(BigInt(number)) : number;
+  return Number.isInteger(number) ? toPlainNumber(BigInt(number)) : number;
 }
 
 /**

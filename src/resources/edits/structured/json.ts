@@ -4,55 +4,66 @@
  */
 import type { MemberNode, Node, ObjectNode, ValueNode } from "@humanwhocodes/momoa";
 import { isPlainObject, type Plain } from "../../framework/index.ts";
-import { addMember, type Braces, removeMember } from "./braces.ts";
+import { addMember, type BracedSpan, removeMember } from "./braces.ts";
 import {
-  hang,
-  indentAt,
-  type Key,
-  nested,
-  type Parse,
-  plainNumber,
+  type DocumentParser,
+  getIndentAt,
+  indentContinuationLines,
+  type KeyPath,
+  nestValue,
   type Span,
   splice,
   syntaxError,
+  toPlainNumber,
 } from "./format.ts";
 
-export const parseJson: Parse = (source) => {
+export const parseJson: DocumentParser = (source) => {
   const text = source.trim() === "" ? "{}\n" : source;
-  const root = syntaxTree(text);
-  const nodeAt = (key: Key) => key.reduce(child, root);
+  const root = parseSyntaxTree(text);
+  const nodeAt = (key: KeyPath) => key.reduce(getChild, root);
   const unit = /^[ \t]+(?=")/m.exec(text)?.[0] ?? "  ";
   /** Returns the indentation unit for a node, or undefined if the node is on a single line and should stay that way. */
-  const unitIn = ({ loc }: Node) => (loc.start.line === loc.end.line ? undefined : unit);
+  const getIndentUnit = ({ loc }: Node) => (loc.start.line === loc.end.line ? undefined : unit);
   return {
-    value: plainOf(root, text),
+    value: toPlain(root, text),
     replace(key, value) {
-      const span = spanOf(nodeAt(key));
+      const span = getSpan(nodeAt(key));
       return splice(
         text,
         span,
-        hang(print(value, unitIn(nodeAt(key.slice(0, -1)))), indentAt(text, span.start)),
+        indentContinuationLines(
+          print(value, getIndentUnit(nodeAt(key.slice(0, -1)))),
+          getIndentAt(text, span.start),
+        ),
       );
     },
     insert(parent, rest, value) {
       const object = nodeAt(parent) as ObjectNode;
-      const braces = bracesOf(object);
+      const braces = getBracedSpan(object);
       if (text.slice(braces.start + 1, braces.end - 1).trim() === "")
-        return splice(text, braces, hang(print(nested(rest, value), unit), indentAt(text, braces.start)));
-      return addMember(text, braces, printMember(rest[0]!, nested(rest.slice(1), value), unitIn(object)));
+        return splice(
+          text,
+          braces,
+          indentContinuationLines(print(nestValue(rest, value), unit), getIndentAt(text, braces.start)),
+        );
+      return addMember(
+        text,
+        braces,
+        printMember(rest[0]!, nestValue(rest.slice(1), value), getIndentUnit(object)),
+      );
     },
     remove(key) {
       const object = nodeAt(key.slice(0, -1)) as ObjectNode;
       return removeMember(
         text,
-        bracesOf(object),
-        object.members.findLastIndex((member) => nameOf(member) === key.at(-1)),
+        getBracedSpan(object),
+        object.members.findLastIndex((member) => getMemberName(member) === key.at(-1)),
       );
     },
   };
 };
 
-function syntaxTree(text: string): ValueNode {
+function parseSyntaxTree(text: string): ValueNode {
   // The library is loaded lazily, so that runs without a JSON step do not pay for it.
   const { parse }: typeof import("@humanwhocodes/momoa") = require("@humanwhocodes/momoa");
   try {
@@ -62,28 +73,33 @@ function syntaxTree(text: string): ValueNode {
   }
 }
 
-const spanOf = ({ loc }: Node): Span => ({ start: loc.start.offset, end: loc.end.offset });
-const bracesOf = (object: ObjectNode): Braces => ({ ...spanOf(object), members: object.members.map(spanOf) });
-const nameOf = ({ name }: MemberNode): string => (name.type === "String" ? name.value : name.name);
+const getSpan = ({ loc }: Node): Span => ({ start: loc.start.offset, end: loc.end.offset });
+const getBracedSpan = (object: ObjectNode): BracedSpan => ({
+  ...getSpan(object),
+  members: object.members.map(getSpan),
+});
+const getMemberName = ({ name }: MemberNode): string => (name.type === "String" ? name.value : name.name);
 
 /**
  * Returns the child node with the given name or index. If a key is duplicated, the last one wins, as in most JSON
  * parsers.
  */
-const child = (node: ValueNode, name: string): ValueNode =>
+const getChild = (node: ValueNode, name: string): ValueNode =>
   node.type === "Array"
     ? node.elements[Number(name)]!.value
-    : (node as ObjectNode).members.findLast((member) => nameOf(member) === name)!.value;
+    : (node as ObjectNode).members.findLast((member) => getMemberName(member) === name)!.value;
 
-function plainOf(node: ValueNode, text: string): Plain {
+function toPlain(node: ValueNode, text: string): Plain {
   switch (node.type) {
     case "Object":
-      return Object.fromEntries(node.members.map((member) => [nameOf(member), plainOf(member.value, text)]));
+      return Object.fromEntries(
+        node.members.map((member) => [getMemberName(member), toPlain(member.value, text)]),
+      );
     case "Array":
-      return node.elements.map(({ value }) => plainOf(value, text));
+      return node.elements.map(({ value }) => toPlain(value, text));
     case "Number": {
       const digits = text.slice(node.loc.start.offset, node.loc.end.offset);
-      return plainNumber(/^-?\d+$/.test(digits) ? BigInt(digits) : node.value);
+      return toPlainNumber(/^-?\d+$/.test(digits) ? BigInt(digits) : node.value);
     }
     default:
       return "value" in node ? node.value : null;
@@ -96,18 +112,18 @@ function plainOf(node: ValueNode, text: string): Plain {
  * @param unit one level of indentation, or undefined to print everything on one line
  */
 function print(value: Plain, unit: string | undefined): string {
-  const between = (open: string, items: readonly string[], close: string) =>
+  const printItems = (open: string, items: readonly string[], close: string) =>
     unit === undefined || items.length === 0
       ? `${open}${items.join(", ")}${close}`
-      : `${open}${hang(`\n${items.join(",\n")}`, unit)}\n${close}`;
+      : `${open}${indentContinuationLines(`\n${items.join(",\n")}`, unit)}\n${close}`;
   if (Array.isArray(value))
-    return between(
+    return printItems(
       "[",
       value.map((item) => print(item, unit)),
       "]",
     );
   if (isPlainObject(value))
-    return between(
+    return printItems(
       "{",
       Object.entries(value).map(([name, item]) => printMember(name, item, unit)),
       "}",

@@ -11,9 +11,9 @@ import { jsonValueKind, tomlValueKind, yamlValueKind } from "./structured.ts";
  * A test case for one edit. If `value` is undefined, the key is removed. If `after` is a regular expression, it matches
  * the expected error.
  */
-type Row = readonly [before: string, key: string, value: Plain | undefined, after: string | RegExp];
+type EditCase = readonly [before: string, key: string, value: Plain | undefined, after: string | RegExp];
 
-const json: readonly Row[] = [
+const json: readonly EditCase[] = [
   [
     '{\n\t"a": 1.0, // c\n\t"b": 9007199254740993 /* d */\n}',
     "c",
@@ -39,7 +39,7 @@ const json: readonly Row[] = [
   [`${"[".repeat(200)}${"]".repeat(200)}`, "0", 1, /levels deep/],
 ];
 
-const yaml: readonly Row[] = [
+const yaml: readonly EditCase[] = [
   ["# c\na:    1   # d\nb: 'x'\nm: 0755\n", "a", "no", "# c\na:    \"no\"   # d\nb: 'x'\nm: 0755\n"],
   ["a:\n    b: 1 # c\n\n# d\ne:\n- 1\n", "a/m", "0755", 'a:\n    b: 1 # c\n    m: "0755"\n\n# d\ne:\n- 1\n'],
   ["#cloud-config\n", "a/b", 1, "#cloud-config\na:\n  b: 1\n"],
@@ -62,7 +62,7 @@ const yaml: readonly Row[] = [
   ["a: 1\n---\na: 2\n", "a", 3, /multiple YAML documents/],
 ];
 
-const toml: readonly Row[] = [
+const toml: readonly EditCase[] = [
   ["# c\n[t]\n  a = 0x10 # d\n\n[u]\n", "t/b", "x", '# c\n[t]\n  a = 0x10 # d\n  b = "x"\n\n[u]\n'],
   ["a = 0.5 # c\n", "a", 1, "a = 1.0 # c\n"],
   ["a = 2020-01-01\n", "a", "2021-02-03", "a = 2021-02-03\n"],
@@ -84,11 +84,11 @@ const scalar = fc.oneof(
   fc.string(),
   fc.constantFrom("on", "1e3", "~", "a\nb\n", "- a", "---", "1:30", 0.25),
 );
-const objectOf = (value: fc.Arbitrary<Plain>) =>
+const objectArbitrary = (value: fc.Arbitrary<Plain>) =>
   fc.dictionary(name, value, { maxKeys: 3, noNullPrototype: true });
-const around = (inner: fc.Arbitrary<Plain>) =>
-  fc.oneof(scalar, fc.array(inner, { maxLength: 2 }), objectOf(inner));
-const value = around(around(scalar));
+const nestArbitrary = (inner: fc.Arbitrary<Plain>) =>
+  fc.oneof(scalar, fc.array(inner, { maxLength: 2 }), objectArbitrary(inner));
+const value = nestArbitrary(nestArbitrary(scalar));
 
 describe.each([
   ["JSON", jsonValueKind, json, JSON.parse, JSON.stringify({ t: { a: [1] } }, null, 2)],
@@ -119,10 +119,10 @@ describe.each([
 
   test("produces output that a strict parser for the older format version reads correctly after any sequence of edits", () => {
     const edits = fc.array(fc.tuple(name, fc.option(value, { nil: undefined })), { maxLength: 8 });
-    const property = fc.property(edits, (series) => {
+    const property = fc.property(edits, (sequence) => {
       let text: string = start;
       const { t: expected } = read(start);
-      for (const [key, wanted] of series) {
+      for (const [key, wanted] of sequence) {
         const result = edit(text, settings(["t", key], wanted));
         if (result !== "unchanged") text = result;
         expected[key] = wanted;

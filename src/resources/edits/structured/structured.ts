@@ -31,8 +31,8 @@ import {
   stringList,
   writeSettings,
 } from "../../framework/index.ts";
-import { valuePart } from "./edit.ts";
-import type { Parse } from "./format.ts";
+import { createValuePart } from "./edit.ts";
+import type { DocumentParser } from "./format.ts";
 import { parseJson } from "./json.ts";
 import { parseToml } from "./toml.ts";
 import { parseYaml } from "./yaml.ts";
@@ -78,8 +78,8 @@ const valueSettings = (occupies: Occupies<"key" | "value" | "state" | "follow">)
   on_remove: onRemove,
 });
 
-function valueKind(format: string, parse: Parse, notes: string, example: string) {
-  const part = valuePart(parse);
+function defineValueKind(format: string, parse: DocumentParser, notes: string, example: string) {
+  const part = createValuePart(parse);
   const file = filePartHooks(part);
   return defineStep({
     name: `${format.toLowerCase()}_value`,
@@ -105,7 +105,7 @@ function valueKind(format: string, parse: Parse, notes: string, example: string)
   });
 }
 
-export const jsonValueKind = valueKind(
+export const jsonValueKind = defineValueKind(
   "JSON",
   parseJson,
   "Trailing commas are accepted.",
@@ -119,7 +119,7 @@ export const jsonValueKind = valueKind(
 }`,
 );
 
-export const yamlValueKind = valueKind(
+export const yamlValueKind = defineValueKind(
   "YAML",
   parseYaml,
   "The file must contain a single document. Conn3x refuses to edit a value that is shared with other keys through an alias. The file is parsed as YAML 1.2, so an existing unquoted `no` or `on` is a string.",
@@ -133,7 +133,7 @@ export const yamlValueKind = valueKind(
 }`,
 );
 
-export const tomlValueKind = valueKind(
+export const tomlValueKind = defineValueKind(
   "TOML",
   parseToml,
   "Specify dates and times as strings. An existing date or float keeps its TOML type when it is updated.",

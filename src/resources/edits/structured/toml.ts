@@ -1,37 +1,37 @@
 /** @module Parses TOML 1.1 and writes edits in TOML 1.0 syntax. Dates and times are represented as strings. */
 import type { AST } from "toml-eslint-parser";
 import { EditError, groupBy, isPlainObject, type Plain } from "../../framework/index.ts";
-import { addMember, type Braces, removeMember } from "./braces.ts";
+import { addMember, type BracedSpan, removeMember } from "./braces.ts";
 import {
   appendLines,
-  indentAt,
+  type DocumentParser,
+  getIndentAt,
   insertAt,
-  type Key,
+  type KeyPath,
   lineEnd,
-  type Parse,
-  plainNumber,
   removeLines,
   type Span,
   splice,
   syntaxError,
+  toPlainNumber,
 } from "./format.ts";
 
 type Table = AST.TOMLTopLevelTable | AST.TOMLTable | AST.TOMLInlineTable;
 
 /** A table or value together with its full key path. Numbers in `path` are array indexes. */
-interface Item {
+interface TomlItem {
   readonly path: readonly (string | number)[];
   readonly node: Table | AST.TOMLContentNode;
 }
 
-export const parseToml: Parse = (text) => {
-  const items = itemsOf(syntaxTree(text), []);
+export const parseToml: DocumentParser = (text) => {
+  const items = flattenItems(parseSyntaxTree(text), []);
   return {
-    value: plainOf(items, 0),
+    value: toPlain(items, 0),
     replace(key, value) {
       const node = items.find(({ path }) => path.length === key.length && startsWith(path, key))?.node;
       if (node !== undefined && node.type !== "TOMLTable")
-        return splice(text, spanOf(node), printLike(node, value));
+        return splice(text, getSpan(node), printWithSameType(node, value));
       return parseToml(remove(text, key)).insert([], key, value);
     },
     insert: (parent, rest, value) => insert(text, items, [...parent, ...rest], value),
@@ -39,7 +39,7 @@ export const parseToml: Parse = (text) => {
   };
 };
 
-function syntaxTree(text: string): AST.TOMLTopLevelTable {
+function parseSyntaxTree(text: string): AST.TOMLTopLevelTable {
   // The library is loaded lazily, so that runs without a TOML step do not pay for it.
   const { parseTOML }: typeof import("toml-eslint-parser") = require("toml-eslint-parser");
   try {
@@ -49,26 +49,26 @@ function syntaxTree(text: string): AST.TOMLTopLevelTable {
   }
 }
 
-const namesOf = ({ key }: AST.TOMLKeyValue): Key =>
+const getKeyNames = ({ key }: AST.TOMLKeyValue): KeyPath =>
   key.keys.map((part) => (part.type === "TOMLBare" ? part.name : part.value));
-const spanOf = ({ range: [start, end] }: AST.TOMLNode): Span => ({ start, end });
-const bracesOf = (table: AST.TOMLInlineTable): Braces => ({
-  ...spanOf(table),
-  members: table.body.map(spanOf),
+const getSpan = ({ range: [start, end] }: AST.TOMLNode): Span => ({ start, end });
+const getBracedSpan = (table: AST.TOMLInlineTable): BracedSpan => ({
+  ...getSpan(table),
+  members: table.body.map(getSpan),
 });
-const startsWith = (path: Item["path"], prefix: Item["path"]): boolean =>
+const startsWith = (path: TomlItem["path"], prefix: TomlItem["path"]): boolean =>
   prefix.length <= path.length && prefix.every((name, i) => String(name) === String(path[i]));
 
 /** Returns a node and all of its descendants, in document order. */
-function itemsOf(node: Item["node"], path: Item["path"]): readonly Item[] {
+function flattenItems(node: TomlItem["node"], path: TomlItem["path"]): readonly TomlItem[] {
   if (node.type === "TOMLValue") return [{ path, node }];
   const below =
     node.type === "TOMLArray"
-      ? node.elements.flatMap((element, i) => itemsOf(element, [...path, i]))
+      ? node.elements.flatMap((element, i) => flattenItems(element, [...path, i]))
       : node.body.flatMap((one) =>
           one.type === "TOMLTable"
-            ? itemsOf(one, one.resolvedKey)
-            : itemsOf(one.value, [...path, ...namesOf(one)]),
+            ? flattenItems(one, one.resolvedKey)
+            : flattenItems(one.value, [...path, ...getKeyNames(one)]),
         );
   return [{ path, node }, ...below];
 }
@@ -78,20 +78,20 @@ function itemsOf(node: Item["node"], path: Item["path"]): readonly Item[] {
  *
  * @param items the items whose paths share the same first `depth` elements
  */
-function plainOf(items: readonly Item[], depth: number): Plain {
+function toPlain(items: readonly TomlItem[], depth: number): Plain {
   const own = items.find(({ path }) => path.length === depth)?.node;
-  if (own?.type === "TOMLValue") return scalarOf(own);
+  if (own?.type === "TOMLValue") return toScalar(own);
   const below = items.filter(({ path }) => path.length > depth);
   const members = [...groupBy(below, ({ path }) => String(path[depth]))].map(
-    ([name, group]) => [name, plainOf(group, depth + 1)] as const,
+    ([name, group]) => [name, toPlain(group, depth + 1)] as const,
   );
   const isArray = own?.type === "TOMLArray" || typeof below[0]?.path[depth] === "number";
   return isArray ? members.map(([, value]) => value) : Object.fromEntries(members);
 }
 
-function scalarOf(node: AST.TOMLValue): Plain {
-  if (node.kind === "integer") return plainNumber(node.bigint);
-  if (node.kind === "float") return plainNumber(node.value);
+function toScalar(node: AST.TOMLValue): Plain {
+  if (node.kind === "integer") return toPlainNumber(node.bigint);
+  if (node.kind === "float") return toPlainNumber(node.value);
   return "datetime" in node ? node.datetime : node.value;
 }
 
@@ -99,15 +99,15 @@ function scalarOf(node: AST.TOMLValue): Plain {
  * Inserts a value into the innermost table that is explicitly defined. If that would require a dotted key, a new table
  * header is added instead where TOML allows it.
  */
-function insert(text: string, items: readonly Item[], key: Key, value: Plain): string {
+function insert(text: string, items: readonly TomlItem[], key: KeyPath, value: Plain): string {
   const { path, node } = items
     .filter((item) => "body" in item.node && startsWith(key, item.path))
     .reduce((outer, inner) => (inner.path.length > outer.path.length ? inner : outer));
   const table = node as Table;
   const rest = key.slice(path.length);
-  if (table.type === "TOMLInlineTable") return addMember(text, bracesOf(table), printPair(rest, value));
+  if (table.type === "TOMLInlineTable") return addMember(text, getBracedSpan(table), printPair(rest, value));
   const pairs = [...table.body].filter((one) => one.type === "TOMLKeyValue");
-  const isDotted = pairs.some((pair) => namesOf(pair)[0] === rest[0]);
+  const isDotted = pairs.some((pair) => getKeyNames(pair)[0] === rest[0]);
   if (rest.length > 1 && !isDotted && path.every((name) => typeof name === "string")) {
     const gap = text.trim() === "" ? "" : "\n";
     return appendLines(text, `${gap}[${printKey(key.slice(0, -1))}]\n${printPair(key.slice(-1), value)}`);
@@ -115,14 +115,14 @@ function insert(text: string, items: readonly Item[], key: Key, value: Plain): s
   const line = printPair(rest, value);
   const last = pairs.at(-1) ?? (table.type === "TOMLTable" ? table : undefined);
   if (last === undefined) return table.body.length === 0 ? appendLines(text, line) : `${line}\n\n${text}`;
-  return insertAt(text, lineEnd(text, last.range[1]), `\n${indentAt(text, last.range[0])}${line}`);
+  return insertAt(text, lineEnd(text, last.range[1]), `\n${getIndentAt(text, last.range[0])}${line}`);
 }
 
 /**
  * Removes a key from the document. A table can be spread over several headers and dotted keys, so these are removed one
  * at a time, starting with the last header.
  */
-function remove(text: string, key: Key): string {
+function remove(text: string, key: KeyPath): string {
   for (let rest = text; ; ) {
     const shorter = removeOne(rest, key);
     if (shorter === undefined) return rest;
@@ -130,23 +130,23 @@ function remove(text: string, key: Key): string {
   }
 }
 
-function removeOne(text: string, key: Key): string | undefined {
-  const items = itemsOf(syntaxTree(text), []);
+function removeOne(text: string, key: KeyPath): string | undefined {
+  const items = flattenItems(parseSyntaxTree(text), []);
   const nodes = items.filter(({ path }) => startsWith(path, key)).map(({ node }) => node);
   const node = nodes.findLast(({ type }) => type === "TOMLTable") ?? nodes[0];
   if (node === undefined) return undefined;
   const statement = node.parent.type === "TOMLKeyValue" ? node.parent : node;
   const { parent } = statement;
   return parent.type === "TOMLInlineTable"
-    ? removeMember(text, bracesOf(parent), parent.body.indexOf(statement as AST.TOMLKeyValue))
-    : removeLines(text, spanOf(statement));
+    ? removeMember(text, getBracedSpan(parent), parent.body.indexOf(statement as AST.TOMLKeyValue))
+    : removeLines(text, getSpan(statement));
 }
 
 /**
  * Serialises a value with the TOML type of the value that it replaces. Configurations have no dates and only one number
  * type, but programs that read TOML are strict about types.
  */
-function printLike(old: Item["node"], value: Plain): string {
+function printWithSameType(old: TomlItem["node"], value: Plain): string {
   if (old.type !== "TOMLValue") return print(value);
   if (old.kind === "float" && Number.isInteger(value)) return `${value}.0`;
   const isDate = typeof value === "string" && /^(\d{4}-\d\d-\d\d|\d\d:\d\d)[\d:.TZ +-]*$/.test(value);
@@ -162,6 +162,6 @@ function print(value: Plain): string {
   return pairs.length === 0 ? "{}" : `{ ${pairs.join(", ")} }`;
 }
 
-const printKey = (key: Key): string =>
+const printKey = (key: KeyPath): string =>
   key.map((name) => (/^[\w-]+$/.test(name) ? name : print(name))).join(".");
-const printPair = (key: Key, value: Plain): string => `${printKey(key)} = ${print(value)}`;
+const printPair = (key: KeyPath, value: Plain): string => `${printKey(key)} = ${print(value)}`;

@@ -4,103 +4,105 @@
  */
 import type { Pair, ParsedNode, YAMLMap, YAMLSeq } from "yaml";
 import { EditError, type Plain } from "../../framework/index.ts";
-import { addMember, type Braces, removeMember } from "./braces.ts";
+import { addMember, type BracedSpan, removeMember } from "./braces.ts";
 import {
   appendLines,
-  hang,
+  type DocumentParser,
+  indentContinuationLines,
   insertAt,
-  type Key,
+  type KeyPath,
   lineEnd,
   lineStart,
-  nested,
-  type Parse,
-  plainNumber,
+  nestValue,
   removeLines,
   type Span,
   splice,
   syntaxError,
+  toPlainNumber,
 } from "./format.ts";
 
 /** Loads the YAML library lazily, so that runs without a YAML step do not pay for it. */
-const yaml = (): typeof import("yaml") => require("yaml");
+const loadYaml = (): typeof import("yaml") => require("yaml");
 
 type Member = Pair<ParsedNode, ParsedNode | null>;
 
-export const parseYaml: Parse = (text) => {
-  const { root, value } = syntaxTree(text);
-  const nodeAt = (key: Key) => key.reduce(child, root);
+export const parseYaml: DocumentParser = (text) => {
+  const { root, value } = parseSyntaxTree(text);
+  const nodeAt = (key: KeyPath) => key.reduce(getChild, root);
   return {
     value: value ?? {},
     replace(key, wanted) {
       const parent = nodeAt(key.slice(0, -1));
-      if (isList(parent)) return splice(text, spanOf(text, nodeAt(key)!), printFlow(wanted));
+      if (isList(parent)) return splice(text, getSpan(text, nodeAt(key)!), printFlow(wanted));
       return setMember(text, asMap(parent), key.at(-1)!, wanted);
     },
     insert: (parent, rest, wanted) =>
       value === null
-        ? appendLines(text, printBlock(nested(rest, wanted)))
-        : setMember(text, asMap(nodeAt(parent)), rest[0]!, nested(rest.slice(1), wanted)),
+        ? appendLines(text, printBlock(nestValue(rest, wanted)))
+        : setMember(text, asMap(nodeAt(parent)), rest[0]!, nestValue(rest.slice(1), wanted)),
     remove: (key) => unsetMember(text, asMap(nodeAt(key.slice(0, -1))), key),
   };
 };
 
-function syntaxTree(text: string): { readonly root: ParsedNode | null; readonly value: Plain } {
-  const document = yaml().parseDocument(text, { intAsBigInt: true, merge: true });
+function parseSyntaxTree(text: string): { readonly root: ParsedNode | null; readonly value: Plain } {
+  const document = loadYaml().parseDocument(text, { intAsBigInt: true, merge: true });
   const [error] = document.errors;
   if (error?.code === "MULTIPLE_DOCS")
     throw new EditError("contains multiple YAML documents. Manage the file with a file step instead");
   if (error !== undefined) throw syntaxError("YAML", error.linePos?.[0].line);
   try {
-    return { root: document.contents, value: plainOf(document.toJS({ mapAsMap: true })) };
+    return { root: document.contents, value: toPlain(document.toJS({ mapAsMap: true })) };
   } catch {
     throw new EditError("contains undefined, circular or too many YAML aliases. Fix the aliases first");
   }
 }
 
-function plainOf(data: unknown): Plain {
+function toPlain(data: unknown): Plain {
   if (data instanceof Map)
-    return Object.fromEntries([...data].map(([name, item]) => [String(name), plainOf(item)]));
-  if (Array.isArray(data)) return data.map(plainOf);
-  if (typeof data === "number" || typeof data === "bigint") return plainNumber(data);
+    return Object.fromEntries([...data].map(([name, item]) => [String(name), toPlain(item)]));
+  if (Array.isArray(data)) return data.map(toPlain);
+  if (typeof data === "number" || typeof data === "bigint") return toPlainNumber(data);
   return data === null || typeof data === "boolean" ? data : String(data);
 }
 
-const viaAlias = () =>
+const aliasError = () =>
   new EditError(
     "defines this key through a YAML alias, which other keys may share. Replace the alias with a literal value first",
   );
 
 function asMap(node: ParsedNode | null): YAMLMap.Parsed {
-  if (!yaml().isMap(node)) throw viaAlias();
+  if (!loadYaml().isMap(node)) throw aliasError();
   return node;
 }
 
 function isList(node: ParsedNode | null): node is YAMLSeq.Parsed {
-  if (!yaml().isSeq(node)) return false;
-  if (!node.items.some(yaml().isPair)) return true;
+  if (!loadYaml().isSeq(node)) return false;
+  if (!node.items.some(loadYaml().isPair)) return true;
   throw new EditError(
     "has this key inside !!omap or !!pairs, which is not supported. Manage the file with a file step instead",
   );
 }
 
-const memberOf = (map: YAMLMap.Parsed, name: string): Member | undefined =>
-  map.items.find(({ key }) => yaml().isScalar(key) && String(key.value) === name);
+const findMember = (map: YAMLMap.Parsed, name: string): Member | undefined =>
+  map.items.find(({ key }) => loadYaml().isScalar(key) && String(key.value) === name);
 
-const child = (node: ParsedNode | null, name: string): ParsedNode | null =>
-  isList(node) ? (node.items[Number(name)] as ParsedNode) : (memberOf(asMap(node), name)?.value ?? null);
+const getChild = (node: ParsedNode | null, name: string): ParsedNode | null =>
+  isList(node) ? (node.items[Number(name)] as ParsedNode) : (findMember(asMap(node), name)?.value ?? null);
 
 /** Returns the span of a node, excluding the trailing comments and whitespace that the parser includes in its range. */
-function spanOf(text: string, node: ParsedNode | Member): Span {
-  if (yaml().isPair(node)) return { start: node.key.range[0], end: spanOf(text, node.value ?? node.key).end };
+function getSpan(text: string, node: ParsedNode | Member): Span {
+  if (loadYaml().isPair(node))
+    return { start: node.key.range[0], end: getSpan(text, node.value ?? node.key).end };
   const [start, end] = node.range;
-  if (yaml().isCollection(node) && !node.flow) return { start, end: spanOf(text, node.items.at(-1)!).end };
+  if (loadYaml().isCollection(node) && !node.flow)
+    return { start, end: getSpan(text, node.items.at(-1)!).end };
   const last = text.slice(0, end).trimEnd().length;
   return { start, end: last };
 }
 
-const bracesOf = (text: string, map: YAMLMap.Parsed): Braces => ({
-  ...spanOf(text, map),
-  members: map.items.map((member) => spanOf(text, member)),
+const getBracedSpan = (text: string, map: YAMLMap.Parsed): BracedSpan => ({
+  ...getSpan(text, map),
+  members: map.items.map((member) => getSpan(text, member)),
 });
 
 /**
@@ -108,8 +110,8 @@ const bracesOf = (text: string, map: YAMLMap.Parsed): Braces => ({
  * adding a new member.
  */
 function setMember(text: string, map: YAMLMap.Parsed, name: string, value: Plain): string {
-  const member = memberOf(map, name);
-  const old = member?.value ? spanOf(text, member.value) : undefined;
+  const member = findMember(map, name);
+  const old = member?.value ? getSpan(text, member.value) : undefined;
   const block = printBlock({ [name]: value });
   if (old !== undefined && old.end > old.start) {
     if (map.flow || /[[{]/.test(text[old.start]!)) return splice(text, old, printFlow(value));
@@ -119,18 +121,20 @@ function setMember(text: string, map: YAMLMap.Parsed, name: string, value: Plain
   const indent = " ".repeat(map.range[0] - lineStart(text, map.range[0]));
   // Replace the `{}` placeholder that is written when the last member of a block mapping is removed.
   if (text.startsWith(`${indent}{}\n`, map.range[0] - indent.length))
-    return splice(text, spanOf(text, map), hang(block, indent));
+    return splice(text, getSpan(text, map), indentContinuationLines(block, indent));
   if (map.flow) {
     const flow = `${printFlow(name)}: ${printFlow(value)}`;
-    return member ? splice(text, spanOf(text, member), flow) : addMember(text, bracesOf(text, map), flow);
+    return member
+      ? splice(text, getSpan(text, member), flow)
+      : addMember(text, getBracedSpan(text, map), flow);
   }
-  if (member !== undefined) return rewriteMember(text, member, hang(block, indent));
-  return insertAt(text, lineEnd(text, spanOf(text, map).end), hang(`\n${block}`, indent));
+  if (member !== undefined) return rewriteMember(text, member, indentContinuationLines(block, indent));
+  return insertAt(text, lineEnd(text, getSpan(text, map).end), indentContinuationLines(`\n${block}`, indent));
 }
 
 /** Replaces a whole member of a block mapping, preserving the comment on the line of its key. */
 function rewriteMember(text: string, member: Member, written: string): string {
-  const { start, end } = spanOf(text, member);
+  const { start, end } = getSpan(text, member);
   const firstEnd = lineEnd(text, start);
   const comment =
     end <= firstEnd
@@ -143,12 +147,12 @@ function rewriteMember(text: string, member: Member, written: string): string {
   );
 }
 
-function unsetMember(text: string, map: YAMLMap.Parsed, key: Key): string {
-  const member = memberOf(map, key.at(-1)!);
-  if (member === undefined) throw viaAlias();
+function unsetMember(text: string, map: YAMLMap.Parsed, key: KeyPath): string {
+  const member = findMember(map, key.at(-1)!);
+  if (member === undefined) throw aliasError();
   const index = map.items.indexOf(member);
-  if (map.flow) return removeMember(text, bracesOf(text, map), index);
-  const span = spanOf(text, member);
+  if (map.flow) return removeMember(text, getBracedSpan(text, map), index);
+  const span = getSpan(text, member);
   // An empty block mapping would be parsed as null, so write `{}` instead.
   if (map.items.length === 1 && key.length > 1) return splice(text, span, "{}");
   const next = map.items[index + 1];
@@ -171,26 +175,29 @@ const oneLineStrings = { ...style, blockQuote: false, doubleQuotedMinMultiLineLe
  * U+2028 and U+2029 as line breaks, which would let a string inject keys. They reject a file that contains any of the
  * other characters (YAML 1.1, "Character Set" and "Line Break Characters").
  */
-const needsEscape = /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g;
+const specialCharacterPattern = /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g;
 
-const escaped = (text: string): string =>
-  text.replace(needsEscape, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+const escapeSpecialCharacters = (text: string): string =>
+  text.replace(
+    specialCharacterPattern,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
 
 /** Checks whether a string must be double-quoted. An unquoted `=` has a special type in YAML 1.1. */
-const needsQuotes = (text: string): boolean => text.includes("\n") || text === "=" || escaped(text) !== text;
+const needsQuotes = (text: string): boolean =>
+  text.includes("\n") || text === "=" || escapeSpecialCharacters(text) !== text;
 
 function print(value: Plain, collectionStyle: "block" | "flow"): string {
-  const document = new (yaml().Document)(value, style);
-  yaml().visit(document, {
+  const document = new (loadYaml().Document)(value, style);
+  loadYaml().visit(document, {
     Scalar(_, scalar) {
       if (needsQuotes(String(scalar.value))) scalar.type = "QUOTE_DOUBLE";
     },
   });
   const layout = collectionStyle === "flow" ? { collectionStyle } : {};
-  return escaped(document.toString({ ...oneLineStrings, ...layout, flowCollectionPadding: false })).slice(
-    0,
-    -1,
-  );
+  return escapeSpecialCharacters(
+    document.toString({ ...oneLineStrings, ...layout, flowCollectionPadding: false }),
+  ).slice(0, -1);
 }
 
 const printBlock = (value: Plain): string => print(value, "block");

@@ -30,7 +30,7 @@ import {
   reportReadFailure,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { describeEntry, type LinkFacts, type LinkSubject, linkFacts } from "../link/facts.ts";
+import { describeEntry, type LinkFacts, type LinkSubject, linkQuery } from "../link/facts.ts";
 
 type AbsentSettings = typeof absentSettings;
 
@@ -61,12 +61,12 @@ type Entry = LinkFacts | null;
  * The query for the entry at the path. A missing entry is the desired state, so the query never reports the object as
  * absent.
  */
-const entryFacts: FactQuery<Entry, LinkSubject, { readonly path: string }> = {
+const entryQuery: FactQuery<Entry, LinkSubject, { readonly path: string }> = {
   subject: ({ path }) => [path, ""],
-  buildScript: linkFacts.buildScript,
-  parse: (...answer) =>
-    linkFacts
-      .parse(...answer)
+  buildScript: linkQuery.buildScript,
+  parse: (...args) =>
+    linkQuery
+      .parse(...args)
       .map((found) => (found.state === "absent" ? { ...found, state: "present", facts: null } : found)),
 };
 
@@ -83,7 +83,7 @@ export const absentKind = defineStep({
   validate: checkPath,
   occupies: { id: pathId, lock: pathLock },
   read: {
-    query: entryFacts,
+    query: entryQuery,
     isPresent: () => false,
     values: ({ facts }) => ({ exists: facts !== null }),
     differences: {
@@ -93,7 +93,7 @@ export const absentKind = defineStep({
     onFailure: reportReadFailure("path"),
   },
   preconditions: ({ planned, facts }) =>
-    willBeDeleted(planned, facts) && facts.kind === "directory" && !planned.recurse ? [notEmpty] : [],
+    willBeDeleted(planned, facts) && facts.kind === "directory" && !planned.recurse ? [notEmptyError] : [],
   plan: {
     modify({ diff }) {
       if (!diff.isIgnored("path") || diff.hasChange("path")) diff.setNew("exists", false);
@@ -121,7 +121,7 @@ const willBeDeleted = (
   entry: Entry,
 ): entry is LinkFacts => entry !== null && exists !== true;
 
-const notEmpty = persistentErrorAt(
+const notEmptyError = persistentErrorAt(
   "path",
   "directory-not-empty",
   "Directory is not empty",

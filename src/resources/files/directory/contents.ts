@@ -29,12 +29,12 @@ import {
   Unknown,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { findAll, findExtra } from "./purge.ts";
-import { findOthers, recursive } from "./recurse.ts";
+import { findAllEntries, findExtraEntries } from "./purge.ts";
+import { findDifferingEntries, recursiveSettings } from "./recurse.ts";
 import type { DirectorySettings } from "./schema.ts";
 
 /** The entries of a directory that need to change, as relative paths. A field is undefined if it was not queried. */
-export interface Contents {
+export interface DirectoryContents {
   /** The entries whose owner, group or mode `recurse` has to change. */
   readonly differing?: readonly string[];
   /**
@@ -67,8 +67,8 @@ export function settingsForRemoval({
  * Builds the probe that resolves owner aliases and lists the entries that `recurse` changes and `purge` removes.
  * Returns undefined if none of this is needed.
  */
-export function askContents(facts: PathFacts, settings: PlannedDirectory): Probe | undefined {
-  if (settings.goes !== undefined) return settings.goes ? askAll(settings.path) : undefined;
+export function buildContentsProbe(facts: PathFacts, settings: PlannedDirectory): Probe | undefined {
+  if (settings.goes !== undefined) return settings.goes ? buildListAllProbe(settings.path) : undefined;
   const isUnknown = settings.managed instanceof Unknown || settings.keep instanceof Unknown;
   const recurse = settings.recurse === true && !isUnknown && isRecursionKnown(settings);
   const purge = settings.purge === true && !isUnknown;
@@ -81,20 +81,23 @@ export function askContents(facts: PathFacts, settings: PlannedDirectory): Probe
     type: "slow",
     script: lines([
       buildOwnerAliasScript(settings, facts),
-      recurse ? script`echo differing && ${findOthers(settings)} && echo || exit` : raw("echo -"),
-      purge ? script`echo extra && ${findExtra(settings)}` : raw("echo -"),
+      recurse ? script`echo differing && ${findDifferingEntries(settings)} && echo || exit` : raw("echo -"),
+      purge ? script`echo extra && ${findExtraEntries(settings)}` : raw("echo -"),
     ]),
   };
 }
 
-const askAll = (path: string): Probe => ({
+const buildListAllProbe = (path: string): Probe => ({
   type: "slow",
-  script: script`printf '\n\n-\nextra\n' && ${findAll(path)}`,
+  script: script`printf '\n\n-\nextra\n' && ${findAllEntries(path)}`,
 });
 
 function isRecursionKnown(settings: Planned<DirectorySettings>): boolean {
   const names = definiteValue(settings.hands_on);
-  return names !== undefined && !recursive.some((name) => names.includes(name) && hasUnknown(settings[name]));
+  return (
+    names !== undefined &&
+    !recursiveSettings.some((name) => names.includes(name) && hasUnknown(settings[name]))
+  );
 }
 
 /**
@@ -103,15 +106,15 @@ function isRecursionKnown(settings: Planned<DirectorySettings>): boolean {
  * @throws ResponseError if the search failed or the response is malformed
  */
 export function parseContents(
-  { status, stdout: answer, stderr }: CommandResponse,
+  { status, stdout: output, stderr }: CommandResponse,
   found: PathFacts,
-): PathFacts & Contents {
-  const { facts, rest } = takeOwnerAliases(answer, found);
+): PathFacts & DirectoryContents {
+  const { facts, rest } = takeOwnerAliases(output, found);
   if (status !== 0) {
     throw new ResponseError(`could not be searched: ${stderr.toString("utf8").trim().split("\n", 1)[0]}`);
   }
-  const recurse = section(rest, "differing", "\n");
-  const purge = section(recurse.rest, "extra", "");
+  const recurse = parseSection(rest, "differing", "\n");
+  const purge = parseSection(recurse.rest, "extra", "");
   return {
     ...facts,
     ...(recurse.names === undefined ? {} : { differing: parseNames(recurse.names) }),
@@ -125,17 +128,17 @@ export function parseContents(
  *
  * @param end the terminator after the last name, or an empty string if the section extends to the end of the response
  */
-function section(
-  answer: Buffer,
+function parseSection(
+  output: Buffer,
   word: string,
   end: string,
 ): { readonly names?: Buffer; readonly rest: Buffer } {
-  const line = answer.indexOf("\n") + 1;
-  const reported = answer.toString("utf8", 0, line);
-  const after = answer.subarray(line);
-  if (reported === "-\n") return { rest: after };
-  const length = end === "" ? after.length : lengthOfNames(after);
-  if (reported !== `${word}\n` || length < 0)
+  const line = output.indexOf("\n") + 1;
+  const header = output.toString("utf8", 0, line);
+  const after = output.subarray(line);
+  if (header === "-\n") return { rest: after };
+  const length = end === "" ? after.length : measureNameList(after);
+  if (header !== `${word}\n` || length < 0)
     throw new ResponseError("could not be searched: the directory listing is truncated");
   return { names: after.subarray(0, length), rest: after.subarray(length + end.length) };
 }
@@ -144,14 +147,14 @@ function section(
  * Returns the length in bytes of a list of NUL-terminated names that each start with `./`, or -1 if the list is not
  * followed by a newline.
  */
-function lengthOfNames(answer: Buffer): number {
+function measureNameList(output: Buffer): number {
   let position = 0;
-  while (answer.subarray(position, position + 2).toString() === "./") {
-    const end = answer.indexOf(0, position);
+  while (output.subarray(position, position + 2).toString() === "./") {
+    const end = output.indexOf(0, position);
     if (end < 0) return -1;
     position = end + 1;
   }
-  return answer[position] === 0x0a ? position : -1;
+  return output[position] === 0x0a ? position : -1;
 }
 
 /**
@@ -162,8 +165,8 @@ export function planContents({ diff }: ModifyRequest<DirectorySettings>): void {
   planNames(diff, "purge", "extra");
   planNames(diff, "recurse", "differing");
   if (diff.isIgnored("recurse")) return;
-  const set = recursive.filter((name) => diff.config(name) !== null && !diff.isIgnored(name));
-  const isKnown = [diff.get("recurse"), ...recursive.map((name) => diff.config(name))].every(
+  const set = recursiveSettings.filter((name) => diff.config(name) !== null && !diff.isIgnored(name));
+  const isKnown = [diff.get("recurse"), ...recursiveSettings.map((name) => diff.config(name))].every(
     (value) => !(value instanceof Unknown),
   );
   if (!isKnown) diff.setNewComputed("hands_on");
@@ -176,46 +179,53 @@ function planNames(
   flag: "purge" | "recurse",
   names: "extra" | "differing",
 ): void {
-  if (!diff.isIgnored(flag)) diff.setNew(names, plannedNames(diff.get(flag)));
+  if (!diff.isIgnored(flag)) diff.setNew(names, getPlannedNames(diff.get(flag)));
 }
 
 /** Returns the planned value of a list of pending entries, given the flag that enables it. */
-export function plannedNames(flag: Unknown | boolean | null): Unknown | readonly string[] | null {
+export function getPlannedNames(flag: Unknown | boolean | null): Unknown | readonly string[] | null {
   if (flag instanceof Unknown) return new Unknown();
   return flag === true ? [] : null;
 }
 
-const namesShown = 20;
+const maxNamesShown = 20;
 
 /**
  * Quotes a file name if it contains special characters, so that a malicious name cannot forge output lines or send
  * terminal escape sequences.
  */
-export const onOneLine = (name: string): string => (quoted(name) === `"${name}"` ? name : quoted(name));
+export const quoteIfNeeded = (name: string): string => (quoted(name) === `"${name}"` ? name : quoted(name));
 
 /**
  * Returns a warning that lists the entries that `purge` will remove. It also covers the cases in which the plan shows
  * no change to `extra`: on the first apply, and after `keep` was edited.
  */
-export const willBeRemoved = (
+export const warnAboutPurge = (
   { path, extra: planned }: Pick<Planned<DirectorySettings>, "path" | "extra">,
   extra: readonly string[],
-  sparing = "keep",
+  keepSetting = "keep",
 ) =>
-  listed(planned, extra, "purge", "directory-files-purged", "Unmanaged files will be removed", [
+  warnAboutEntries(planned, extra, "purge", "directory-files-purged", "Unmanaged files will be removed", [
     `The following entries in ${path} are not managed by any step, so "purge" will remove them:`,
-    `To preserve an entry, add it to "${sparing}".`,
+    `To preserve an entry, add it to "${keepSetting}".`,
   ]);
 
 /** Returns a warning that lists the entries whose owner, group or mode `recurse` will change. */
-export const willBeSet = (
+export const warnAboutRecursiveChange = (
   { path, hands_on: settings, differing: planned }: Planned<DirectorySettings>,
   names: readonly string[],
 ) =>
-  listed(planned, names, "recurse", "recursive-permission-change", "Owner or mode will change recursively", [
-    `Because "recurse" is enabled, the ${definiteValue(settings)?.join(" and ") ?? ""} of ${path} will also be applied to these entries:`,
-    'To leave an entry unchanged, add it to "keep".',
-  ]);
+  warnAboutEntries(
+    planned,
+    names,
+    "recurse",
+    "recursive-permission-change",
+    "Owner or mode will change recursively",
+    [
+      `Because "recurse" is enabled, the ${definiteValue(settings)?.join(" and ") ?? ""} of ${path} will also be applied to these entries:`,
+      'To leave an entry unchanged, add it to "keep".',
+    ],
+  );
 
 /**
  * Returns a warning that lists the entries that the apply will change, or no warning if there are no such entries.
@@ -223,7 +233,7 @@ export const willBeSet = (
  * @param planned the planned list of pending entries. It is non-empty if the setting is externally managed, in which
  *   case nothing changes.
  */
-function listed(
+function warnAboutEntries(
   planned: Planned<DirectorySettings>["extra"],
   names: readonly string[],
   setting: "purge" | "recurse",
@@ -232,8 +242,8 @@ function listed(
   [before, after]: readonly [string, string],
 ): readonly Diagnostic[] {
   if (names.length === 0 || !Array.isArray(planned) || planned.length > 0) return [];
-  const shown = names.slice(0, namesShown).map((name) => `  ${onOneLine(name)}`);
-  const more = names.length > namesShown ? [`  (and ${names.length - namesShown} more)`] : [];
+  const shown = names.slice(0, maxNamesShown).map((name) => `  ${quoteIfNeeded(name)}`);
+  const more = names.length > maxNamesShown ? [`  (and ${names.length - maxNamesShown} more)`] : [];
   return [
     warningDiagnostic(code, summary, [before, ...shown, ...more, after].join("\n"), {
       attribute: at(setting),
@@ -249,17 +259,17 @@ type DisplayedPurge = Pick<Displayed<DirectorySettings>, "path" | "keep" | "mana
  * Returns a plan line for each entry that `purge` removes, because the warning omits the names under an external
  * engine. Returns no lines if the names are sensitive or were listed with settings that differ from the planned ones.
  */
-export function purgedNames(before: DisplayedPurge, after: DisplayedPurge): readonly PlanDetail[] {
+export function describePurgedEntries(before: DisplayedPurge, after: DisplayedPurge): readonly PlanDetail[] {
   const isEdited = (["path", "keep", "exclude", "managed"] as const).some(
     (name) => String(before[name]) !== String(after[name]),
   );
   if (isEdited || !Array.isArray(before.extra) || !Array.isArray(after.extra) || after.extra.length > 0)
     return [];
-  return before.extra.map((name) => ["-", onOneLine(name)]);
+  return before.extra.map((name) => ["-", quoteIfNeeded(name)]);
 }
 
 /** The maximum number of names that are stored in a list of entries. Any further names are only counted. */
-const namesListed = 1000;
+const maxNamesStored = 1000;
 
 /**
  * Parses a directory listing from find(1).
@@ -274,12 +284,12 @@ export function parseNames(names: Buffer): readonly string[] {
   if (all.pop() !== "" || !all.every((name) => name.startsWith("./"))) {
     throw new ResponseError("could not be searched: the directory listing is malformed");
   }
-  return listNames(all.map((name) => name.slice(2)));
+  return sortAndTruncateNames(all.map((name) => name.slice(2)));
 }
 
 /** Sorts names in byte order. A list that exceeds the limit is truncated and ends with the number of omitted names. */
-export function listNames(names: readonly string[]): readonly string[] {
+export function sortAndTruncateNames(names: readonly string[]): readonly string[] {
   const sorted = names.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
-  if (sorted.length <= namesListed) return sorted;
-  return [...sorted.slice(0, namesListed), `(and ${sorted.length - namesListed} more)`];
+  if (sorted.length <= maxNamesStored) return sorted;
+  return [...sorted.slice(0, maxNamesStored), `(and ${sorted.length - maxNamesStored} more)`];
 }

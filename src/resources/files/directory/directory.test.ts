@@ -24,7 +24,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-const want = (path: string, settings: PlainObject = {}): PlainObject => ({
+const directoryObject = (path: string, settings: PlainObject = {}): PlainObject => ({
   path,
   mode: null,
   owner: null,
@@ -32,7 +32,7 @@ const want = (path: string, settings: PlainObject = {}): PlainObject => ({
   on_remove: null,
   ...settings,
 });
-const there: ReadResult<PathFacts> = {
+const existingDirectory: ReadResult<PathFacts> = {
   state: "present",
   facts: {
     kind: "directory",
@@ -48,58 +48,67 @@ const there: ReadResult<PathFacts> = {
 };
 
 /** Runs script operations in a real shell with a strict umask, and returns their exit statuses. */
-const carryOut = (operations: readonly Operation[]) =>
+const runOperations = (operations: readonly Operation[]) =>
   operations.map((operation) => {
     if (operation.do !== "script") throw new Error(`not a script: ${operation.do}`);
     return spawnSync("/bin/sh", [], { input: `umask 077\n${operation.script.text}` }).status;
   });
-const modeOf = (path: string) => (statSync(path).mode & 0o7777).toString(8);
+const readMode = (path: string) => (statSync(path).mode & 0o7777).toString(8);
 
 describe("operate", () => {
   test("creates the directory and missing parents with mode 0755 regardless of the umask", () => {
-    expect(carryOut(directoryKind.operate(want(join(root, "a b/c")), { state: "absent" }))).toEqual([0]);
-    expect([modeOf(join(root, "a b")), modeOf(join(root, "a b/c"))]).toEqual(["755", "755"]);
+    expect(
+      runOperations(directoryKind.operate(directoryObject(join(root, "a b/c")), { state: "absent" })),
+    ).toEqual([0]);
+    expect([readMode(join(root, "a b")), readMode(join(root, "a b/c"))]).toEqual(["755", "755"]);
   });
 
   test("applies the configured mode and does not change existing parents", () => {
     mkdirSync(join(root, "p"), { mode: 0o700 });
-    carryOut(directoryKind.operate(want(join(root, "p/q"), { mode: "2750" }), { state: "absent" }));
-    expect([modeOf(join(root, "p")), modeOf(join(root, "p/q"))]).toEqual(["700", "2750"]);
+    runOperations(
+      directoryKind.operate(directoryObject(join(root, "p/q"), { mode: "2750" }), { state: "absent" }),
+    );
+    expect([readMode(join(root, "p")), readMode(join(root, "p/q"))]).toEqual(["700", "2750"]);
   });
 
   test("removes only the directories that it created if the owner does not exist", () => {
     mkdirSync(join(root, "empty"));
     for (const path of ["empty/a b/c/d//", "empty/e"]) {
-      const operations = directoryKind.operate(want(join(root, path), { owner: "no-such-user" }), {
+      const operations = directoryKind.operate(directoryObject(join(root, path), { owner: "no-such-user" }), {
         state: "absent",
       });
-      expect(carryOut(operations)).toEqual([1]);
+      expect(runOperations(operations)).toEqual([1]);
     }
     expect(readdirSync(root)).toEqual(["empty"]);
     expect(readdirSync(join(root, "empty"))).toEqual([]);
   });
 
   test("does not change an up-to-date directory and refuses to replace a file", () => {
-    expect(directoryKind.operate(want("/srv", { mode: "755", owner: "root" }), there)).toEqual([]);
-    const file: ReadResult<PathFacts> = { state: "present", facts: { ...there.facts, kind: "file" } };
-    expect(directoryKind.operate(want("/srv"), file)).toMatchObject([{ do: "refuse" }]);
-    expect(directoryKind.planCheck?.(want("/srv"), file)).toMatchObject([{ severity: "warning" }]);
-    expect(directoryKind.planCheck?.(want("/srv"), there)).toEqual([]);
+    expect(
+      directoryKind.operate(directoryObject("/srv", { mode: "755", owner: "root" }), existingDirectory),
+    ).toEqual([]);
+    const file: ReadResult<PathFacts> = {
+      state: "present",
+      facts: { ...existingDirectory.facts, kind: "file" },
+    };
+    expect(directoryKind.operate(directoryObject("/srv"), file)).toMatchObject([{ do: "refuse" }]);
+    expect(directoryKind.planCheck?.(directoryObject("/srv"), file)).toMatchObject([{ severity: "warning" }]);
+    expect(directoryKind.planCheck?.(directoryObject("/srv"), existingDirectory)).toEqual([]);
   });
 });
 
 test("accepts a link to a directory as existing unless Conn3x created the directory", () => {
-  const link = { ...there.facts, link: true } as PathFacts;
-  expect(directoryKind.exists?.(link, want("/srv"), false)).toBe(true);
-  expect(directoryKind.exists?.(link, want("/srv"), true)).toBe(false);
-  expect(directoryKind.exists?.({ ...link, link: false }, want("/srv"), true)).toBe(true);
+  const link = { ...existingDirectory.facts, link: true } as PathFacts;
+  expect(directoryKind.exists?.(link, directoryObject("/srv"), false)).toBe(true);
+  expect(directoryKind.exists?.(link, directoryObject("/srv"), true)).toBe(false);
+  expect(directoryKind.exists?.({ ...link, link: false }, directoryObject("/srv"), true)).toBe(true);
 });
 
 describe("remove", () => {
   test("removes an empty directory", () => {
     const path = join(root, "empty");
     mkdirSync(path);
-    expect(carryOut(directoryKind.remove(want(path), there))).toEqual([0]);
+    expect(runOperations(directoryKind.remove(directoryObject(path), existingDirectory))).toEqual([0]);
     expect(existsSync(path)).toBe(false);
   });
 
@@ -107,7 +116,7 @@ describe("remove", () => {
     const path = join(root, "full");
     mkdirSync(path);
     writeFileSync(join(path, "theirs"), "");
-    expect(carryOut(directoryKind.remove(want(path), there))).toEqual([0]);
+    expect(runOperations(directoryKind.remove(directoryObject(path), existingDirectory))).toEqual([0]);
     expect(existsSync(join(path, "theirs"))).toBe(true);
   });
 
@@ -115,7 +124,7 @@ describe("remove", () => {
     const path = join(root, "full");
     mkdirSync(path);
     writeFileSync(join(path, "ours"), "");
-    carryOut(directoryKind.remove(want(path, { on_remove: "delete" }), there));
+    runOperations(directoryKind.remove(directoryObject(path, { on_remove: "delete" }), existingDirectory));
     expect(existsSync(path)).toBe(false);
   });
 
@@ -123,9 +132,12 @@ describe("remove", () => {
     mkdirSync(join(root, "theirs"));
     const path = join(root, "link");
     symlinkSync("theirs", path);
-    const link: ReadResult<PathFacts> = { state: "present", facts: { ...there.facts, link: true } };
+    const link: ReadResult<PathFacts> = {
+      state: "present",
+      facts: { ...existingDirectory.facts, link: true },
+    };
     for (const on_remove of [null, "delete"]) {
-      const [operation] = directoryKind.remove(want(path, { on_remove }), link);
+      const [operation] = directoryKind.remove(directoryObject(path, { on_remove }), link);
       if (operation?.do !== "script") throw new Error("not a script");
       expect(spawnSync("/bin/sh", [], { input: operation.script.text, encoding: "utf8" }).stdout).toBe(
         keptResponse,
@@ -139,7 +151,9 @@ test.each([
   ["delete", ["removes a"]],
   [null, undefined],
 ])("with on_remove = %s, the plan of a removal lists the contents as %j", (onRemove, text) => {
-  const removal = directoryKind.removalSettings!(want("/srv", { on_remove: onRemove, purge: true }));
+  const removal = directoryKind.removalSettings!(
+    directoryObject("/srv", { on_remove: onRemove, purge: true }),
+  );
   const facts = { kind: "directory", link: false, extra: ["a"] };
   expect(directoryKind.followUp!.buildProbe(facts, removal, "plan_check") !== undefined).toBe(
     text !== undefined,

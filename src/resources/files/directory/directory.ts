@@ -58,25 +58,25 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import {
-  askContents,
-  type Contents,
-  onOneLine,
+  buildContentsProbe,
+  type DirectoryContents,
+  describePurgedEntries,
   type PlannedDirectory,
   parseContents,
   planContents,
-  purgedNames,
+  quoteIfNeeded,
   settingsForRemoval,
-  willBeRemoved,
-  willBeSet,
+  warnAboutPurge,
+  warnAboutRecursiveChange,
 } from "./contents.ts";
-import { makeDirectory, setDirectory } from "./make.ts";
-import { removeExtra } from "./purge.ts";
-import { setAll } from "./recurse.ts";
+import { createDirectory, setDirectoryMetadata } from "./make.ts";
+import { removeExtraEntries } from "./purge.ts";
+import { setMetadataRecursively } from "./recurse.ts";
 import { type DirectorySettings, directorySettings } from "./schema.ts";
 
-type DirectoryFacts = (PathFacts & Contents) | DanglingLink;
+type DirectoryFacts = (PathFacts & DirectoryContents) | DanglingLink;
 
-const directoryFacts: FactQuery<DirectoryFacts, PathSubject, Planned<DirectorySettings>> = {
+const directoryQuery: FactQuery<DirectoryFacts, PathSubject, Planned<DirectorySettings>> = {
   subject: pathSubject,
   split: useSharedQuery(pathsQuery),
   buildScript: (paths) => buildPathsScript(paths, false),
@@ -103,11 +103,11 @@ export const directoryKind = defineStep({
       settings.purge === true && facts.kind !== "dangling" ? (facts.extra ?? []) : [],
   },
   read: {
-    query: directoryFacts,
+    query: directoryQuery,
     absent: null,
     followUp: {
       buildProbe: ({ facts, settings }) =>
-        facts.kind === "directory" ? askContents(facts, settings) : undefined,
+        facts.kind === "directory" ? buildContentsProbe(facts, settings) : undefined,
       parse: ({ response, facts }) => (facts.kind === "dangling" ? facts : parseContents(response, facts)),
     },
     // This step never creates a link, so a link that has replaced the created directory is a different object.
@@ -142,7 +142,7 @@ export const directoryKind = defineStep({
   import: pathImport,
   display: {
     hidden: ["managed"],
-    details: ({ before, after }) => purgedNames(before, after),
+    details: ({ before, after }) => describePurgedEntries(before, after),
     names: { recurse: "differing" },
     removal: ({ settings }) => (settings.on_remove === "delete" ? undefined : "is removed if it is empty"),
   },
@@ -204,14 +204,14 @@ function checkPlan(
     return [pathConflictWarning(`${planned.path} is ${describeNonDirectory(facts)}`)];
   return [
     ...findKeyPathLockout(planned, facts, context),
-    ...willBeRemoved(planned, facts.extra ?? []),
-    ...willBeSet(planned, facts.differing ?? []),
+    ...warnAboutPurge(planned, facts.extra ?? []),
+    ...warnAboutRecursiveChange(planned, facts.differing ?? []),
   ];
 }
 
 function listDeletedContents({ goes }: PlannedDirectory, facts: DirectoryFacts): SideEffects | undefined {
   if (goes !== true || facts.kind === "dangling" || facts.extra === undefined) return undefined;
-  return { text: facts.extra.map((name) => `removes ${onOneLine(name)}`), removes: [] };
+  return { text: facts.extra.map((name) => `removes ${quoteIfNeeded(name)}`), removes: [] };
 }
 
 function describeNonDirectory(facts: DirectoryFacts): string {
@@ -226,7 +226,7 @@ function applyDirectory({
   facts,
 }: ApplyRequest<DirectorySettings, DirectoryFacts | null>): readonly Operation[] {
   const { path } = desired;
-  if (facts === null) return [makeDirectory(desired)];
+  if (facts === null) return [createDirectory(desired)];
   if (facts.kind !== "directory") return [refuse("create", `${path} is ${describeNonDirectory(facts)}`)];
   const squatted = refuseUntrustedEntry(path, facts, desired.owner ?? undefined);
   if (squatted !== undefined) return [squatted];
@@ -236,20 +236,20 @@ function applyDirectory({
     ...(desired.purge && extra.length > 0 ? [purgeContents(desired)] : []),
     // Change the contents first, because the new owner cannot add entries until the directory itself has changed.
     ...(desired.recurse === true && differing.length > 0 ? [setContents(desired)] : []),
-    ...(change === undefined ? [] : [setDirectory(desired, change)]),
+    ...(change === undefined ? [] : [setDirectoryMetadata(desired, change)]),
   ];
 }
 
 const purgeContents = (desired: Desired<DirectorySettings>): Operation => ({
   do: "script",
-  script: removeExtra(desired),
+  script: removeExtraEntries(desired),
   purpose: `remove unmanaged files from ${desired.path}`,
   own: true,
 });
 
 const setContents = (desired: Desired<DirectorySettings>): Operation => ({
   do: "script",
-  script: setAll(desired),
+  script: setMetadataRecursively(desired),
   purpose: `set the owner and mode of the contents of ${desired.path}`,
   own: true,
 });
@@ -264,14 +264,14 @@ function removeDirectory({
   if (facts.kind !== "directory" || facts.link)
     return [{ do: "script", script: reportKept, purpose, own: false }];
   if (on_remove === "delete") return [{ do: "script", script: removeWithContents(path), purpose, own: true }];
-  return [{ do: "script", script: onlyWhenEmpty(path), purpose, own: false }];
+  return [{ do: "script", script: removeIfEmpty(path), purpose, own: false }];
 }
 
 /**
  * Returns a script that removes a directory if it is empty. A non-empty directory is kept and reported, without an
  * error.
  */
-export const onlyWhenEmpty = (path: string): Script =>
+export const removeIfEmpty = (path: string): Script =>
   lines([
     sweepDirectory(path),
     enterParentDirectory(path, false),

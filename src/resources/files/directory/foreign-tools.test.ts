@@ -8,15 +8,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { removeWithContents } from "../../framework/directories/remove-tree.ts";
-import { removeExtra } from "./purge.ts";
+import { removeExtraEntries } from "./purge.ts";
 
-const purge = (path: string) => removeExtra({ path, managed: null, keep: null });
+const purge = (path: string) => removeExtraEntries({ path, managed: null, keep: null });
 
 /**
  * Returns a fake tool that accepts GNU's options, but behaves as if it had followed a link from `tree/in` to `victim`
  * while deleting.
  */
-const standIn = (root: string, tool: string, recursion: string, version: string) => `#!/bin/sh
+const buildFakeTool = (root: string, tool: string, recursion: string, version: string) => `#!/bin/sh
 case " $* " in
   ' --version ') ${version}; exit ;;
   ${recursion}) exec /bin/rm -f ${root}/victim/data ;;
@@ -36,7 +36,7 @@ test.each([
     mkdirSync(join(root, directory), { recursive: true });
     writeFileSync(join(root, directory, "data"), "");
   }
-  writeFileSync(join(root, "bin", tool), standIn(root, tool, recursion, version), { mode: 0o755 });
+  writeFileSync(join(root, "bin", tool), buildFakeTool(root, tool, recursion, version), { mode: 0o755 });
   const env = { ...process.env, PATH: `${root}/bin:${process.env.PATH}` };
   const { status, stderr } = spawnSync("/bin/sh", { input: remove(join(root, "tree")).text, env });
   expect([status, String(stderr)]).toEqual([0, ""]);

@@ -23,7 +23,7 @@ import {
 } from "../../framework/index.ts";
 import type { DirectorySettings } from "./schema.ts";
 import spareMounts from "./spare-mounts.sh";
-import { type Sparing, sparePaths } from "./spared-paths.ts";
+import { excludeManagedPaths, type SearchPurpose } from "./spared-paths.ts";
 
 /** The settings that identify a directory and the entries to skip in it. A `tree` step has no `keep` setting. */
 export type SearchSettings = PathSettings &
@@ -31,15 +31,19 @@ export type SearchSettings = PathSettings &
   Partial<Pick<Planned<DirectorySettings>, "keep">>;
 
 /** Returns a script that enters the directory and runs `body` with the find(1) exclusion tests in `$@`. */
-export function inside(settings: SearchSettings, sparing: Sparing, body: Script): Script {
+export function buildSearchScript(
+  settings: SearchSettings,
+  searchPurpose: SearchPurpose,
+  body: Script,
+): Script {
   const { path, managed, keep } = settings;
   const directory = path.replace(/\/+$/, "");
-  const ours = knownStrings(managed).filter((one) => one !== "" && !one.endsWith(allBelow));
-  const filled = knownStrings(managed).flatMap((one) =>
+  const managedPaths = knownStrings(managed).filter((one) => one !== "" && !one.endsWith(allBelow));
+  const filledDirectories = knownStrings(managed).flatMap((one) =>
     one.endsWith(allBelow) ? [one.slice(0, -allBelow.length)] : [],
   );
-  const kept = knownStrings(keep)
-    .flatMap((one) => below(one, directory))
+  const keepPatterns = knownStrings(keep)
+    .flatMap((one) => toRelativePath(one, directory))
     .flatMap((name) => [name, `${name}/*`]);
   return script`(
 ${enterDirectory(directory, shouldFollowLink(settings))}
@@ -50,23 +54,23 @@ IFS='
 d=$PWD
 case $d in / | //) echo 'the path is the root directory' >&2; exit 1 ;; esac
 ${printMountsFunction}
-set -- ! -name ${temporaryNamePattern} ! -path ${`*/${temporaryNamePattern}/*`} ! -name ${backup} ${kept.flatMap((name) => ["!", "-path", `./${name}`])}
+set -- ! -name ${temporaryNamePattern} ! -path ${`*/${temporaryNamePattern}/*`} ! -name ${backupPattern} ${keepPatterns.flatMap((name) => ["!", "-path", `./${name}`])}
 ${raw(spareMounts)}
-${sparePaths(ours, filled, sparing)}
-${lines(chunkPaths(ours.map(plainPath)).map(spareFiles))}
+${excludeManagedPaths(managedPaths, filledDirectories, searchPurpose)}
+${lines(chunkPaths(managedPaths.map(plainPath)).map(excludeByInode))}
 ${body}
 )`;
 }
 
 /** A find(1) pattern that matches the names of the files that the `backup` setting creates. */
-const backup = "*.[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z*~";
+const backupPattern = "*.[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z*~";
 
 /**
  * Returns a script that excludes managed objects by inode number, because a hard link or bind mount can give them
  * another name in the directory. An overlay file system numbers directories and files separately, so a directory's
  * inode number never excludes a file.
  */
-const spareFiles = (
+const excludeByInode = (
   paths: readonly string[],
 ): Script => script`for i in $(c3x_stat "%d:$c3x_f_mode:%i" -L -- ${paths} 2>/dev/null); do
   case $i in
@@ -79,7 +83,7 @@ done`;
  * Returns a list with the path relative to `directory`, or an empty list if the path is outside it. A relative path is
  * returned unchanged.
  */
-function below(path: string, directory: string): readonly string[] {
+function toRelativePath(path: string, directory: string): readonly string[] {
   const name = plainPath(path);
   if (!name.startsWith("/")) return [name];
   const prefix = `${plainPath(directory)}/`;

@@ -27,9 +27,9 @@ import {
  * Returns the operation that creates a directory. It also sets the owner and mode in the same script, to minimise the
  * time for which they are wrong.
  */
-export const makeDirectory = (settings: PathSettings & MetadataSettings): ScriptOperation => ({
+export const createDirectory = (settings: PathSettings & MetadataSettings): ScriptOperation => ({
   do: "script",
-  script: makeOrNothing(settings),
+  script: buildCreateScript(settings),
   purpose: `create the directory ${settings.path}`,
   own: false,
 });
@@ -47,11 +47,11 @@ const replacedStatus = 97;
  * another directory owned by root. The initial mode 0711 distinguishes the new directory from a private one (0700) and
  * prevents other users from listing it. The group is not inherited from an untrusted user's setgid parent.
  */
-const makeOrNothing = (settings: PathSettings & MetadataSettings): Script => {
+const buildCreateScript = (settings: PathSettings & MetadataSettings): Script => {
   const owner = definiteValue(settings.owner);
   const group = definiteValue(settings.group);
   const mode = changeMode(".", definiteValue(settings.mode) ?? "0755");
-  const settle = lines([
+  const setMetadata = lines([
     ...(group === undefined ? [raw('c3x_is_trusted "$c3x_owner" || chgrp -- "$(id -g)" . || exit')] : []),
     ...(owner === undefined && group === undefined
       ? []
@@ -67,7 +67,7 @@ c3x_mkdir 066 "./$c3x_name"
 ${enterEntryFunction}
 ( c3x_cd_entry
   [ -z "$c3x_shared" ] || { c3x_is_new_directory 066 && c3x_is_empty; } || { (c3x_refuse "$c3x_reason") || exit ${replacedStatus}; }
-  ${settle}
+  ${setMetadata}
 ) || { [ $? -eq ${replacedStatus} ] || rmdir -- "./$c3x_name"; exit 1; }
 trap - EXIT`;
 };
@@ -76,7 +76,7 @@ trap - EXIT`;
  * Returns the operation that changes the owner or mode of an existing directory. It fails if another user could have
  * renamed a different directory to that path.
  */
-export const setDirectory = (settings: PathSettings, change: MetadataChange): ScriptOperation => ({
+export const setDirectoryMetadata = (settings: PathSettings, change: MetadataChange): ScriptOperation => ({
   do: "script",
   script: script`(
 ${enterDirectory(settings.path, shouldFollowLink(settings))}

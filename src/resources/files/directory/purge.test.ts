@@ -16,9 +16,9 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { quote } from "../../../host/shell/script.ts";
 import { ResponseError } from "../../framework/fact-query.ts";
-import { parseNames, willBeRemoved } from "./contents.ts";
+import { parseNames, warnAboutPurge } from "./contents.ts";
 import type { SearchSettings } from "./inside.ts";
-import { findExtra, removeExtra } from "./purge.ts";
+import { findExtraEntries, removeExtraEntries } from "./purge.ts";
 
 let root: string;
 let tree: string;
@@ -29,7 +29,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-const put = (...names: readonly string[]) => {
+const createEntries = (...names: readonly string[]) => {
   for (const name of names) {
     mkdirSync(dirname(join(tree, name)), { recursive: true });
     if (name.endsWith("/")) mkdirSync(join(tree, name), { recursive: true });
@@ -37,14 +37,14 @@ const put = (...names: readonly string[]) => {
   }
 };
 /** Lists all entries in the test tree without following links. */
-const left = (directory = ""): readonly string[] =>
+const listTree = (directory = ""): readonly string[] =>
   readdirSync(join(tree, directory), { withFileTypes: true })
     .flatMap((entry) => {
       const name = join(directory, entry.name);
-      return [name, ...(entry.isDirectory() ? left(name) : [])];
+      return [name, ...(entry.isDirectory() ? listTree(name) : [])];
     })
     .sort();
-const want = (settings: Partial<SearchSettings> = {}) => ({
+const purgeSettings = (settings: Partial<SearchSettings> = {}) => ({
   path: tree,
   purge: true,
   managed: null,
@@ -53,16 +53,16 @@ const want = (settings: Partial<SearchSettings> = {}) => ({
 });
 const managed = (...names: readonly string[]) => ({ managed: names.map((name) => join(tree, name)) });
 
-const pathOf = (program: string): string =>
+const findProgram = (program: string): string =>
   spawnSync("sh", ["-c", `command -v ${program}`], { encoding: "utf8" }).stdout.trim();
 
 /**
  * Creates a directory of links to the BusyBox tools, because the BusyBox shell only prefers them if they come first in
  * PATH.
  */
-const busyboxTools = (): string => {
+const linkBusyboxTools = (): string => {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-busybox-"));
-  for (const tool of ["find", "stat", "sed"]) symlinkSync(pathOf("busybox"), join(directory, tool));
+  for (const tool of ["find", "stat", "sed"]) symlinkSync(findProgram("busybox"), join(directory, tool));
   return directory;
 };
 const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter(
@@ -70,7 +70,7 @@ const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter
 );
 
 describe.each(shells)("with %s", (program, ...args) => {
-  const tools = program === "busybox" ? `${busyboxTools()}:` : "";
+  const tools = program === "busybox" ? `${linkBusyboxTools()}:` : "";
   const shell = (text: string) =>
     spawnSync(program!, args, { input: text, env: { ...process.env, PATH: `${tools}${process.env.PATH}` } });
   const run = (text: string) => {
@@ -80,14 +80,14 @@ describe.each(shells)("with %s", (program, ...args) => {
   };
   /** Runs a purge, and returns the extra entries that were found and the entries that remain. */
   const purge = (settings: Partial<SearchSettings> = {}) => {
-    const extra = parseNames(run(findExtra(want(settings)).text));
-    run(removeExtra(want(settings)).text);
-    expect(parseNames(run(findExtra(want(settings)).text))).toEqual([]);
-    return { extra, left: left() };
+    const extra = parseNames(run(findExtraEntries(purgeSettings(settings)).text));
+    run(removeExtraEntries(purgeSettings(settings)).text);
+    expect(parseNames(run(findExtraEntries(purgeSettings(settings)).text))).toEqual([]);
+    return { extra, left: listTree() };
   };
 
   test("removes unmanaged entries at any depth, and directories that become empty", () => {
-    put("ours", "theirs", "a/b/ours", "a/theirs", "c/d/theirs", "empty/", " -rf", "it's\nodd", "*");
+    createEntries("ours", "theirs", "a/b/ours", "a/theirs", "c/d/theirs", "empty/", " -rf", "it's\nodd", "*");
     expect(purge(managed("ours", "a/b/ours"))).toEqual({
       extra: [" -rf", "*", "a/theirs", "c/d/theirs", "empty", "it's\nodd", "theirs"],
       left: ["a", "a/b", "a/b/ours", "ours"],
@@ -97,28 +97,28 @@ describe.each(shells)("with %s", (program, ...args) => {
   test.runIf(process.getuid?.() === 0)(
     "refuses to empty a root-owned directory that another user may have moved into the tree",
     () => {
-      put("users/moved/secret", "users/of-users/f", "users/empty/", "roots/in/f", "users/f");
+      createEntries("users/moved/secret", "users/of-users/f", "users/empty/", "roots/in/f", "users/f");
       for (const name of ["users", "users/of-users", "users/of-users/f"])
         chownSync(join(tree, name), 65533, 65533);
-      const before = left();
-      const { status, stderr } = shell(removeExtra(want()).text);
+      const before = listTree();
+      const { status, stderr } = shell(removeExtraEntries(purgeSettings()).text);
       expect(status).not.toBe(0);
       expect(stderr.toString()).toBe(
         `${tree}/users/moved is a non-empty directory of root or the effective user, and another user may have moved it here. Nothing was removed. Remove it manually, or add it to keep.\n`,
       );
-      expect(left()).toEqual(before);
-      run(removeExtra(want({ keep: ["users/moved"] })).text);
-      expect(left()).toEqual(["users", "users/moved", "users/moved/secret"]);
+      expect(listTree()).toEqual(before);
+      run(removeExtraEntries(purgeSettings({ keep: ["users/moved"] })).text);
+      expect(listTree()).toEqual(["users", "users/moved", "users/moved/secret"]);
     },
   );
 
   test("keeps an empty managed directory and removes unmanaged entries from it", () => {
-    put("conf.d/theirs", "empty/");
+    createEntries("conf.d/theirs", "empty/");
     expect(purge(managed("conf.d", "empty")).left).toEqual(["conf.d", "empty"]);
   });
 
   test("keeps an empty directory that is a parent of a managed path", () => {
-    put("sub/deep/", "sub/other/", "deep/");
+    createEntries("sub/deep/", "sub/other/", "deep/");
     symlinkSync(tree, join(root, "link"));
     const paths = [join(tree, "sub/deep/none/ours"), join(root, "link/deep/ours")];
     expect(purge({ managed: paths }).left).toEqual(["deep", "sub", "sub/deep"]);
@@ -132,13 +132,13 @@ describe.each(shells)("with %s", (program, ...args) => {
       const path = join(root, name);
       // Create the file after the search has started, as a step in another circuit might.
       const late = mkdtempSync(join(root, "tools-"));
-      const find = pathOf("find");
+      const find = findProgram("find");
       const steps = [`[ -d ${quote(dirname(path))} ] || mkdir ${quote(dirname(path))}`, `: >${quote(path)}`];
       writeFileSync(join(late, "find"), `#!/bin/sh\n${steps.join("\n")}\nexec ${find} "$@"\n`, {
         mode: 0o755,
       });
       const { status } = spawnSync(program!, args, {
-        input: removeExtra(want({ managed: [path] })).text,
+        input: removeExtraEntries(purgeSettings({ managed: [path] })).text,
         env: { ...process.env, PATH: `${late}:${process.env.PATH}` },
       });
       expect([status, existsSync(path)]).toEqual([0, true]);
@@ -146,23 +146,23 @@ describe.each(shells)("with %s", (program, ...args) => {
   );
 
   test("removes a file with the same inode number as a managed directory, as on an overlay file system", () => {
-    put("ours/", "theirs");
+    createEntries("ours/", "theirs");
     const [ours, theirs] = ["ours", "theirs"].map((name) => statSync(join(tree, name), { bigint: true }).ino);
     const overlay = mkdtempSync(join(root, "tools-"));
-    const stat = pathOf("stat");
+    const stat = findProgram("stat");
     const renumbered = `#!/bin/sh\n${stat} "$@" | sed 's/:${ours}$/:${theirs}/'\n`;
     writeFileSync(join(overlay, "stat"), renumbered, { mode: 0o755 });
-    run(`PATH=${quote(overlay)}:$PATH\n${removeExtra(want(managed("ours"))).text}`);
-    expect(left()).toEqual(["ours"]);
+    run(`PATH=${quote(overlay)}:$PATH\n${removeExtraEntries(purgeSettings(managed("ours"))).text}`);
+    expect(listTree()).toEqual(["ours"]);
   });
 
   test("treats wildcard characters in managed paths literally", () => {
-    put("[ab]", "a", "*.conf", "x.conf", "back\\slash");
+    createEntries("[ab]", "a", "*.conf", "x.conf", "back\\slash");
     expect(purge(managed("[ab]", "*.conf", "back\\slash")).left).toEqual(["*.conf", "[ab]", "back\\slash"]);
   });
 
   test("keeps an entry in keep together with its contents", () => {
-    put("cache/deep/x", "logs/a.log", "logs/b.txt", "other");
+    createEntries("cache/deep/x", "logs/a.log", "logs/b.txt", "other");
     expect(purge({ keep: ["cache", `${tree}/logs/*.log`.replace("[a]", "\\[a\\]")] }).left).toEqual([
       "cache",
       "cache/deep",
@@ -171,13 +171,13 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 
   test("supports wildcards in keep and ignores paths outside the directory", () => {
-    put("logs/a.log", "logs/b.txt", "etc/passwd");
+    createEntries("logs/a.log", "logs/b.txt", "etc/passwd");
     expect(purge({ keep: ["logs/*.log", "/etc", `${tree}2/logs`] }).left).toEqual(["logs", "logs/a.log"]);
   });
 
   test("keeps backups of managed files and temporary files that are being written", () => {
     const temporary = ".conn3x-0123456789ab-00000000-00000000-99";
-    put("a", "a.2026-11-30T062123Z~", "a.2026-11-30T062123Z-0123456789abcdef~", "a~", temporary);
+    createEntries("a", "a.2026-11-30T062123Z~", "a.2026-11-30T062123Z-0123456789abcdef~", "a~", temporary);
     expect(purge(managed("a")).left).toEqual([
       temporary,
       "a",
@@ -198,7 +198,7 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 
   test("keeps files that are managed through a symbolic or hard link", () => {
-    put("real/file", "linked", "target");
+    createEntries("real/file", "linked", "target");
     symlinkSync(tree, join(root, "alias"));
     linkSync(join(tree, "linked"), join(root, "hard"));
     symlinkSync("target", join(tree, "followed"));
@@ -215,19 +215,19 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 
   test("purges a symbolic link to a directory only if follow is set", () => {
-    put("theirs", "ours");
+    createEntries("theirs", "ours");
     symlinkSync(tree, join(root, "alias"));
     const settings = { path: `${join(root, "alias")}/`, managed: [join(root, "alias/ours")] };
-    const { status, stderr } = shell(removeExtra(want(settings)).text);
+    const { status, stderr } = shell(removeExtraEntries(purgeSettings(settings)).text);
     expect([status, stderr.toString()]).toEqual([1, `${join(root, "alias")} is no longer a directory\n`]);
-    expect(left()).toEqual(["ours", "theirs"]);
+    expect(listTree()).toEqual(["ours", "theirs"]);
     expect(purge({ ...settings, follow: true })).toEqual({ extra: ["theirs"], left: ["ours"] });
   });
 
   test.runIf(process.getuid?.() === 0)(
     "keeps mount points, their contents and their parent directories",
     (context) => {
-      put("on the way/mounted [x]/", "on the way/theirs");
+      createEntries("on the way/mounted [x]/", "on the way/theirs");
       const mount = join(tree, "on the way/mounted [x]");
       mkdirSync(join(root, "bound"));
       writeFileSync(join(root, "bound/precious"), "");
@@ -245,15 +245,15 @@ describe.each(shells)("with %s", (program, ...args) => {
 
   test("refuses to purge the root directory, even through a link", () => {
     symlinkSync("/", join(root, "slash"));
-    for (const script of [findExtra, removeExtra]) {
+    for (const script of [findExtraEntries, removeExtraEntries]) {
       const settings = { path: join(root, "slash"), keep: ["*"], follow: true };
-      const { status, stderr } = shell(script(want(settings)).text);
+      const { status, stderr } = shell(script(purgeSettings(settings)).text);
       expect([status, stderr.toString()]).toEqual([1, "the path is the root directory\n"]);
     }
   });
 
   test("handles a thousand managed paths", () => {
-    put("theirs", "f1", "f999");
+    createEntries("theirs", "f1", "f999");
     const names = Array.from({ length: 1000 }, (_, i) => `f${i}`);
     expect(purge(managed(...names))).toEqual({ extra: ["theirs"], left: ["f1", "f999"] });
   });
@@ -261,7 +261,7 @@ describe.each(shells)("with %s", (program, ...args) => {
 
 test("escapes newlines and control characters in the file names of the warning", () => {
   const extra = ["plain", "two\nlines", "\u001b[2J"];
-  const [warning] = willBeRemoved({ path: "/srv", extra: [] }, extra);
+  const [warning] = warnAboutPurge({ path: "/srv", extra: [] }, extra);
   expect(warning?.detail.split("\n").slice(1, -1)).toEqual(["  plain", '  "two\\nlines"', '  "\\u001b[2J"']);
 });
 
@@ -272,6 +272,6 @@ test("truncates a long list of names and reports how many were omitted", () => {
   expect([reported[0], reported[999], reported[1000]]).toEqual(["0000", "0999", "(and 200 more)"]);
 });
 
-test.each(["x\0", "./x", "./x\0./y"])("rejects the malformed listing %j", (answer) => {
-  expect(() => parseNames(Buffer.from(answer))).toThrow(ResponseError);
+test.each(["x\0", "./x", "./x\0./y"])("rejects the malformed listing %j", (listing) => {
+  expect(() => parseNames(Buffer.from(listing))).toThrow(ResponseError);
 });

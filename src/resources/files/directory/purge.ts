@@ -14,17 +14,21 @@ import {
   type Script,
   script,
 } from "../../framework/index.ts";
-import { inside, type SearchSettings } from "./inside.ts";
+import { buildSearchScript, type SearchSettings } from "./inside.ts";
 
 /**
  * Returns a script that lists the unmanaged entries, except for non-empty directories. Each name starts with `./` and
  * ends with a NUL byte.
  */
-export const findExtra = (settings: SearchSettings): Script =>
-  inside(settings, "purge", raw(String.raw`find . -mindepth 1 -xdev "$@" \( ! -type d -o -empty \) -print0`));
+export const findExtraEntries = (settings: SearchSettings): Script =>
+  buildSearchScript(
+    settings,
+    "purge",
+    raw(String.raw`find . -mindepth 1 -xdev "$@" \( ! -type d -o -empty \) -print0`),
+  );
 
 /** Returns a script that lists all entries of a directory. Each name starts with `./` and ends with a NUL byte. */
-export const findAll = (path: string): Script => script`(
+export const findAllEntries = (path: string): Script => script`(
 ${enterDirectory(path, false)}
 find . -mindepth 1 -xdev -print0
 )`;
@@ -36,8 +40,8 @@ find . -mindepth 1 -xdev -print0
  * full path and would follow a link that replaces a directory during the search. With implementations other than GNU
  * and BSD, the script therefore runs rm and rmdir inside each directory.
  */
-export const removeExtra = (settings: SearchSettings): Script =>
-  inside(
+export const removeExtraEntries = (settings: SearchSettings): Script =>
+  buildSearchScript(
     settings,
     "purge",
     script`${notMovedFunction}
@@ -55,5 +59,5 @@ fi`,
   );
 
 /** Returns a script that removes each entry named on standard input. Directories that are not empty are kept. */
-const removeEach = (how: "rm -f" | "rmdir"): Script =>
-  forEachEntry(raw(`c3x_act() { ${how} -- "$@"${how === "rmdir" ? " 2>/dev/null || :" : ""}; }`));
+const removeEach = (command: "rm -f" | "rmdir"): Script =>
+  forEachEntry(raw(`c3x_act() { ${command} -- "$@"${command === "rmdir" ? " 2>/dev/null || :" : ""}; }`));

@@ -19,7 +19,7 @@ import type { PathFacts } from "../../framework/paths/path-facts.ts";
 import type { Planned } from "../../framework/typed-settings.ts";
 import { parseNames } from "./contents.ts";
 import { directoryKind } from "./directory.ts";
-import { findOthers, type RecursionSettings, setAll } from "./recurse.ts";
+import { findDifferingEntries, type RecursionSettings, setMetadataRecursively } from "./recurse.ts";
 import type { DirectorySettings } from "./schema.ts";
 
 let root: string;
@@ -45,7 +45,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-const want = (settings: Partial<Planned<DirectorySettings>>) => ({
+const directoryObject = (settings: Partial<Planned<DirectorySettings>>) => ({
   path: tree,
   mode: null,
   owner: null,
@@ -68,12 +68,13 @@ describe.each(shells)("with %s", (program, ...args) => {
     expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
     return stdout;
   };
-  const others = (object: RecursionSettings) => parseNames(Buffer.from(run(findOthers(object).text)));
+  const findDiffering = (object: RecursionSettings) =>
+    parseNames(Buffer.from(run(findDifferingEntries(object).text)));
 
   test("applies the mode to directories, and to files without adding execute or set-ID bits", () => {
-    const object = want({ mode: "2750" });
-    expect(others(object)).toEqual(["sub", "sub/-run", "sub/deep", "text"]);
-    run(setAll(object).text);
+    const object = directoryObject({ mode: "2750" });
+    expect(findDiffering(object)).toEqual(["sub", "sub/-run", "sub/deep", "text"]);
+    run(setMetadataRecursively(object).text);
     expect(["", "sub", "sub/deep", "text", "sub/-run"].map(mode)).toEqual([
       "755",
       "2750",
@@ -82,23 +83,23 @@ describe.each(shells)("with %s", (program, ...args) => {
       "750",
     ]);
     expect((lstatSync(join(root, "outside")).mode & 0o777).toString(8)).toBe("600");
-    expect(others(object)).toEqual([]);
+    expect(findDiffering(object)).toEqual([]);
     chmodSync(join(tree, "sub/-run"), 0o640);
-    expect(others(object)).toEqual([]);
+    expect(findDiffering(object)).toEqual([]);
     chmodSync(join(tree, "text"), 0o644);
-    expect(others(object)).toEqual(["text"]);
+    expect(findDiffering(object)).toEqual(["text"]);
   });
 
   test.runIf(process.getuid?.() === 0)(
     "changes the owner and group of symbolic links instead of their targets",
     () => {
-      const object = want({ owner: "65534", group: "4711" });
-      run(setAll(object).text);
+      const object = directoryObject({ owner: "65534", group: "4711" });
+      run(setMetadataRecursively(object).text);
       for (const name of ["sub/deep", "sub/-run", "link"]) {
         expect(lstatSync(join(tree, name))).toMatchObject({ uid: 65534, gid: 4711 });
       }
       expect(lstatSync(join(root, "outside"))).toMatchObject({ uid: 0, gid: 0 });
-      expect(others(object)).toEqual([]);
+      expect(findDiffering(object)).toEqual([]);
     },
   );
 
@@ -108,7 +109,7 @@ describe.each(shells)("with %s", (program, ...args) => {
       chmodSync(tree, 0o777);
       linkSync(join(root, "outside"), join(tree, "another"));
       const { status, stderr } = spawnSync(program!, args, {
-        input: setAll(want({ owner: "65534" })).text,
+        input: setMetadataRecursively(directoryObject({ owner: "65534" })).text,
         encoding: "utf8",
       });
       expect(status).not.toBe(0);
@@ -121,10 +122,10 @@ describe.each(shells)("with %s", (program, ...args) => {
     if (spawnSync("mount", ["-t", "tmpfs", "-o", "mode=711", "none", join(tree, "sub/deep")]).status !== 0)
       context.skip();
     try {
-      run(setAll(want({ mode: "0750", owner: "65534" })).text);
+      run(setMetadataRecursively(directoryObject({ mode: "0750", owner: "65534" })).text);
       expect(lstatSync(join(tree, "sub")).uid).toBe(65534);
       writeFileSync(join(tree, "sub/deep/theirs"), "");
-      run(setAll(want({ mode: "0700", owner: "65534" })).text);
+      run(setMetadataRecursively(directoryObject({ mode: "0700", owner: "65534" })).text);
       expect(lstatSync(join(tree, "sub/deep/theirs")).uid).toBe(0);
     } finally {
       spawnSync("umount", [join(tree, "sub/deep")]);
@@ -144,7 +145,7 @@ describe("directory step with recurse", () => {
     owner: "root",
     group: "root",
   } as const satisfies PathFacts;
-  const object = { ...want({ mode: "0755" }), path: "/srv/tree" };
+  const object = { ...directoryObject({ mode: "0755" }), path: "/srv/tree" };
 
   test("searches the directory only if recurse is set", () => {
     expect(directoryKind.followUp?.buildProbe(facts, object, "refresh")).toMatchObject({ type: "slow" });
@@ -156,15 +157,15 @@ describe("directory step with recurse", () => {
   });
 
   test("detects and reverts drift in the contents", () => {
-    const closer = () => {
-      const question = directoryKind.followUp!.buildProbe(facts, want({ mode: "0755" }), "refresh");
-      if (question?.type !== "slow") throw new Error("nothing is asked");
-      const stdout = spawnSync("/bin/sh", { input: question.script.text }).stdout;
+    const runFollowUp = () => {
+      const probe = directoryKind.followUp!.buildProbe(facts, directoryObject({ mode: "0755" }), "refresh");
+      if (probe?.type !== "slow") throw new Error("nothing is asked");
+      const stdout = spawnSync("/bin/sh", { input: probe.script.text }).stdout;
       return directoryKind.followUp!.parse({ status: 0, stdout, stderr: Buffer.alloc(0) }, facts);
     };
-    const other = closer();
-    spawnSync("/bin/sh", { input: setAll(want({ mode: "0755" })).text });
-    const uniform = closer();
+    const other = runFollowUp();
+    spawnSync("/bin/sh", { input: setMetadataRecursively(directoryObject({ mode: "0755" })).text });
+    const uniform = runFollowUp();
     expect(directoryKind.observe(uniform, object)).toMatchObject({ differing: [] });
     expect(directoryKind.observe(other, object)).toMatchObject({
       differing: ["sub", "sub/-run", "sub/deep", "text"],
@@ -177,19 +178,22 @@ describe("directory step with recurse", () => {
   });
 
   test("requires an owner, group or mode", () => {
-    expect(directoryKind.check?.(want({}))).toHaveLength(1);
-    expect(directoryKind.check?.(want({ owner: "root" }))).toEqual([]);
-    expect(directoryKind.check?.({ ...want({}), recurse: null })).toEqual([]);
+    expect(directoryKind.check?.(directoryObject({}))).toHaveLength(1);
+    expect(directoryKind.check?.(directoryObject({ owner: "root" }))).toEqual([]);
+    expect(directoryKind.check?.({ ...directoryObject({}), recurse: null })).toEqual([]);
   });
 });
 
 describe.runIf(process.getuid?.() === 0).each(shells)("ownership changes with %s", (program, ...args) => {
   const [user, other] = [65533, 65532];
   const set = (settings: Partial<Planned<DirectorySettings>>) =>
-    spawnSync(program!, args, { input: setAll(want(settings)).text, encoding: "utf8" });
+    spawnSync(program!, args, {
+      input: setMetadataRecursively(directoryObject(settings)).text,
+      encoding: "utf8",
+    });
   const all = ["sub", "sub/deep", "sub/-run", "text", "link"];
   const owners = () => [...new Set(all.map((name) => lstatSync(join(tree, name)).uid))];
-  const given = (uid: number, ...names: string[]) => {
+  const chownEntries = (uid: number, ...names: string[]) => {
     chmodSync(root, 0o755);
     for (const name of names) lchownSync(join(tree, name), uid, uid);
   };
@@ -199,10 +203,10 @@ describe.runIf(process.getuid?.() === 0).each(shells)("ownership changes with %s
     chmodSync(join(tree, "text"), 0o600);
     const wanted = { owner: String(user), group: String(user), mode: "0750" };
     // Simulate an interrupted run that has already changed the subdirectory and its contents.
-    given(user, "sub/deep", "sub/-run", "sub");
+    chownEntries(user, "sub/deep", "sub/-run", "sub");
     expect(set(wanted)).toMatchObject({ status: 0, stderr: "" });
     expect([owners(), mode("text"), mode("sub")]).toEqual([[user], "640", "750"]);
-    given(user, "");
+    chownEntries(user, "");
     expect(set({ ...wanted, mode: "0755" })).toMatchObject({ status: 0, stderr: "" });
     expect(mode("text")).toBe("644");
   });
@@ -212,7 +216,7 @@ describe.runIf(process.getuid?.() === 0).each(shells)("ownership changes with %s
     ["root", 0],
   ])("transfers a user's tree to %s and widens its mode", (_, next) => {
     chmodSync(join(tree, "text"), 0o600);
-    given(user, "", ...all);
+    chownEntries(user, "", ...all);
     expect(set({ owner: String(next), mode: "0755" })).toMatchObject({ status: 0, stderr: "" });
     expect([owners(), mode("text"), mode("sub/deep")]).toEqual([[next], "644", "755"]);
   });
@@ -230,7 +234,7 @@ describe.runIf(process.getuid?.() === 0).each(shells)("ownership changes with %s
       chmodSync(join(tree, name), bits);
       chmodSync(join(tree, "sub"), bits === 0o644 ? 0o700 : 0o755);
       chmodSync(join(tree, "text"), 0o644);
-      given(user, "");
+      chownEntries(user, "");
       const { status, stderr } = set(settings);
       expect(status).not.toBe(0);
       expect(stderr).toContain(`${tree}/${name} is a private file or directory of user 0`);
@@ -241,12 +245,12 @@ describe.runIf(process.getuid?.() === 0).each(shells)("ownership changes with %s
   );
 
   test("allows changing the owner of world-readable entries and restricting modes", () => {
-    given(user, "");
+    chownEntries(user, "");
     for (const name of ["text", "sub/-run"]) chmodSync(join(tree, name), 0o644);
     for (const name of ["sub", "sub/deep"]) chmodSync(join(tree, name), 0o755);
     expect(set({ owner: String(user) })).toMatchObject({ status: 0, stderr: "" });
     expect(owners()).toEqual([user]);
-    given(0, ...all);
+    chownEntries(0, ...all);
     chmodSync(join(tree, "text"), 0o640);
     expect(set({ owner: "root", mode: "0700" })).toMatchObject({ status: 0, stderr: "" });
     expect([owners(), mode("text"), mode("sub")]).toEqual([[0], "600", "700"]);
@@ -254,32 +258,32 @@ describe.runIf(process.getuid?.() === 0).each(shells)("ownership changes with %s
 
   test("cleans up the temporary entries of a killed run on the next run", () => {
     rmSync(join(tree, "sub/deep"), { recursive: true });
-    given(user, "", "sub", "sub/-run", "text", "link");
+    chownEntries(user, "", "sub", "sub/-run", "text", "link");
     const bin = join(root, "bin");
     mkdirSync(bin);
     writeFileSync(join(bin, "chown"), "#!/bin/sh\nkill -9 0\n", { mode: 0o755 });
     const killed = spawnSync("setsid", [program!, ...args], {
-      input: setAll(want({ owner: String(other) })).text,
+      input: setMetadataRecursively(directoryObject({ owner: String(other) })).text,
       env: { ...process.env, PATH: `${bin}:${process.env.PATH}` },
     });
     expect(killed.signal).toBe("SIGKILL");
-    const left = () =>
+    const listTemporaryEntries = () =>
       ["", "sub"].flatMap((name) =>
         readdirSync(join(tree, name)).filter((one) => one.startsWith(".conn3x-")),
       );
-    expect(left()).toHaveLength(1);
+    expect(listTemporaryEntries()).toHaveLength(1);
     // The killed process may take a moment to disappear from /proc.
-    const writer = `/proc/${left()[0]!.split("-").at(-1)}`;
+    const writer = `/proc/${listTemporaryEntries()[0]!.split("-").at(-1)}`;
     for (let i = 0; i < 100 && existsSync(writer); i++) spawnSync("sleep", ["0.1"]);
     // An unrelated root-owned directory with a similar name must not be touched.
-    const theirs = ".conn3x-0123456789ab-01234567-01234567-999999999";
-    mkdirSync(join(tree, theirs), { mode: 0o700 });
-    writeFileSync(join(tree, theirs, "secret"), "");
-    spawnSync("touch", ["-d", "1 hour ago", join(tree, theirs)]);
+    const unrelated = ".conn3x-0123456789ab-01234567-01234567-999999999";
+    mkdirSync(join(tree, unrelated), { mode: 0o700 });
+    writeFileSync(join(tree, unrelated, "secret"), "");
+    spawnSync("touch", ["-d", "1 hour ago", join(tree, unrelated)]);
     expect(set({ owner: String(other) })).toMatchObject({ status: 0, stderr: "" });
-    expect(left()).toEqual([theirs]);
+    expect(listTemporaryEntries()).toEqual([unrelated]);
     expect(["sub", "sub/-run", "text"].map((name) => lstatSync(join(tree, name)).nlink)).toEqual([2, 1, 1]);
     expect(lstatSync(join(tree, "sub/-run")).uid).toBe(other);
-    expect(lstatSync(join(tree, theirs, "secret")).uid).toBe(0);
+    expect(lstatSync(join(tree, unrelated, "secret")).uid).toBe(0);
   });
 });

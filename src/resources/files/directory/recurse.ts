@@ -19,11 +19,11 @@ import {
   temporaryFamily,
   temporaryNamePattern,
 } from "../../framework/index.ts";
-import { inside, type SearchSettings } from "./inside.ts";
+import { buildSearchScript, type SearchSettings } from "./inside.ts";
 import type { DirectorySettings } from "./schema.ts";
 
 /** The names of the settings that `recurse` applies to the contents of a directory. */
-export const recursive = ["owner", "group", "mode"] as const;
+export const recursiveSettings = ["owner", "group", "mode"] as const;
 
 /**
  * The metadata that `recurse` applies. A field is undefined if it is not configured, because a computed value only
@@ -37,37 +37,37 @@ interface RecursiveMetadata {
 
 /** The settings that the scripts for `recurse` depend on. */
 export type RecursionSettings = SearchSettings &
-  Pick<Planned<DirectorySettings>, (typeof recursive)[number] | "hands_on">;
+  Pick<Planned<DirectorySettings>, (typeof recursiveSettings)[number] | "hands_on">;
 
 function selectMetadata(settings: RecursionSettings): RecursiveMetadata {
-  const [owner, group, mode] = recursive.map((name) =>
+  const [owner, group, mode] = recursiveSettings.map((name) =>
     definiteValue(settings.hands_on)?.includes(name) ? definiteValue(settings[name]) : undefined,
   );
   return { owner, group, mode: mode === undefined ? undefined : parseMode(mode) };
 }
 
-const execute = 0o111;
-const permissions = 0o777;
+const executeBits = 0o111;
+const permissionBits = 0o777;
 
 /**
  * Derives the modes of executable and non-executable files from a directory's mode. Files never receive the setuid,
  * setgid or sticky bit.
  */
-const fileModes = (mode: number) => ({
-  executable: mode & permissions,
-  plain: mode & permissions & ~execute,
+const deriveFileModes = (mode: number) => ({
+  executable: mode & permissionBits,
+  plain: mode & permissionBits & ~executeBits,
 });
 
 /** Returns find(1) tests, each of which matches entries whose owner, group or mode differs from the desired one. */
-function differences({ owner, group, mode }: RecursiveMetadata): readonly Script[] {
-  const owned = [
+function buildDifferenceTests({ owner, group, mode }: RecursiveMetadata): readonly Script[] {
+  const ownerTests = [
     ...(owner === undefined ? [] : [script`! -user ${owner}`]),
     ...(group === undefined ? [] : [script`! -group ${group}`]),
   ];
-  if (mode === undefined) return owned;
-  const { executable, plain } = fileModes(mode);
+  if (mode === undefined) return ownerTests;
+  const { executable, plain } = deriveFileModes(mode);
   return [
-    ...owned,
+    ...ownerTests,
     script`-type d ! -perm ${formatMode(mode)}`,
     script`-type f ! -perm ${formatMode(executable)} ! -perm ${formatMode(plain)}`,
   ];
@@ -81,19 +81,19 @@ const anyOf = (tests: readonly Script[]): Script =>
  * passes, the safety check could refuse a later change because the entry already has its new owner. The owner is set
  * first, and only if it differs, because chown clears set-ID bits and file capabilities.
  */
-function change(metadata: RecursiveMetadata): Script {
+function defineChangeFunction(metadata: RecursiveMetadata): Script {
   const { owner, group, mode } = metadata;
-  const own = script`${raw(owner === undefined ? "chgrp" : "chown")} -h -- ${[owner, group].filter((one) => one !== undefined).join(":")}`;
-  const isOwned = owner !== undefined || group !== undefined;
-  if (mode === undefined) return script`c3x_act() { ${own} "$@"; }`;
-  const { executable } = fileModes(mode);
-  const owners = differences({ ...metadata, mode: undefined });
-  return script`c3x_dirs() { ${onlyIf("-d", script`chmod -- ${formatMode(mode).padStart(5, "0")} "$@"`)}
+  const chown = script`${raw(owner === undefined ? "chgrp" : "chown")} -h -- ${[owner, group].filter((one) => one !== undefined).join(":")}`;
+  const setsOwnership = owner !== undefined || group !== undefined;
+  if (mode === undefined) return script`c3x_act() { ${chown} "$@"; }`;
+  const { executable } = deriveFileModes(mode);
+  const owners = buildDifferenceTests({ ...metadata, mode: undefined });
+  return script`c3x_dirs() { ${runOnFileType("-d", script`chmod -- ${formatMode(mode).padStart(5, "0")} "$@"`)}
 }
-c3x_files() { ${onlyIf("-f", script`chmod -- ${symbolic(executable)} "$@"`)}
+c3x_files() { ${runOnFileType("-f", script`chmod -- ${formatSymbolicMode(executable)} "$@"`)}
 }
 c3x_act() {
-  ${isOwned ? script`find "$@" -prune ${anyOf(owners)} -exec ${own} {} + || return` : raw("")}
+  ${setsOwnership ? script`find "$@" -prune ${anyOf(owners)} -exec ${chown} {} + || return` : raw("")}
   c3x_dirs "$@" && c3x_files "$@"
 }`;
 }
@@ -102,7 +102,7 @@ c3x_act() {
  * Returns a script that runs a command only on the arguments of one file type. Symbolic links are excluded, because
  * `chmod` would change their targets.
  */
-const onlyIf = (test: "-d" | "-f", change: Script): Script => script`for f do
+const runOnFileType = (test: "-d" | "-f", change: Script): Script => script`for f do
     shift
     if [ ${raw(test)} "$f" ] && ! [ -L "$f" ]; then set -- "$@" "$f"; fi
   done
@@ -112,7 +112,7 @@ const onlyIf = (test: "-d" | "-f", change: Script): Script => script`for f do
  * Formats a mode symbolically, such as `u=rwX,g=rX,o=`. Assigning with `=` clears the set-ID bits, and `X` keeps
  * non-executable files non-executable.
  */
-const symbolic = (mode: number): string =>
+const formatSymbolicMode = (mode: number): string =>
   ["u", "g", "o"]
     .map((who, i) => {
       const bits = (mode >> (6 - 3 * i)) & 7;
@@ -124,15 +124,15 @@ const symbolic = (mode: number): string =>
  * Returns a script that lists the entries whose owner, group or mode differs. Each name starts with `./` and ends with
  * a NUL byte.
  */
-export const findOthers = (settings: RecursionSettings): Script => {
-  const tests = differences(selectMetadata(settings));
+export const findDifferingEntries = (settings: RecursionSettings): Script => {
+  const tests = buildDifferenceTests(selectMetadata(settings));
   return tests.length === 0
     ? raw(":")
-    : inside(settings, "recurse", script`find . -mindepth 1 -xdev "$@" ${anyOf(tests)} -print0`);
+    : buildSearchScript(settings, "recurse", script`find . -mindepth 1 -xdev "$@" ${anyOf(tests)} -print0`);
 };
 
 /** Returns a script that removes the temporary directories that a killed run left anywhere in the tree. */
-const sweepAll = (path: string): Script =>
+const removeLeftovers = (path: string): Script =>
   script`find . -xdev -type d -name ${temporaryNamePattern} -prune -print0 | ${forEachEntry(script`${sweepFunction}
 c3x_act() { c3x_check_ancestors "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}`;
 
@@ -140,15 +140,15 @@ c3x_act() { c3x_check_ancestors "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}
  * Returns a script that sets the owner, group and mode of all entries that differ. It works depth-first, so a user
  * never owns a directory before owning its contents.
  */
-export const setAll = (settings: RecursionSettings): Script => {
+export const setMetadataRecursively = (settings: RecursionSettings): Script => {
   const metadata = selectMetadata(settings);
   const { owner, group, mode } = metadata;
   const operation = classifyOperation(owner, group, mode === undefined ? undefined : formatMode(mode));
-  const each = forEachPinnedEntry(settings.path, change(metadata), operation);
-  return inside(
+  const each = forEachPinnedEntry(settings.path, defineChangeFunction(metadata), operation);
+  return buildSearchScript(
     settings,
     "recurse",
-    script`${sweepAll(settings.path)}
-find . -mindepth 1 -xdev -depth "$@" ${anyOf(differences(metadata))} -print0 | ${each} || exit`,
+    script`${removeLeftovers(settings.path)}
+find . -mindepth 1 -xdev -depth "$@" ${anyOf(buildDifferenceTests(metadata))} -print0 | ${each} || exit`,
   );
 };

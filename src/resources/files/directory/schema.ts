@@ -15,7 +15,7 @@ import {
   stringList,
 } from "../../framework/index.ts";
 
-const badNames = (names: readonly string[], show: Show): string | undefined => {
+const checkKeepPatterns = (names: readonly string[], show: Show): string | undefined => {
   const bad = names.find((name) => name === "" || name.includes("\0") || /(^|\/)\.\.?(\/|$)/.test(name));
   return bad === undefined
     ? undefined
@@ -52,7 +52,7 @@ export const directorySettings = {
     equivalent: isSameSet,
     description:
       "Additional paths that `purge` and `recurse` skip, including all of their contents. Each path is absolute or relative to the directory. The wildcards `*`, `?` and `[…]` work as in the `-path` test of find(1), so `*` also matches slashes.",
-    check: badNames,
+    check: checkKeepPatterns,
   }),
   managed: stringList({
     optional: true,

@@ -11,7 +11,7 @@ import { groupBy, lines, plainPath, raw, type Script, script } from "../../frame
 import locateLibrary from "./spared-paths.sh";
 
 /** The setting for which a directory is searched. */
-export type Sparing = "purge" | "recurse";
+export type SearchPurpose = "purge" | "recurse";
 
 /**
  * Returns a script that appends find(1) tests for the managed paths to `$@`. `$d` must be the real path of the working
@@ -21,20 +21,24 @@ export type Sparing = "purge" | "recurse";
  *   `recurse` skips too.
  * @param filled the managed directories whose steps also manage their contents
  */
-export const sparePaths = (paths: readonly string[], filled: readonly string[], sparing: Sparing): Script =>
+export const excludeManagedPaths = (
+  paths: readonly string[],
+  filled: readonly string[],
+  purpose: SearchPurpose,
+): Script =>
   paths.length === 0
     ? raw("")
     : lines([
         raw(locateLibrary),
-        ...[...groupBy(paths.map(split), ([, directory]) => directory)].map((group) =>
-          spareIn(group, sparing),
+        ...[...groupBy(paths.map(splitPath), ([, directory]) => directory)].map((group) =>
+          excludeInDirectory(group, purpose),
         ),
-        spareTargets(paths.map(plainPath), sparing),
-        ...filled.map(spareBelow),
-        ...(sparing === "recurse" ? paths.filter((path) => path.endsWith("/")).map(spareBelow) : []),
+        excludeLinkTargets(paths.map(plainPath), purpose),
+        ...filled.map(excludeContents),
+        ...(purpose === "recurse" ? paths.filter((path) => path.endsWith("/")).map(excludeContents) : []),
       ]);
 
-const spareBelow = (path: string): Script => script`if c3x_locate ${plainPath(path)} ''; then
+const excludeContents = (path: string): Script => script`if c3x_locate ${plainPath(path)} ''; then
   m=\${m%/}
   [ "$m" = . ] || set -- "$@" ! -path "$m/*"
 fi`;
@@ -43,25 +47,25 @@ fi`;
  * Splits an absolute path into `[whole, directory, name]`. The directory is an empty string for an entry directly below
  * `/`.
  */
-const split = (path: string): readonly [whole: string, directory: string, name: string] => {
+const splitPath = (path: string): readonly [whole: string, directory: string, name: string] => {
   const [whole = "", directory = "", name = ""] = /^(.*)\/(.*)$/s.exec(plainPath(path)) ?? [];
   return [whole, directory, name];
 };
 
 /** Returns a script that adds the exclusion tests for the managed paths that share one parent directory. */
-const spareIn = (
-  [directory, paths]: readonly [string, readonly ReturnType<typeof split>[]],
-  sparing: Sparing,
+const excludeInDirectory = (
+  [directory, paths]: readonly [string, readonly ReturnType<typeof splitPath>[]],
+  purpose: SearchPurpose,
 ): Script => script`if c3x_locate ${directory} ''; then
   m=\${m%/}
-  set -- "$@" ${raw(paths.map(([, , name]) => isAt(name)).join(" "))}
-  ${sparing === "purge" ? spareAbove : raw("")}
+  set -- "$@" ${raw(paths.map(([, , name]) => excludeName(name)).join(" "))}
+  ${purpose === "purge" ? excludeParents : raw("")}
 fi`;
 
-const isAt = (name: string): string => script`! -path "$m"/${literally(name)}`.text;
+const excludeName = (name: string): string => script`! -path "$m"/${escapeFindPattern(name)}`.text;
 
 /** A script fragment that excludes `$m` and its parent directories below the working directory. */
-const spareAbove = raw(`while [ "$m" != . ]; do
+const excludeParents = raw(`while [ "$m" != . ]; do
   set -- "$@" ! -path "$m"
   m=\${m%/*}
 done`);
@@ -70,13 +74,16 @@ done`);
  * Returns a script that excludes the targets of managed paths that are symbolic links, because a step may write through
  * the link.
  */
-const spareTargets = (paths: readonly string[], sparing: Sparing): Script => script`for i in ${paths}; do
+const excludeLinkTargets = (
+  paths: readonly string[],
+  purpose: SearchPurpose,
+): Script => script`for i in ${paths}; do
   # shellcheck disable=SC2015 # The loop goes on with this item only if all conditions hold.
   [ -L "$i" ] && i=$(readlink -f "$i" && echo .) || continue
   i=\${i%??}
   c3x_locate "\${i%/*}" "\${i##*/}" || continue
-  ${sparing === "purge" ? spareAbove : raw('set -- "$@" ! -path "$m"')}
+  ${purpose === "purge" ? excludeParents : raw('set -- "$@" ! -path "$m"')}
 done`;
 
 /** Escapes a name for a pattern of find(1)'s `-path`. */
-const literally = (name: string): string => name.replace(/[[\]*?\\]/g, "\\$&");
+const escapeFindPattern = (name: string): string => name.replace(/[[\]*?\\]/g, "\\$&");

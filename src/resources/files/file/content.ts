@@ -21,7 +21,7 @@ import {
   standInFor,
   Unknown,
 } from "../../framework/index.ts";
-import { hasOtherContent } from "./facts.ts";
+import { hasDifferentContent } from "./facts.ts";
 import { contentSettings, type FileSettings } from "./schema.ts";
 
 const inlineSettings = ["content", "content_base64", "secret_content"] as const;
@@ -43,7 +43,7 @@ export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): voi
   }
   const source = definiteValue(diff.get("source"));
   if (source === undefined) {
-    const bytes = inlineContent({
+    const bytes = getInlineContent({
       content: diff.get("content"),
       content_base64: diff.get("content_base64"),
       secret_content: null,
@@ -57,18 +57,18 @@ export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): voi
     const isEdited = file.sha256 !== diff.lastApplied("sha256");
     if (isEdited || !diff.isIgnored("source")) diff.setNew("sha256", file.sha256);
   } else {
-    const why = file?.why ?? "it was not loaded for this plan";
+    const reason = file?.why ?? "it was not loaded for this plan";
     diff.veto(
       "source",
       "local-file-read-failed",
       "Failed to read local file",
-      `Could not read ${source} on the controller: ${why}.`,
+      `Could not read ${source} on the controller: ${reason}.`,
     );
   }
 }
 
 /** Returns the desired content and its hash, or undefined if the content is externally managed. */
-export function desiredContent(
+export function getDesiredContent(
   desired: Desired<FileSettings>,
 ): { readonly content: Buffer | LocalContent; readonly sha256: string } | undefined {
   if (desired.source !== null) {
@@ -76,14 +76,14 @@ export function desiredContent(
     const sha256 = String(desired.sha256);
     return { content: { localPath: desired.source, sha256 }, sha256 };
   }
-  const content = inlineContent(desired);
+  const content = getInlineContent(desired);
   return content === undefined ? undefined : { content, sha256: computeSha256(content) };
 }
 
 /**
  * Returns the bytes of `content`, `content_base64` or `secret_content`, or undefined if none of them is set and known.
  */
-function inlineContent(
+function getInlineContent(
   settings: Pick<Planned<FileSettings>, (typeof inlineSettings)[number]>,
 ): Buffer | undefined {
   const base64 = definiteValue(settings.content_base64);
@@ -101,7 +101,10 @@ interface ContentRequest {
  * Returns the requirements for writing the file: its owner and group, and free disk space if the content is large. The
  * full size is required because the old file remains until the new one is complete.
  */
-export function fileNeeds({ planned, localFiles }: ContentRequest): readonly Requirement<FileFacts>[] {
+export function listFileRequirements({
+  planned,
+  localFiles,
+}: ContentRequest): readonly Requirement<FileFacts>[] {
   const owners = requireOwnerAndGroup(planned);
   const [attribute, bytes] = measureContent(planned, localFiles) ?? ["content", 0];
   if (bytes <= spaceCheckThreshold) return owners;
@@ -138,11 +141,11 @@ export function compareContents({
   facts,
   localFiles,
 }: ContentRequest & { readonly facts: FileFacts }): Contents | undefined {
-  if (facts.kind !== "file" || !hasOtherContent(facts, planned)) return undefined;
+  if (facts.kind !== "file" || !hasDifferentContent(facts, planned)) return undefined;
   const { content, size, lineCount, mode } = facts;
   const sourcePath = definiteValue(planned.source);
   if (sourcePath === undefined) {
-    const bytes = isPrivateMode(mode) ? inlineContent(planned) : undefined;
+    const bytes = isPrivateMode(mode) ? getInlineContent(planned) : undefined;
     return bytes && { before: otherContent(size, lineCount), after: standInFor(bytes) };
   }
   const source = localFiles.get(sourcePath);

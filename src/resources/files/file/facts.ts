@@ -31,13 +31,13 @@ import {
 import type { FileSettings } from "./schema.ts";
 
 /** The maximum size in bytes of a file whose content is fetched for a diff. Larger files are only compared by hash. */
-const largestShown = 1024 * 1024;
+const maxFetchedBytes = 1024 * 1024;
 
 /**
  * The follow-up query that fetches drifted content for the plan and resolves aliases of the owner and group names. The
  * response consists of two lines with the names, a line with a keyword, and the content.
  */
-export const differingContent: FollowUpHooks<FileSettings, FileFacts> = {
+export const contentFollowUp: FollowUpHooks<FileSettings, FileFacts> = {
   buildProbe({ facts, settings, purpose }) {
     if (facts.kind !== "file") return undefined;
     const fetched = (settings.source === null ? selectInlineFetch : selectCopyFetch)(
@@ -46,11 +46,12 @@ export const differingContent: FollowUpHooks<FileSettings, FileFacts> = {
       purpose,
     );
     if (fetched === undefined && !hasDifferentOwnerNames(settings, facts)) return undefined;
-    const [word, filter] = fetched === "content" ? [shownWord, raw("cat")] : [countedWord, raw("wc -l")];
+    const [keyword, filter] =
+      fetched === "content" ? [contentKeyword, raw("cat")] : [lineCountKeyword, raw("wc -l")];
     const content =
       fetched === undefined
         ? raw("echo -")
-        : printPinnedFile(settings.path, shouldFollowLink(settings), word, filter);
+        : printPinnedFile(settings.path, shouldFollowLink(settings), keyword, filter);
     return {
       type: "script",
       script: lines([buildOwnerAliasScript(settings, facts), content]),
@@ -60,10 +61,13 @@ export const differingContent: FollowUpHooks<FileSettings, FileFacts> = {
   parse({ response: { status, stdout }, facts: found }) {
     if (found.kind !== "file") return found;
     const { facts, rest } = takeOwnerAliases(stdout, found);
-    if (status === 0 && rest.toString("utf8", 0, countedWord.length) === countedWord)
-      return { ...facts, lineCount: Number.parseInt(rest.toString("utf8", countedWord.length), 10) || 0 };
-    const content = rest.subarray(shownWord.length);
-    return status === 0 && rest.toString("utf8", 0, shownWord.length) === shownWord
+    if (status === 0 && rest.toString("utf8", 0, lineCountKeyword.length) === lineCountKeyword)
+      return {
+        ...facts,
+        lineCount: Number.parseInt(rest.toString("utf8", lineCountKeyword.length), 10) || 0,
+      };
+    const content = rest.subarray(contentKeyword.length);
+    return status === 0 && rest.toString("utf8", 0, contentKeyword.length) === contentKeyword
       ? { ...facts, sha256: computeSha256(content), content }
       : facts;
   },
@@ -76,21 +80,21 @@ export const differingContent: FollowUpHooks<FileSettings, FileFacts> = {
 function selectInlineFetch(
   facts: PathFacts,
   settings: Planned<FileSettings>,
-  look: ReadPurpose,
+  purpose: ReadPurpose,
 ): "content" | "lines" | undefined {
-  if (!isToBeShown(facts, settings) || !(isPlanRead(look) || look === "refresh")) return undefined;
+  if (!canShowContent(facts, settings) || !(isPlanRead(purpose) || purpose === "refresh")) return undefined;
   if (isPrivateMode(facts.mode)) return "lines";
-  return look === "plan_check" ? undefined : "content";
+  return purpose === "plan_check" ? undefined : "content";
 }
 
 /** Checks whether the file's content is known to differ from the planned content and is not marked as hidden. */
-export const hasOtherContent = (facts: PathFacts, { sha256 }: Planned<FileSettings>): boolean =>
+export const hasDifferentContent = (facts: PathFacts, { sha256 }: Planned<FileSettings>): boolean =>
   typeof sha256 === "string" &&
   facts.sha256 !== undefined &&
   facts.sha256 !== sha256 &&
   facts.hidden !== true;
 
-const isPublic = (mode: number): boolean => (mode & 0o004) !== 0;
+const isWorldReadable = (mode: number): boolean => (mode & 0o004) !== 0;
 
 /**
  * Decides whether to fetch the content or the line count of a file that is copied from `source`. Such files often
@@ -99,22 +103,23 @@ const isPublic = (mode: number): boolean => (mode & 0o004) !== 0;
 function selectCopyFetch(
   facts: PathFacts,
   settings: Planned<FileSettings>,
-  look: ReadPurpose,
+  purpose: ReadPurpose,
 ): "content" | "lines" | undefined {
-  if (!isPlanRead(look) || !hasOtherContent(facts, settings) || facts.size > maxDiffBytes) return undefined;
+  if (!isPlanRead(purpose) || !hasDifferentContent(facts, settings) || facts.size > maxDiffBytes)
+    return undefined;
   const mode = definiteValue(settings.mode);
   const plannedBits = mode === undefined ? facts.mode : Number.parseInt(mode, 8);
-  return isPublic(facts.mode) && isPublic(plannedBits) ? "content" : "lines";
+  return isWorldReadable(facts.mode) && isWorldReadable(plannedBits) ? "content" : "lines";
 }
 
-const shownWord = "content\n";
-const countedWord = "lines\n";
+const contentKeyword = "content\n";
+const lineCountKeyword = "lines\n";
 
-const isToBeShown = (facts: PathFacts, settings: Planned<FileSettings>): boolean =>
+const canShowContent = (facts: PathFacts, settings: Planned<FileSettings>): boolean =>
   facts.sha256 !== undefined &&
   facts.hidden !== true &&
   facts.sha256 !== settings.sha256 &&
-  facts.size <= largestShown &&
+  facts.size <= maxFetchedBytes &&
   !isSecret(facts, settings);
 
 /**
@@ -123,11 +128,11 @@ const isToBeShown = (facts: PathFacts, settings: Planned<FileSettings>): boolean
  */
 function isSecret({ mode }: PathFacts, settings: Planned<FileSettings>): boolean {
   if (typeof settings.secret_content === "string" || typeof settings.secret_intact === "boolean") return true;
-  return isNew(settings) && isPrivateMode(mode);
+  return hasNoStoredContent(settings) && isPrivateMode(mode);
 }
 
 /** Checks whether the settings have neither content nor a hash, as is the case during an import. */
-const isNew = (settings: Planned<FileSettings>): boolean =>
+const hasNoStoredContent = (settings: Planned<FileSettings>): boolean =>
   [settings.content, settings.content_base64, settings.source, settings.sha256].every(
     (value) => value === null,
   );
@@ -169,9 +174,9 @@ function readContent(
   { content, size, lineCount }: PathFacts & FetchedContent,
   settings: Stored<FileSettings>,
 ): PartialValues<FileSettings> {
-  if (isNew(settings)) return content === undefined ? {} : exactContent(content);
+  if (hasNoStoredContent(settings)) return content === undefined ? {} : toExactContent(content);
   return settings.content_base64 === null
-    ? { content: (content && asText(content)) ?? otherContent(size, lineCount) }
+    ? { content: (content && decodeForDiff(content)) ?? otherContent(size, lineCount) }
     : { content_base64: content?.toString("base64") ?? otherContent(size, lineCount) };
 }
 
@@ -179,7 +184,7 @@ function readContent(
  * Decodes content for a diff if it is valid UTF-8 or other line-based text, such as Latin-1. Returns undefined for
  * binary content. The plan shows such content by its size, and decoding would inflate each invalid byte to three bytes.
  */
-function asText(content: Buffer): string | undefined {
+function decodeForDiff(content: Buffer): string | undefined {
   const text = content.toString("utf8");
   return isUtf8(content) || (text.includes("\n") && !isBinary(text)) ? text : undefined;
 }
@@ -188,7 +193,7 @@ function asText(content: Buffer): string | undefined {
  * Returns the content in an attribute that reproduces its exact bytes. Base64 is used unless the content is UTF-8 in
  * Unicode normal form C, because engines normalise strings to that form.
  */
-function exactContent(content: Buffer): PartialValues<FileSettings> {
+function toExactContent(content: Buffer): PartialValues<FileSettings> {
   const text = content.toString("utf8");
   return isUtf8(content) && text === text.normalize("NFC")
     ? { content: text }

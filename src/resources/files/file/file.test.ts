@@ -13,8 +13,8 @@ import type { FileFacts } from "../../framework/paths/whole-file.ts";
 import { fileKind } from "./file.ts";
 
 /** `printf 'hello\n' | sha256sum` */
-const hello = "5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03";
-const want: PlainObject = {
+const helloHash = "5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03";
+const desired: PlainObject = {
   path: "/etc/app/config",
   content: "hello\n",
   content_base64: null,
@@ -23,7 +23,7 @@ const want: PlainObject = {
   mode: null,
   owner: null,
   group: null,
-  sha256: hello,
+  sha256: helloHash,
   secret_intact: null,
   on_remove: null,
 };
@@ -37,21 +37,21 @@ const facts: PathFacts = {
   names: 1,
   owner: "root",
   group: "UNKNOWN",
-  sha256: hello,
+  sha256: helloHash,
 };
 const present = (changes: Partial<PathFacts> = {}): ReadResult<FileFacts> => ({
   state: "present",
   facts: { ...facts, ...changes },
 });
-const other = { sha256: "0".repeat(64) };
+const differentHash = { sha256: "0".repeat(64) };
 
 describe("operate", () => {
   test("does nothing if the file is up to date", () => {
-    expect(fileKind.operate({ ...want, mode: "644", owner: "0", group: "2015" }, present())).toEqual([]);
+    expect(fileKind.operate({ ...desired, mode: "644", owner: "0", group: "2015" }, present())).toEqual([]);
   });
 
   test("creates missing parent directories and writes the file", () => {
-    const operations = fileKind.operate({ ...want, mode: "0600", owner: "app" }, { state: "absent" });
+    const operations = fileKind.operate({ ...desired, mode: "0600", owner: "app" }, { state: "absent" });
     expect(operations).toMatchObject([
       {
         do: "put",
@@ -66,7 +66,7 @@ describe("operate", () => {
   });
 
   test("rewrites the file if the content differs and preserves an unconfigured mode", () => {
-    const [put, ...more] = fileKind.operate(want, present(other));
+    const [put, ...more] = fileKind.operate(desired, present(differentHash));
     expect(put).toMatchObject({ do: "put", content: Buffer.from("hello\n") });
     expect(put).not.toHaveProperty("mode");
     expect(put).not.toHaveProperty("parents");
@@ -82,14 +82,14 @@ describe("operate", () => {
       "chown -- app:app /etc/app/config && chmod -- 00644 /etc/app/config",
     ],
   ])("changes only the metadata that differs: %j", (settings, text) => {
-    expect(fileKind.operate({ ...want, ...settings }, present())).toMatchObject([
+    expect(fileKind.operate({ ...desired, ...settings }, present())).toMatchObject([
       { script: { text: expect.stringMatching(new RegExp(`(^|\n)${text}(\n|$)`)) } },
     ]);
   });
 
   test("restores set-ID bits after changing the owner or group unless a mode is configured", () => {
     const changes = (settings: PlainObject, mode: number) =>
-      fileKind.operate({ ...want, ...settings }, present({ mode })).map((operation) => {
+      fileKind.operate({ ...desired, ...settings }, present({ mode })).map((operation) => {
         if (operation.do !== "script") throw new Error("not a script");
         return operation.script.text.split("\n").filter((line) => /^ch(own|grp|mod)/.test(line));
       });
@@ -106,18 +106,20 @@ describe("operate", () => {
 
   test("rewrites the file to change its owner if other users can modify the directory", () => {
     const shared = present({ shared: true });
-    expect(fileKind.operate({ ...want, owner: "app" }, shared)).toMatchObject([{ do: "put", owner: "app" }]);
-    expect(fileKind.operate(want, shared)).toEqual([]);
-    const unowned = { ...want, content: null, sha256: null };
+    expect(fileKind.operate({ ...desired, owner: "app" }, shared)).toMatchObject([
+      { do: "put", owner: "app" },
+    ]);
+    expect(fileKind.operate(desired, shared)).toEqual([]);
+    const unowned = { ...desired, content: null, sha256: null };
     expect(fileKind.operate({ ...unowned, owner: "app" }, shared)).toMatchObject([{ do: "refuse" }]);
-    expect(fileKind.planCheck?.({ ...want, sha256: "other", unsafe_write: true }, shared)).toMatchObject([
+    expect(fileKind.planCheck?.({ ...desired, sha256: "other", unsafe_write: true }, shared)).toMatchObject([
       { severity: "error", summary: "File cannot be overwritten safely" },
     ]);
   });
 
   test("refuses to write to a path that is a directory or is unreadable", () => {
-    expect(fileKind.operate(want, present({ kind: "directory" }))).toMatchObject([{ do: "refuse" }]);
-    expect(fileKind.operate(want, { state: "unreadable", why: "is hidden" })).toMatchObject([
+    expect(fileKind.operate(desired, present({ kind: "directory" }))).toMatchObject([{ do: "refuse" }]);
+    expect(fileKind.operate(desired, { state: "unreadable", why: "is hidden" })).toMatchObject([
       { do: "refuse" },
     ]);
   });
@@ -125,28 +127,28 @@ describe("operate", () => {
   test("warns during the plan if another type of file is at the path", () => {
     const attribute = at("path");
     const isDirectory = expect.stringContaining("/etc/app/config is a directory");
-    expect(fileKind.planCheck?.(want, present({ kind: "directory" }))).toMatchObject([
+    expect(fileKind.planCheck?.(desired, present({ kind: "directory" }))).toMatchObject([
       { severity: "warning", attribute, detail: isDirectory },
     ]);
     expect(
-      fileKind.planCheck?.({ ...want, follow: true }, present({ kind: "other", link: true })),
+      fileKind.planCheck?.({ ...desired, follow: true }, present({ kind: "other", link: true })),
     ).toHaveLength(1);
-    const replaced = { ...want, follow: false };
+    const replaced = { ...desired, follow: false };
     expect(fileKind.planCheck?.(replaced, present({ kind: "directory", link: true }))).toEqual([]);
     expect(fileKind.planCheck?.(replaced, present({ kind: "directory" }))).toHaveLength(1);
-    expect(fileKind.planCheck?.(want, present())).toEqual([]);
-    expect(fileKind.planCheck?.(want, { state: "absent" })).toEqual([]);
+    expect(fileKind.planCheck?.(desired, present())).toEqual([]);
+    expect(fileKind.planCheck?.(desired, { state: "absent" })).toEqual([]);
   });
 
   test("warns during the plan if replacing the file would break hard links", () => {
-    const linked = present({ ...other, names: 3 });
-    expect(fileKind.planCheck?.(want, linked)).toMatchObject([
+    const linked = present({ ...differentHash, names: 3 });
+    expect(fileKind.planCheck?.(desired, linked)).toMatchObject([
       { severity: "warning", detail: expect.stringContaining("one of 3 hard links") },
     ]);
-    expect(fileKind.planCheck?.({ ...want, unsafe_write: true }, linked)).toEqual([]);
-    expect(fileKind.planCheck?.(want, present({ names: 3 }))).toEqual([]);
-    expect(fileKind.operate({ ...want, unsafe_write: true }, linked)).toMatchObject([{ inPlace: true }]);
-    expect(fileKind.operate(want, linked)[0]).not.toHaveProperty("inPlace");
+    expect(fileKind.planCheck?.({ ...desired, unsafe_write: true }, linked)).toEqual([]);
+    expect(fileKind.planCheck?.(desired, present({ names: 3 }))).toEqual([]);
+    expect(fileKind.operate({ ...desired, unsafe_write: true }, linked)).toMatchObject([{ inPlace: true }]);
+    expect(fileKind.operate(desired, linked)[0]).not.toHaveProperty("inPlace");
   });
 
   test.each([
@@ -155,38 +157,40 @@ describe("operate", () => {
     ["replaces a dangling link by default", null, false],
   ])("%s", (_, follow, follows) => {
     const dangling: ReadResult<FileFacts> = { state: "present", facts: { kind: "dangling", link: true } };
-    expect(fileKind.operate({ ...want, follow }, dangling)).toMatchObject([{ do: "put", follow: follows }]);
+    expect(fileKind.operate({ ...desired, follow }, dangling)).toMatchObject([
+      { do: "put", follow: follows },
+    ]);
   });
 
   test("accepts a link to a file with the desired content only if follow is set", () => {
-    const following = { ...want, follow: true };
+    const following = { ...desired, follow: true };
     expect(fileKind.operate(following, present({ link: true }))).toEqual([]);
     expect(fileKind.exists?.({ ...facts, link: true }, following)).toBe(true);
     for (const follow of [false, null]) {
-      expect(fileKind.operate({ ...want, follow }, present({ link: true }))).toMatchObject([
+      expect(fileKind.operate({ ...desired, follow }, present({ link: true }))).toMatchObject([
         { do: "put", follow: false },
       ]);
-      expect(fileKind.exists?.({ ...facts, link: true }, { ...want, follow })).toBe(false);
+      expect(fileKind.exists?.({ ...facts, link: true }, { ...desired, follow })).toBe(false);
     }
   });
 
   test("passes the path of the source file and its planned hash to the write operation", () => {
-    const fromSource = { ...want, content: null, source: "conf/app.conf" };
+    const fromSource = { ...desired, content: null, source: "conf/app.conf" };
     expect(fileKind.operate(fromSource, present())).toEqual([]);
-    expect(fileKind.operate(fromSource, present(other))).toMatchObject([
-      { do: "put", content: { localPath: "conf/app.conf", sha256: hello } },
+    expect(fileKind.operate(fromSource, present(differentHash))).toMatchObject([
+      { do: "put", content: { localPath: "conf/app.conf", sha256: helloHash } },
     ]);
   });
 
   test("passes validate and backup to the write operation", () => {
-    const careful = { ...want, validate: "visudo -cf %s", backup: true };
-    expect(fileKind.operate(careful, present(other))).toMatchObject([
+    const withOptions = { ...desired, validate: "visudo -cf %s", backup: true };
+    expect(fileKind.operate(withOptions, present(differentHash))).toMatchObject([
       { do: "put", validate: "visudo -cf %s", backup: true },
     ]);
   });
 
   test("decodes content_base64 before writing it", () => {
-    const binary = { ...want, content: null, content_base64: "AP8K" };
+    const binary = { ...desired, content: null, content_base64: "AP8K" };
     expect(fileKind.operate(binary, { state: "absent" })[0]).toMatchObject({
       content: Buffer.from([0, 255, 10]),
     });
@@ -195,18 +199,21 @@ describe("operate", () => {
 
 describe("observe", () => {
   test("keeps the stored spelling of equivalent values", () => {
-    const stored = { ...want, mode: "644", owner: "0", group: "2015" };
+    const stored = { ...desired, mode: "644", owner: "0", group: "2015" };
     expect(fileKind.observe(facts, stored)).toEqual(stored);
   });
 
   test("reports the mode as four digits and a group without a name by its ID", () => {
-    expect(fileKind.observe(facts, want)).toMatchObject({ mode: "0644", owner: "root", group: "2015" });
+    expect(fileKind.observe(facts, desired)).toMatchObject({ mode: "0644", owner: "root", group: "2015" });
   });
 
   test("reports drifted content in the attribute that the step uses", () => {
-    const changed = { ...facts, ...other, content: Buffer.from("by hand") };
-    expect(fileKind.observe(changed, want)).toMatchObject({ content: "by hand", sha256: other.sha256 });
-    const binary = { ...want, content: null, content_base64: "AA==" };
+    const changed = { ...facts, ...differentHash, content: Buffer.from("by hand") };
+    expect(fileKind.observe(changed, desired)).toMatchObject({
+      content: "by hand",
+      sha256: differentHash.sha256,
+    });
+    const binary = { ...desired, content: null, content_base64: "AA==" };
     expect(fileKind.observe(changed, binary)).toMatchObject({
       content: null,
       content_base64: "YnkgaGFuZA==",
@@ -220,35 +227,35 @@ describe("observe", () => {
   ])(
     "reports content that is not UTF-8 by its size unless it consists of text lines: %j",
     (bytes, content) => {
-      const changed = { ...facts, ...other, size: bytes.length, content: Buffer.from(bytes) };
-      expect(fileKind.observe(changed, want)).toMatchObject({ content });
+      const changed = { ...facts, ...differentHash, size: bytes.length, content: Buffer.from(bytes) };
+      expect(fileKind.observe(changed, desired)).toMatchObject({ content });
     },
   );
 
   test("compares a large file only by its hash", () => {
-    const large = { ...facts, ...other, size: 2 ** 31 };
-    expect(fileKind.followUp?.buildProbe(large, want, "refresh")).toBeUndefined();
-    expect(fileKind.followUp?.buildProbe({ ...large, size: 9 }, want, "refresh")).toBeDefined();
-    expect(fileKind.followUp?.buildProbe({ ...large, size: 9 }, want, "act")).toBeUndefined();
-    expect(fileKind.observe(large, want)).toMatchObject({
+    const large = { ...facts, ...differentHash, size: 2 ** 31 };
+    expect(fileKind.followUp?.buildProbe(large, desired, "refresh")).toBeUndefined();
+    expect(fileKind.followUp?.buildProbe({ ...large, size: 9 }, desired, "refresh")).toBeDefined();
+    expect(fileKind.followUp?.buildProbe({ ...large, size: 9 }, desired, "act")).toBeUndefined();
+    expect(fileKind.observe(large, desired)).toMatchObject({
       content: expect.stringContaining("2147483648 bytes"),
-      sha256: other.sha256,
+      sha256: differentHash.sha256,
     });
   });
 });
 
 describe("remove", () => {
   test("removes the path only if it is a regular file", () => {
-    expect(fileKind.remove(want, present())).toMatchObject([
+    expect(fileKind.remove(desired, present())).toMatchObject([
       {
         script: {
           text: expect.stringMatching(/c3x_cd_parent \/etc\/app\/config n .*rm -f -- "\.\/\$c3x_name"$/s),
         },
       },
     ]);
-    expect(fileKind.remove(want, { state: "absent" })).toEqual([]);
-    expect(fileKind.remove(want, present({ kind: "directory" }))).toEqual([]);
-    expect(fileKind.remove({ ...want, follow: false }, present({ link: true }))).toEqual([]);
+    expect(fileKind.remove(desired, { state: "absent" })).toEqual([]);
+    expect(fileKind.remove(desired, present({ kind: "directory" }))).toEqual([]);
+    expect(fileKind.remove({ ...desired, follow: false }, present({ link: true }))).toEqual([]);
   });
 
   describe("file written through a symbolic link", () => {
@@ -259,7 +266,7 @@ describe("remove", () => {
     afterEach(() => rmSync(root, { recursive: true, force: true }));
     const remove = (path: string, changes: Partial<PathFacts> = {}) => {
       const [operation, ...more] = fileKind.remove(
-        { ...want, path, follow: true },
+        { ...desired, path, follow: true },
         present({ link: true, ...changes }),
       );
       expect(more).toEqual([]);
@@ -282,7 +289,7 @@ describe("remove", () => {
     test("keeps a target that Conn3x did not write and reports it as kept", () => {
       writeFileSync(join(root, "theirs"), "other");
       symlinkSync("theirs", join(root, "link"));
-      expect(remove(join(root, "link"), other)).toMatchObject({ status: 0, stdout: keptResponse });
+      expect(remove(join(root, "link"), differentHash)).toMatchObject({ status: 0, stdout: keptResponse });
       expect(readdirSync(root).sort()).toEqual(["link", "theirs"]);
     });
 
@@ -302,8 +309,8 @@ describe("remove", () => {
 
 describe("check", () => {
   test("requires content", () => {
-    expect(fileKind.check?.({ ...want, content: null })).toMatchObject([{ summary: "Missing content" }]);
-    expect(fileKind.check?.(want)).toEqual([]);
+    expect(fileKind.check?.({ ...desired, content: null })).toMatchObject([{ summary: "Missing content" }]);
+    expect(fileKind.check?.(desired)).toEqual([]);
   });
 
   test.each([

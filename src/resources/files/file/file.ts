@@ -35,8 +35,8 @@ import {
   type ValidateRequest,
   wholeFileRead,
 } from "../../framework/index.ts";
-import { compareContents, desiredContent, fileNeeds, planHash } from "./content.ts";
-import { differingContent, readValues } from "./facts.ts";
+import { compareContents, getDesiredContent, listFileRequirements, planHash } from "./content.ts";
+import { contentFollowUp, readValues } from "./facts.ts";
 import { contentSettings, type FileSettings, fileSettings } from "./schema.ts";
 
 export const fileKind = defineStep({
@@ -56,14 +56,14 @@ export const fileKind = defineStep({
   occupies: { id: pathId, lock: pathLock },
   read: {
     ...wholeFileRead(refuseWrite),
-    followUp: differingContent,
+    followUp: contentFollowUp,
     values: readValues,
     fingerprint: ({ facts }) => (facts.kind === "file" ? facts.sha256 : undefined),
   },
   plan: {
     modify: planHash,
     check: checkWholeFile,
-    needs: fileNeeds,
+    needs: listFileRequirements,
     // With `follow`, the file is written through a dangling link instead.
     sideEffects: ({ facts }) =>
       facts.kind === "dangling" && facts.followed !== true
@@ -87,7 +87,7 @@ function checkContentIsSet({ isSet }: ValidateRequest<FileSettings>): Problems {
 
 function writeFile({ desired, facts }: ApplyRequest<FileSettings, FileFacts | null>): readonly Operation[] {
   const { path } = desired;
-  const body = desiredContent(desired);
+  const body = getDesiredContent(desired);
   if (body === undefined) return setMetadataOnly(desired, facts);
   const put = putContent(body.content, toWriteOptions(desired));
   if (facts === null) return [{ ...put, parents: true, isNew: true }];

@@ -25,7 +25,7 @@ export const contentSettings = ["content", "content_base64", "source", "secret_c
 type ContentSetting = (typeof contentSettings)[number];
 
 /** Returns the content that the step enforces, or undefined if the content is externally managed or its setting is unknown. */
-function enforcedContent(known: SettingReader<ContentSetting | "drift">): Occupant["whole"] {
+function getEnforcedContent(known: SettingReader<ContentSetting | "drift">): Occupant["whole"] {
   const [drift, content, base64] = [known("drift"), known("content"), known("content_base64")];
   const { mode, ignore } = isPlainObject(drift) ? drift : { mode: null, ignore: null };
   const mayBeIgnored =
@@ -43,7 +43,7 @@ export type FileSettings = typeof fileSettings;
 
 export const fileSettings = {
   path: absolutePath<ContentSetting | "drift" | "follow">((known) => {
-    const whole = enforcedContent(known);
+    const whole = getEnforcedContent(known);
     return { what: "file", followsLinks: known("follow") === true, ...(whole && { whole }) };
   }),
   content: string({

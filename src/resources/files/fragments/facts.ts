@@ -43,9 +43,9 @@ export interface FragmentFacts extends TextFile {
 
 export type FragmentSubject = readonly [file: PathSubject, directory: string | null, pattern: string];
 
-const leftOver = /(~|\.(bak|orig|swp|rpm(new|save|orig)|pac(new|save)|apk-new|(dpkg|ucf)-\w+))$/;
+const backupFilePattern = /(~|\.(bak|orig|swp|rpm(new|save|orig)|pac(new|save)|apk-new|(dpkg|ucf)-\w+))$/;
 
-export const fragmentFacts = defineTextQuery<
+export const fragmentsQuery = defineTextQuery<
   FragmentFacts,
   FragmentSubject,
   string,
@@ -81,7 +81,7 @@ export const fragmentFacts = defineTextQuery<
     }
     const paths = listing
       .split("/")
-      .filter((name) => name !== "" && !leftOver.test(name) && compileGlob(pattern).test(name))
+      .filter((name) => name !== "" && !backupFilePattern.test(name) && compileGlob(pattern).test(name))
       .map((name) => plainPath(`${directory}/${name}`))
       .filter((part) => part !== plainPath(path));
     return { state: "present", facts: { ...file!, paths } };
@@ -92,7 +92,7 @@ export const fragmentFacts = defineTextQuery<
  * Returns the query subjects for the parts. Symbolic links, as in `sites-enabled`, are followed if only root or the
  * effective user could have created them.
  */
-const subjectsOf = ({ paths }: FragmentFacts) => paths.map((path): PathSubject => [path, true]);
+const getPartSubjects = ({ paths }: FragmentFacts) => paths.map((path): PathSubject => [path, true]);
 
 /**
  * The exit status of the follow-up query if an untrusted user can modify the parts. The output then contains the
@@ -104,7 +104,7 @@ const untrustedStatus = 77;
  * The follow-up query that checks who can modify the parts and then reads them. An empty directory is checked too,
  * because a user who can delete parts also controls the content.
  */
-export const otherParts: FollowUpHooks<FragmentsSettings, FragmentFacts> = {
+export const hostPartsFollowUp: FollowUpHooks<FragmentsSettings, FragmentFacts> = {
   buildProbe({ facts, settings }) {
     const directory = definiteValue(settings.directory);
     if (directory === undefined || facts.problem !== undefined) return undefined;
@@ -115,7 +115,7 @@ export const otherParts: FollowUpHooks<FragmentsSettings, FragmentFacts> = {
     );
     const read = lines([
       script`${check} 2>&1 || exit ${untrustedStatus}`,
-      ...(facts.paths.length === 0 ? [] : [buildContentsScript(subjectsOf(facts))]),
+      ...(facts.paths.length === 0 ? [] : [buildContentsScript(getPartSubjects(facts))]),
     ]);
     return {
       type: "script",
@@ -128,13 +128,13 @@ export const otherParts: FollowUpHooks<FragmentsSettings, FragmentFacts> = {
     if (status === untrustedStatus) return { ...facts, problem: stdout.toString("utf8").trim(), cause };
     if (facts.paths.length === 0) return facts;
     const others = new Map<string, Buffer>();
-    for (const [i, found] of parseContents(stdout, subjectsOf(facts)).map(asTextFile).entries()) {
+    for (const [i, found] of parseContents(stdout, getPartSubjects(facts)).map(asTextFile).entries()) {
       const path = facts.paths[i]!;
       const content = found.state === "present" ? found.facts.content : undefined;
       if (content === undefined) {
         const failure = found.state === "unreadable" ? found : undefined;
-        const why = failure?.why ?? "no longer exists, or its name is not valid UTF-8";
-        return { ...facts, problem: `the part ${JSON.stringify(path)} ${why}`, cause: failure?.cause };
+        const reason = failure?.why ?? "no longer exists, or its name is not valid UTF-8";
+        return { ...facts, problem: `the part ${JSON.stringify(path)} ${reason}`, cause: failure?.cause };
       }
       others.set(path.slice(path.lastIndexOf("/") + 1), content);
     }

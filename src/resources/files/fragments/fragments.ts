@@ -39,7 +39,7 @@ import {
   withFailureCause,
   writeText,
 } from "../../framework/index.ts";
-import { type FragmentFacts, fragmentFacts, otherParts } from "./facts.ts";
+import { type FragmentFacts, fragmentsQuery, hostPartsFollowUp } from "./facts.ts";
 import { type FragmentsSettings, fragmentsSettings, renderedFrom } from "./schema.ts";
 
 export const fragmentsKind = defineStep({
@@ -63,8 +63,8 @@ export const fragmentsKind = defineStep({
       : [errorAt("parts", "missing-argument", "Missing parts", 'Set "parts", "directory" or both.')],
   occupies: { id: pathId, lock: pathLock },
   read: {
-    query: fragmentFacts,
-    followUp: otherParts,
+    query: fragmentsQuery,
+    followUp: hostPartsFollowUp,
     exists: ({ facts }) => facts.content !== undefined,
     values: readValues,
     differences: {

@@ -59,18 +59,21 @@ export function describeEntry(facts: LinkFacts): string {
 export type LinkSubject = readonly [path: string, target: string];
 
 /** Groups the indexes of the links by parent directory. */
-const groups = (
+const groupByDirectory = (
   links: readonly LinkSubject[],
 ): readonly (readonly [directory: string, at: readonly number[]])[] =>
-  [...groupBy(links.keys(), (i) => split(links[i]![0])[0])].map(([directory, at]) => [directory, [...at]]);
+  [...groupBy(links.keys(), (i) => splitPath(links[i]![0])[0])].map(([directory, at]) => [
+    directory,
+    [...at],
+  ]);
 
-function split(path: string): readonly [directory: string, name: string] {
+function splitPath(path: string): readonly [directory: string, name: string] {
   const plain = plainPath(path);
   const slash = plain.lastIndexOf("/");
   return [plain.slice(0, slash), plain.slice(slash + 1)];
 }
 
-export const linkFacts: FactQuery<
+export const linkQuery: FactQuery<
   LinkFacts,
   LinkSubject,
   Pick<Planned<LinkSettings>, "path" | "kind" | "target">
@@ -83,38 +86,38 @@ export const linkFacts: FactQuery<
         walkFunctions,
         squattedTest,
         raw(linksLibrary),
-        ...groups(links).map(
+        ...groupByDirectory(links).map(
           ([directory, at]) =>
-            script`c3x_print_links ${directory} ${at.flatMap((i) => [split(links[i]![0])[1], links[i]![1]])}`,
+            script`c3x_print_links ${directory} ${at.flatMap((i) => [splitPath(links[i]![0])[1], links[i]![1]])}`,
         ),
       ]),
     ),
   parse(stdout, links) {
-    const answer = stdout.toString("utf8").split("\n");
+    const outputLines = stdout.toString("utf8").split("\n");
     const found: ReadResult<LinkFacts>[] = [];
-    for (const [directory, at] of groups(links)) {
-      const real = answer[0]?.startsWith("@") ? answer.shift()!.slice(1) : directory;
-      const [marker, cause] = (answer[0] ?? "").split(" ");
+    for (const [directory, at] of groupByDirectory(links)) {
+      const real = outputLines[0]?.startsWith("@") ? outputLines.shift()!.slice(1) : directory;
+      const [marker, cause] = (outputLines[0] ?? "").split(" ");
       if (marker === "hidden") {
-        const [, why = ""] = answer.splice(0, 2);
+        const [, why = ""] = outputLines.splice(0, 2);
         for (const i of at) found[i] = unreadable(why, parseFailureCause(cause));
         continue;
       }
-      const words = answer.splice(0, at.length);
-      const targets = answer.splice(0, words.filter((word) => word === "link").length);
+      const words = outputLines.splice(0, at.length);
+      const targets = outputLines.splice(0, words.filter((word) => word === "link").length);
       for (const [n, i] of at.entries())
         found[i] = withRealNames(
-          foundOf(words[n], words[n] === "link" ? targets.shift() : ""),
-          toRealNames(links[i]![0], `${real}/${split(links[i]![0])[1]}`),
+          parseEntryType(words[n], words[n] === "link" ? targets.shift() : ""),
+          toRealNames(links[i]![0], `${real}/${splitPath(links[i]![0])[1]}`),
         );
     }
-    if (answer.length !== 1 || answer[0] !== "")
+    if (outputLines.length !== 1 || outputLines[0] !== "")
       throw new ResponseError("could not be inspected: the response has an unexpected number of lines");
     return found;
   },
 };
 
-function foundOf(word: string | undefined, target: string | undefined): ReadResult<LinkFacts> {
+function parseEntryType(word: string | undefined, target: string | undefined): ReadResult<LinkFacts> {
   if (target === undefined)
     throw new ResponseError("could not be inspected: the response has an unexpected number of lines");
   switch (word) {

@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { type ReadResult, ResponseError } from "../../framework/fact-query.ts";
 import { keptResponse, type ScriptOperation } from "../../framework/operation.ts";
-import { type LinkFacts, type LinkSubject, linkFacts } from "./facts.ts";
+import { type LinkFacts, type LinkSubject, linkQuery } from "./facts.ts";
 import { linkKind } from "./link.ts";
 
 const roots: string[] = [];
@@ -33,18 +33,18 @@ const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter
 );
 
 describe.each(shells)("with %s", (program, ...args) => {
-  const lookAt = (links: readonly (readonly [string, string])[]): readonly ReadResult<LinkFacts>[] => {
+  const readLinks = (links: readonly (readonly [string, string])[]): readonly ReadResult<LinkFacts>[] => {
     const { stdout, stderr } = spawnSync(program!, args, { input: linkKind.facts.buildScript(links).text });
     expect(stderr.toString()).toBe("");
-    return linkFacts.parse(stdout, links);
+    return linkQuery.parse(stdout, links);
   };
-  const look = (...names: readonly string[]): readonly ReadResult<LinkFacts>[] => {
+  const readPaths = (...names: readonly string[]): readonly ReadResult<LinkFacts>[] => {
     const paths = names.map(path);
-    return lookAt(paths.map((one) => [one, ""]));
+    return readLinks(paths.map((one) => [one, ""]));
   };
-  const bring = (settings: { name: string; target: string; force?: boolean }) => {
-    const want = { path: path(settings.name), target: settings.target, force: settings.force ?? null };
-    for (const operation of linkKind.operate(want, look(settings.name)[0]!)) {
+  const applyLink = (settings: { name: string; target: string; force?: boolean }) => {
+    const desired = { path: path(settings.name), target: settings.target, force: settings.force ?? null };
+    for (const operation of linkKind.operate(desired, readPaths(settings.name)[0]!)) {
       expect(operation.do).toBe("script");
       const { status, stderr } = spawnSync(program!, args, {
         input: (operation as ScriptOperation).script.text,
@@ -58,7 +58,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     symlinkSync("dir", path("dirlink"));
     symlinkSync("x", path("dir/there"));
     const names = ["dir/there", "dirlink/there", "dirlink/not", "dirlink/new/not", "dirlink"];
-    expect(look(...names).map(({ realNames }) => realNames)).toEqual([
+    expect(readPaths(...names).map(({ realNames }) => realNames)).toEqual([
       undefined,
       { [path("dirlink/there")]: path("dir/there") },
       { [path("dirlink/not")]: path("dir/not") },
@@ -72,7 +72,7 @@ describe.each(shells)("with %s", (program, ...args) => {
     symlinkSync("dir", path("dirlink"));
     writeFileSync(path("file"), "");
     mkdirSync(path("dir"));
-    expect(look("file", "link", "missing", "dir", "dirlink", "file/below")).toEqual([
+    expect(readPaths("file", "link", "missing", "dir", "dirlink", "file/below")).toEqual([
       { state: "present", facts: { kind: "file" } },
       { state: "present", facts: { kind: "link", target: "it's there" } },
       { state: "absent" },
@@ -83,40 +83,42 @@ describe.each(shells)("with %s", (program, ...args) => {
   });
 
   test("creates a link with its parent directories and updates its target", () => {
-    bring({ name: "a/b/link", target: "-x y" });
+    applyLink({ name: "a/b/link", target: "-x y" });
     expect(readlinkSync(path("a/b/link"))).toBe("-x y");
-    expect(linkKind.operate({ path: path("a/b/link"), target: "-x y" }, look("a/b/link")[0]!)).toEqual([]);
-    bring({ name: "a/b/link", target: "other" });
+    expect(linkKind.operate({ path: path("a/b/link"), target: "-x y" }, readPaths("a/b/link")[0]!)).toEqual(
+      [],
+    );
+    applyLink({ name: "a/b/link", target: "other" });
     expect(readlinkSync(path("a/b/link"))).toBe("other");
   });
 
   test("replaces a link to a directory instead of creating a link inside the directory", () => {
     mkdirSync(path("dir"));
     symlinkSync("dir", path("link"));
-    bring({ name: "link", target: "elsewhere" });
+    applyLink({ name: "link", target: "elsewhere" });
     expect(readlinkSync(path("link"))).toBe("elsewhere");
     expect(spawnSync("ls", ["-A", path("dir")]).stdout.toString()).toBe("");
   });
 
   test("replaces a file only if force is set", () => {
     writeFileSync(path("file"), "content");
-    const want = { path: path("file"), target: "x", force: null };
-    expect(linkKind.operate(want, look("file")[0]!)).toMatchObject([{ do: "refuse" }]);
+    const desired = { path: path("file"), target: "x", force: null };
+    expect(linkKind.operate(desired, readPaths("file")[0]!)).toMatchObject([{ do: "refuse" }]);
     expect(readFileSync(path("file"), "utf8")).toBe("content");
-    bring({ name: "file", target: "x", force: true });
+    applyLink({ name: "file", target: "x", force: true });
     expect(lstatSync(path("file")).isSymbolicLink()).toBe(true);
   });
 
   describe("hard link", () => {
-    const want = (name = "hard", target = "it's a file") => ({
+    const desired = (name = "hard", target = "it's a file") => ({
       path: path(name),
       target: path(target),
       kind: "hard",
       force: null,
     });
-    const found = (object: ReturnType<typeof want>) =>
-      lookAt([linkKind.facts.subject(object) as LinkSubject])[0]!;
-    const act = (object: ReturnType<typeof want>, prior?: ReturnType<typeof want>) => {
+    const found = (object: ReturnType<typeof desired>) =>
+      readLinks([linkKind.facts.subject(object) as LinkSubject])[0]!;
+    const applyHardLink = (object: ReturnType<typeof desired>, prior?: ReturnType<typeof desired>) => {
       const [operation, ...more] = linkKind.operate(object, found(object), prior);
       expect([operation?.do, more]).toEqual(["script", []]);
       const { status, stderr } = spawnSync(program!, args, {
@@ -129,9 +131,9 @@ describe.each(shells)("with %s", (program, ...args) => {
     test("creates a hard link to a file, resolving a target that is a symbolic link", () => {
       writeFileSync(path("it's a file"), "");
       symlinkSync("it's a file", path("link"));
-      for (const object of [want("a/b/hard"), want("other", "link")]) {
+      for (const object of [desired("a/b/hard"), desired("other", "link")]) {
         expect(found(object)).toEqual({ state: "absent" });
-        act(object);
+        applyHardLink(object);
         expect(found(object)).toEqual({ state: "present", facts: { kind: "same" } });
         expect(linkKind.operate(object, found(object))).toEqual([]);
       }
@@ -141,16 +143,19 @@ describe.each(shells)("with %s", (program, ...args) => {
 
     test("recreates the link after the target is replaced, but only if the step created it", () => {
       writeFileSync(path("it's a file"), "old");
-      act(want());
+      applyHardLink(desired());
       rmSync(path("it's a file"));
       writeFileSync(path("it's a file"), "new");
       const facts = { kind: "file" } as const;
-      expect(found(want())).toEqual({ state: "present", facts });
-      expect(linkKind.exists?.(facts, want(), true)).toBe(true);
-      expect(linkKind.exists?.(facts, want(), false)).toBe(false);
-      expect(linkKind.observe(facts, want())).toMatchObject({ kind: "hard", target: "(a different file)" });
-      expect(linkKind.operate(want(), found(want()))).toMatchObject([{ do: "refuse" }]);
-      act(want(), want());
+      expect(found(desired())).toEqual({ state: "present", facts });
+      expect(linkKind.exists?.(facts, desired(), true)).toBe(true);
+      expect(linkKind.exists?.(facts, desired(), false)).toBe(false);
+      expect(linkKind.observe(facts, desired())).toMatchObject({
+        kind: "hard",
+        target: "(a different file)",
+      });
+      expect(linkKind.operate(desired(), found(desired()))).toMatchObject([{ do: "refuse" }]);
+      applyHardLink(desired(), desired());
       expect(readFileSync(path("hard"), "utf8")).toBe("new");
       expect(inode("hard")).toBe(inode("it's a file"));
     });
@@ -158,15 +163,15 @@ describe.each(shells)("with %s", (program, ...args) => {
     test("converts a symbolic link to a hard link and back", () => {
       writeFileSync(path("it's a file"), "");
       symlinkSync("it's a file", path("hard"));
-      const [symbolic] = look("hard");
-      expect(linkKind.observe({ kind: "link", target: "x" }, want())).toMatchObject({
+      const [symbolic] = readPaths("hard");
+      expect(linkKind.observe({ kind: "link", target: "x" }, desired())).toMatchObject({
         kind: "symbolic",
         target: "x",
       });
-      expect(found(want())).toEqual(symbolic);
-      act(want(), want());
+      expect(found(desired())).toEqual(symbolic);
+      applyHardLink(desired(), desired());
       expect(inode("hard")).toBe(inode("it's a file"));
-      act({ ...want(), kind: "symbolic" }, want());
+      applyHardLink({ ...desired(), kind: "symbolic" }, desired());
       expect(readlinkSync(path("hard"))).toBe(path("it's a file"));
     });
   });
@@ -174,15 +179,15 @@ describe.each(shells)("with %s", (program, ...args) => {
   test("replaces a directory only if it is empty", () => {
     mkdirSync(path("dir"));
     writeFileSync(path("dir/kept"), "");
-    const want = { path: path("dir"), target: "x", force: true };
-    expect(linkKind.operate(want, look("dir")[0]!)).toMatchObject([{ do: "refuse" }]);
+    const desired = { path: path("dir"), target: "x", force: true };
+    expect(linkKind.operate(desired, readPaths("dir")[0]!)).toMatchObject([{ do: "refuse" }]);
     // Files that are added to the directory after it was inspected must be preserved.
-    const [operation] = linkKind.operate(want, { state: "present", facts: { kind: "empty" } });
+    const [operation] = linkKind.operate(desired, { state: "present", facts: { kind: "empty" } });
     const { status } = spawnSync(program!, args, { input: (operation as ScriptOperation).script.text });
     expect(status).not.toBe(0);
     expect(lstatSync(path("dir/kept")).isFile()).toBe(true);
     rmSync(path("dir/kept"));
-    bring({ name: "dir", target: "x", force: true });
+    applyLink({ name: "dir", target: "x", force: true });
     expect(readlinkSync(path("dir"))).toBe("x");
   });
 });

@@ -37,7 +37,7 @@ import {
   type Stored,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { describeEntry, type LinkFacts, linkFacts } from "./facts.ts";
+import { describeEntry, type LinkFacts, linkQuery } from "./facts.ts";
 import { type LinkSettings, linkSettings } from "./schema.ts";
 
 export const linkKind = defineStep({
@@ -54,7 +54,7 @@ export const linkKind = defineStep({
   validate: checkHardLinkTarget,
   occupies: { id: pathId, lock: pathLock },
   read: {
-    query: linkFacts,
+    query: linkQuery,
     absent: null,
     // A hard link that Conn3x created has drifted if it no longer shares the inode of its target.
     exists: ({ facts: { kind }, settings, wasCreated }) =>
@@ -68,9 +68,9 @@ export const linkKind = defineStep({
     ),
   },
   plan: {
-    check: warnOfOtherEntry,
+    check: warnAboutConflictingEntry,
     sideEffects: ({ planned, facts }) =>
-      willChange(planned, facts) && findReplaced(planned, facts) !== "nothing"
+      willChange(planned, facts) && getReplaceableType(planned, facts) !== "nothing"
         ? { text: [`removes ${describeEntry(facts)} at this path`] }
         : undefined,
   },
@@ -90,11 +90,11 @@ function checkHardLinkTarget({ config }: ValidateRequest<LinkSettings>): Problem
 }
 
 /** The placeholder that is reported as `target` if a hard link no longer shares the inode of its configured target. */
-const anotherFile = "(a different file)";
+const differentFilePlaceholder = "(a different file)";
 
 function readValues({ facts }: ReadRequest<LinkSettings, LinkFacts>): PartialValues<LinkSettings> {
   if (facts.kind === "link") return { kind: "symbolic", target: facts.target };
-  return { kind: "hard", target: facts.kind === "same" ? undefined : anotherFile };
+  return { kind: "hard", target: facts.kind === "same" ? undefined : differentFilePlaceholder };
 }
 
 function setLink({
@@ -104,7 +104,7 @@ function setLink({
 }: ApplyRequest<LinkSettings, LinkFacts | null>): readonly Operation[] {
   if (facts === null) return [makeLink(desired, "new")];
   if (isUpToDate(desired, facts)) return [];
-  const replaced = findReplaced(desired, facts, prior);
+  const replaced = getReplaceableType(desired, facts, prior);
   if (replaced === "nothing") return [refuse("create", `${desired.path} is ${describeEntry(facts)}`)];
   return [makeLink(desired, replaced)];
 }
@@ -113,7 +113,7 @@ function setLink({
  * Returns the type of the existing entry if the link may replace it, and "nothing" otherwise. The link may replace
  * another link, the step's own hard link, or, with `force`, a file or empty directory.
  */
-function findReplaced(
+function getReplaceableType(
   settings: Planned<LinkSettings>,
   { kind }: LinkFacts,
   prior?: Stored<LinkSettings>,
@@ -131,8 +131,11 @@ const isUpToDate = ({ kind, target }: Planned<LinkSettings>, facts: LinkFacts): 
 const willChange = (planned: Planned<LinkSettings>, facts: LinkFacts): boolean =>
   !hasUnknown([planned.target, planned.kind, planned.force]) && !isUpToDate(planned, facts);
 
-function warnOfOtherEntry({ planned, facts }: CheckRequest<LinkSettings, LinkFacts | null>): Problems {
-  if (facts === null || !willChange(planned, facts) || findReplaced(planned, facts) !== "nothing")
+function warnAboutConflictingEntry({
+  planned,
+  facts,
+}: CheckRequest<LinkSettings, LinkFacts | null>): Problems {
+  if (facts === null || !willChange(planned, facts) || getReplaceableType(planned, facts) !== "nothing")
     return undefined;
   return [pathConflictWarning(`${planned.path} is ${describeEntry(facts)}`)];
 }

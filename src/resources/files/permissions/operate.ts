@@ -23,7 +23,7 @@ import type { PermissionsSettings } from "./schema.ts";
  * Returns the desired permission bits of a file or directory. Symbolic modes are evaluated on the controller, so that
  * the result does not depend on the host's chmod.
  */
-export const desiredBits = (
+export const computeDesiredMode = (
   settings: Pick<Planned<PermissionsSettings>, "mode">,
   { mode, kind }: PathFacts,
 ): number => parseModeChange(definiteValue(settings.mode) ?? "")?.(mode, kind === "directory") ?? mode;
@@ -34,15 +34,17 @@ export function setPermissions(
   target: PathFacts,
 ): readonly Operation[] {
   const { path } = desired;
-  const bits = desiredBits(desired, target);
+  const bits = computeDesiredMode(desired, target);
   const change = planMetadataChange({ ...desired, mode: formatMode(bits) }, target);
   if (change === undefined) return [];
   const changesOwner = planMetadataChange({ ...desired, mode: null }, target) !== undefined;
   const newSetId = bits & setIdBits & (changesOwner ? setIdBits : ~target.mode);
   const action = lines([
     raw("c3x_act() {"),
-    stillAsRead(target),
-    ...(target.kind !== "directory" && newSetId !== 0 ? [requireTrustedContent(path, untrustedProgram)] : []),
+    requireUnchanged(target),
+    ...(target.kind !== "directory" && newSetId !== 0
+      ? [requireTrustedContent(path, untrustedProgramMessage)]
+      : []),
     change.at(raw('"$1"')),
     raw("}"),
   ]);
@@ -54,12 +56,12 @@ export function setPermissions(
  * Returns a script that fails if the object has changed since it was read. The new mode is derived from the old one, so
  * a user must not be able to swap in a different object afterwards.
  */
-const stillAsRead = ({ kind, mode, uid, gid }: PathFacts): Script =>
+const requireUnchanged = ({ kind, mode, uid, gid }: PathFacts): Script =>
   script`# shellcheck disable=SC2046 # Each field of the output is an argument.
 set -- "$1" $(c3x_stat "%u:%g $c3x_f_perms" -L "$1")
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 [ "$2:$((0$3))" = ${`${uid}:${gid}:${mode}`} ] && [ ${raw(kind === "directory" ? "-d" : "! -d")} "$1" ] ||
   c3x_refuse 'changed while it was being read'`;
 
-const untrustedProgram =
+const untrustedProgramMessage =
   'can be modified or replaced by non-root users, who could use its setuid or setgid bit to run any program. Remove these bits with "ug-s", or manage the file with a file step.';

@@ -31,7 +31,7 @@ import {
   requireOwnerAndGroup,
   withRealNames,
 } from "../../framework/index.ts";
-import { desiredBits, setPermissions } from "./operate.ts";
+import { computeDesiredMode, setPermissions } from "./operate.ts";
 import { type PermissionsSettings, permissionsSettings } from "./schema.ts";
 
 interface PermissionFacts {
@@ -43,10 +43,10 @@ interface PermissionFacts {
  * The query for the metadata of a path. The shared path query is not used because it hashes each file, which could be a
  * large log or database here.
  */
-const permissionFacts: FactQuery<PermissionFacts, PathSubject, Planned<PermissionsSettings>> = {
+const permissionsQuery: FactQuery<PermissionFacts, PathSubject, Planned<PermissionsSettings>> = {
   subject: ({ path }) => [path, true],
   buildScript: (paths) => buildPathsScript(paths, false),
-  parse: (stdout, paths) => parsePaths(stdout, paths, false).map(asTarget),
+  parse: (stdout, paths) => parsePaths(stdout, paths, false).map(toPermissionFacts),
 };
 
 export const permissionsKind = defineStep({
@@ -75,17 +75,17 @@ export const permissionsKind = defineStep({
         ],
   occupies: { id: pathId, lock: pathLock },
   read: {
-    query: permissionFacts,
+    query: permissionsQuery,
     exists: ({ facts, settings }) => facts.target !== undefined || settings.ignore_missing === true,
     values: readValues,
     exactNames: ({ facts: { target }, settings }) => (target ? exactPrincipals(target, settings) : {}),
     onFailure: reportReadFailure("path"),
   },
   preconditions: ({ planned, facts }) =>
-    facts.target || planned.ignore_missing ? [] : [missingPath(planned.path)],
+    facts.target || planned.ignore_missing ? [] : [missingPathError(planned.path)],
   plan: {
     check: ({ planned, facts: { target }, context }) =>
-      target && findKeyPathLockout(planned, target, context, desiredBits(planned, target)),
+      target && findKeyPathLockout(planned, target, context, computeDesiredMode(planned, target)),
     // With `ignore_missing`, the software may not be installed, in which case its user and group do not exist either.
     needs: ({ planned }) => (planned.ignore_missing ? [] : requireOwnerAndGroup(planned)),
   },
@@ -94,7 +94,7 @@ export const permissionsKind = defineStep({
   display: { title: ({ settings }) => `of ${settings.path}` },
 });
 
-function asTarget(found: ReadResult<PathFacts | DanglingLink>): ReadResult<PermissionFacts> {
+function toPermissionFacts(found: ReadResult<PathFacts | DanglingLink>): ReadResult<PermissionFacts> {
   if (found.state === "unreadable") return found;
   const facts = found.state === "present" && found.facts.kind !== "dangling" ? { target: found.facts } : {};
   return withRealNames({ state: "present", facts }, found.realNames);
@@ -113,13 +113,13 @@ function readValues({
   const found = observeMetadata(target, { ...settings, mode: null });
   if (isImport) return found;
   return {
-    ...(desiredBits(settings, target) !== target.mode && { mode: found.mode }),
+    ...(computeDesiredMode(settings, target) !== target.mode && { mode: found.mode }),
     ...(settings.owner !== null && { owner: found.owner }),
     ...(settings.group !== null && { group: found.group }),
   };
 }
 
-const missingPath = (path: string): Diagnostic =>
+const missingPathError = (path: string): Diagnostic =>
   errorAt(
     "path",
     "file-not-found",

@@ -17,7 +17,7 @@ import {
   string,
 } from "../../framework/index.ts";
 
-function badMode(mode: string, show: Show): string | undefined {
+function checkMode(mode: string, show: Show): string | undefined {
   const change = parseModeChange(mode);
   if (change === undefined)
     return `must be an octal mode such as "0640", or a symbolic mode in which each clause starts with u, g, o or a, such as "a+x,go-w"${show(`, not "${mode}"`)}`;
@@ -39,7 +39,7 @@ export const permissionsSettings = {
     observed: true,
     description:
       "The permissions, either as an octal mode such as `0640` or as a symbolic chmod(1) mode such as `go-w`, `u-s` or `u=rwX,g=rX,o=`. Write `a+x` instead of `+x`, which depends on the umask. If this setting is omitted, the mode is left unchanged.",
-    check: badMode,
+    check: checkMode,
     equivalent: (a, b) => isOctalMode(a) && isOctalMode(b) && parseMode(a) === parseMode(b),
     fits: areCompatibleModes,
   }),

@@ -13,22 +13,28 @@ import {
   planMetadataChange,
   type ReadRequest,
 } from "../../framework/index.ts";
-import { listNames, onOneLine } from "../directory/contents.ts";
+import { quoteIfNeeded, sortAndTruncateNames } from "../directory/contents.ts";
 import type { EntryFacts, TreeFacts } from "./facts.ts";
-import { type Entry, manifestOf, storedEntries } from "./manifest.ts";
+import { getStoredEntries, parseManifest, type TreeEntry } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";
 
-export const typeOf = ({ link, kind }: EntryFacts): Entry["type"] => (link ? "link" : kind);
+export const getEntryType = ({ link, kind }: EntryFacts): TreeEntry["type"] => (link ? "link" : kind);
 
-export const exclusionsOf = ({ exclude }: Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "exclude">) =>
+export const createTreeExcludeMatcher = ({
+  exclude,
+}: Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "exclude">) =>
   createExcludeMatcher(knownStrings(exclude));
 
 /**
  * Describes how an entry on the host differs from the desired entry, such as "file with mode 0600". Returns undefined
  * if it is up to date.
  */
-export function difference(entry: Entry, found: EntryFacts, tree: Planned<TreeSettings>): string | undefined {
-  if (entry.type === "other" || typeOf(found) !== entry.type) return "different file type";
+export function describeEntryDrift(
+  entry: TreeEntry,
+  found: EntryFacts,
+  tree: Planned<TreeSettings>,
+): string | undefined {
+  if (entry.type === "other" || getEntryType(found) !== entry.type) return "different file type";
   if (entry.type === "link") return found.leadsAsWanted ? undefined : "link with a different target";
   const differing = [
     ...(entry.type === "file" && found.sha256 !== entry.sha256 ? ["different content"] : []),
@@ -41,8 +47,8 @@ export function difference(entry: Entry, found: EntryFacts, tree: Planned<TreeSe
 }
 
 /** Returns the names of the entries that `purge` removes, or an empty list if `purge` is not set. */
-export function extraOf({ leaves = [] }: TreeFacts, tree: Planned<TreeSettings>): readonly Buffer[] {
-  const [wanted, isExcluded] = [storedEntries(tree), exclusionsOf(tree)];
+export function listExtraEntries({ leaves = [] }: TreeFacts, tree: Planned<TreeSettings>): readonly Buffer[] {
+  const [wanted, isExcluded] = [getStoredEntries(tree), createTreeExcludeMatcher(tree)];
   return tree.purge === true
     ? leaves.filter((name) => !wanted.has(String(name)) && !isExcluded(String(name)))
     : [];
@@ -55,29 +61,34 @@ export function readValues({
 }: ReadRequest<TreeSettings, TreeFacts>): PartialValues<TreeSettings> {
   // The source is unknown during an import, but the state must contain every required setting.
   if (tree.files === null) return { source: tree.source ?? "" };
-  const stored = storedEntries(tree);
-  const files = [...manifestOf(tree)].flatMap(([name, entry]) => {
+  const stored = getStoredEntries(tree);
+  const files = [...parseManifest(tree)].flatMap(([name, entry]) => {
     const found = facts.entries.get(name);
-    return found === undefined ? [] : [[name, difference(entry, found, tree) ?? stored.get(name)]];
+    return found === undefined ? [] : [[name, describeEntryDrift(entry, found, tree) ?? stored.get(name)]];
   });
-  const extra = tree.purge === true ? listNames(extraOf(facts, tree).map(String)) : null;
+  const extra = tree.purge === true ? sortAndTruncateNames(listExtraEntries(facts, tree).map(String)) : null;
   return { files: Object.fromEntries(files), extra };
 }
 
 /** Returns a plan line for each path that is added, changed or removed. */
-export function changedPaths(
+export function describeChangedPaths(
   before: Displayed<TreeSettings>,
   after: Displayed<TreeSettings>,
 ): readonly PlanDetail[] {
   // A string is a placeholder for a sensitive or unknown value.
   if ([before.files, after.files, after.exclude].some((value) => typeof value === "string")) return [];
-  const [old, wanted, isExcluded] = [storedEntries(before), storedEntries(after), exclusionsOf(after)];
+  const [old, wanted, isExcluded] = [
+    getStoredEntries(before),
+    getStoredEntries(after),
+    createTreeExcludeMatcher(after),
+  ];
   return [...new Set([...old.keys(), ...wanted.keys()])].sort().flatMap((name): readonly PlanDetail[] => {
-    const [was, will] = [old.get(name), wanted.get(name)];
-    if (was === will || isExcluded(name)) return [];
-    const shown = onOneLine((will ?? was)?.startsWith("directory") ? `${name}/` : name);
-    if (was === undefined || will === undefined) return [[was === undefined ? "+" : "-", shown]];
-    const drift = /^\w+ with (.*)/.exec(was)?.[1];
+    const [oldEntry, newEntry] = [old.get(name), wanted.get(name)];
+    if (oldEntry === newEntry || isExcluded(name)) return [];
+    const shown = quoteIfNeeded((newEntry ?? oldEntry)?.startsWith("directory") ? `${name}/` : name);
+    if (oldEntry === undefined || newEntry === undefined)
+      return [[oldEntry === undefined ? "+" : "-", shown]];
+    const drift = /^\w+ with (.*)/.exec(oldEntry)?.[1];
     return [["~", drift === undefined ? shown : `${shown} (has ${drift})`]];
   });
 }
@@ -92,8 +103,8 @@ export function describeEntries(
 ): readonly Difference[] {
   if (typeof expected.files === "string" || typeof found.files === "string")
     return [{ text: "Some files differ from the source." }];
-  const actual = storedEntries(found);
-  return [...storedEntries(expected)].flatMap(([name, wanted]) => {
+  const actual = getStoredEntries(found);
+  return [...getStoredEntries(expected)].flatMap(([name, wanted]) => {
     const entry = actual.get(name);
     if (entry === wanted) return [];
     if (entry === undefined) return [{ text: `${excerpt(name)} is missing.` }];

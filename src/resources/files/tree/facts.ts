@@ -37,9 +37,9 @@ import {
   unreadable,
   walkFunctions,
 } from "../../framework/index.ts";
-import { findExtra } from "../directory/purge.ts";
+import { findExtraEntries } from "../directory/purge.ts";
 import treeLibrary from "./facts.sh";
-import { manifestOf, parentsOf } from "./manifest.ts";
+import { listParents, parseManifest } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";
 
 export interface EntryFacts extends Omit<PathFacts, "size" | "names"> {
@@ -63,7 +63,7 @@ export interface TreeFacts extends ResolvedDirectory {
 
 export type TreeSubject = readonly [path: string, follow: boolean, files: Stored<TreeSettings>["files"]];
 
-export const treeFacts: FactQuery<TreeFacts, TreeSubject, Planned<TreeSettings>> = {
+export const treeQuery: FactQuery<TreeFacts, TreeSubject, Planned<TreeSettings>> = {
   subject: (settings) => [
     normalizeSlashes(settings.path),
     shouldFollowLink(settings),
@@ -73,19 +73,19 @@ export const treeFacts: FactQuery<TreeFacts, TreeSubject, Planned<TreeSettings>>
   maxResponseBytes: (trees) => trees * 64 * 1024 * 1024,
   buildScript: (subjects) =>
     buildRecordsScript(
-      subjects.map(askTree),
-      lines([walkFunctions, safetyCheckFunctions, enterEntryFunction, functions]),
+      subjects.map(buildTreeScript),
+      lines([walkFunctions, safetyCheckFunctions, enterEntryFunction, treeFunctions]),
     ),
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseTree),
 };
 
-const functions = script`c3x_report_squatter() {
+const treeFunctions = script`c3x_report_squatter() {
 ${printUntrustedOwner}
 }
 ${raw(treeLibrary)}`;
 
-function askTree([path, follow, files]: TreeSubject): Script {
-  const entries = [...manifestOf({ files })];
+function buildTreeScript([path, follow, files]: TreeSubject): Script {
+  const entries = [...parseManifest({ files })];
   return script`(
 c3x_enter_tree ${path} ${follow ? "y" : "n"}
 ${reportSlowRead}
@@ -111,13 +111,13 @@ function parseTree(record: Sections): ReadResult<TreeFacts> {
   const entries = new Map<string, EntryFacts>();
   for (const match of matching(/^entry:(\w+):(\d+):(\d+):([^:]*):([^:]*):\.\/(.*)$/s)) {
     const [, hex = "", uid, gid, owner = "", group = "", name = ""] = match;
-    const [parent] = parentsOf(name);
+    const [parent] = listParents(name);
     if (parent !== undefined && entries.get(parent)?.kind !== "directory") continue;
     const sha256 = hashes.get(name);
     const ownership = { uid: Number(uid), gid: Number(gid), owner, group };
     const leadsAsWanted = printed.has(`leads:./${name}`);
     entries.set(name, {
-      ...typeAndMode(hex),
+      ...parseTypeAndMode(hex),
       ...ownership,
       leadsAsWanted,
       ...(sha256 && { sha256 }),
@@ -129,7 +129,7 @@ function parseTree(record: Sections): ReadResult<TreeFacts> {
 }
 
 /** Parses the file type and permission bits from a hexadecimal `st_mode` value (inode(7)). */
-function typeAndMode(hex: string): Pick<PathFacts, "kind" | "link" | "mode"> {
+function parseTypeAndMode(hex: string): Pick<PathFacts, "kind" | "link" | "mode"> {
   const bits = Number.parseInt(hex, 16);
   const type = bits & 0o170000;
   const kind = type === 0o100000 ? "file" : type === 0o040000 ? "directory" : "other";
@@ -137,10 +137,10 @@ function typeAndMode(hex: string): Pick<PathFacts, "kind" | "link" | "mode"> {
 }
 
 /** The follow-up query that lists the candidates for `purge`. */
-export const otherLeaves: FollowUpHooks<TreeSettings, TreeFacts> = {
+export const purgeFollowUp: FollowUpHooks<TreeSettings, TreeFacts> = {
   buildProbe: ({ settings }) =>
     settings.purge === true && !hasUnknown([settings.managed, settings.files])
-      ? { type: "slow", script: findExtra(settings) }
+      ? { type: "slow", script: findExtraEntries(settings) }
       : undefined,
   parse({ response: { status, stdout, stderr }, facts }) {
     if (status !== 0)

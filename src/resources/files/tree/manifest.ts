@@ -14,17 +14,17 @@ import {
   parseMode,
   type SettingsDiff,
 } from "../../framework/index.ts";
-import { onOneLine } from "../directory/contents.ts";
+import { quoteIfNeeded } from "../directory/contents.ts";
 import type { TreeSettings } from "./schema.ts";
 
-export type Entry =
+export type TreeEntry =
   | { readonly type: "file"; readonly mode: string | undefined; readonly sha256: string }
   | { readonly type: "directory"; readonly mode: string | undefined }
   | { readonly type: "link"; readonly target: string }
   /** An entry with an unexpected file type. This variant only occurs in observed values. */
   | { readonly type: "other" };
 
-function parseEntry(text: string): Entry {
+function parseEntry(text: string): TreeEntry {
   const [type, bits = "", sha256 = ""] = text.split(" ");
   // If a refresh found drift, the type is followed by a description of the drift instead of a mode.
   const mode = /^[0-7]+$/.test(bits) ? bits : undefined;
@@ -39,21 +39,21 @@ type WithFiles = Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "files">;
  * Returns the unparsed entries of `files`, with each directory before its contents. The map is empty if `files` is
  * unknown.
  */
-export const storedEntries = ({ files }: WithFiles): ReadonlyMap<string, string> =>
+export const getStoredEntries = ({ files }: WithFiles): ReadonlyMap<string, string> =>
   new Map(knownEntries(files));
 
 /** Returns the parsed entries of `files`, keyed by relative path. */
-export const manifestOf = (tree: WithFiles): ReadonlyMap<string, Entry> =>
-  new Map([...storedEntries(tree)].map(([name, text]) => [name, parseEntry(text)]));
+export const parseManifest = (tree: WithFiles): ReadonlyMap<string, TreeEntry> =>
+  new Map([...getStoredEntries(tree)].map(([name, text]) => [name, parseEntry(text)]));
 
 /** Returns the parent directories of a relative path, starting with the innermost. */
-export function parentsOf(name: string): readonly string[] {
+export function listParents(name: string): readonly string[] {
   const slash = name.lastIndexOf("/");
-  return slash < 0 ? [] : [name.slice(0, slash), ...parentsOf(name.slice(0, slash))];
+  return slash < 0 ? [] : [name.slice(0, slash), ...listParents(name.slice(0, slash))];
 }
 
 /** The settings that affect the host but are not reflected in `files`. */
-export const besideFiles = ["owner", "group", "purge"] as const;
+export const settingsOutsideManifest = ["owner", "group", "purge"] as const;
 
 /**
  * Plans the `files` attribute from the source directory, or rejects the plan if the source cannot be copied.
@@ -65,7 +65,7 @@ export function planFiles(diff: SettingsDiff<TreeSettings>, tree: LocalTree | un
     diff.setNewComputed("files");
     return;
   }
-  const problem = "problem" in tree ? tree.problem : [...tree.entries].map(whyNotCopied).find(Boolean);
+  const problem = "problem" in tree ? tree.problem : [...tree.entries].map(checkCopyable).find(Boolean);
   if ("problem" in tree || problem !== undefined) {
     diff.veto("source", "local-directory-read-failed", "Failed to read local directory", `${problem}.`);
     return;
@@ -78,7 +78,8 @@ export function planFiles(diff: SettingsDiff<TreeSettings>, tree: LocalTree | un
     [...tree.entries].map(([name, entry]) => [name, formatEntry(entry, file, directory)]),
   );
   const isEdited =
-    !isDeepStrictEqual(files, diff.lastApplied("files")) || besideFiles.some((name) => diff.hasChange(name));
+    !isDeepStrictEqual(files, diff.lastApplied("files")) ||
+    settingsOutsideManifest.some((name) => diff.hasChange(name));
   if (isEdited || !diff.isIgnored("source")) diff.setNew("files", files);
 }
 
@@ -93,10 +94,10 @@ function formatEntry(entry: LocalEntry, fileMode: number, directoryMode: number 
  * Returns the reason why a source entry cannot be copied, or undefined if it can. Names cannot contain line breaks
  * because responses are line-based, and must be in Unicode normal form C because engines normalise strings.
  */
-function whyNotCopied([name, entry]: readonly [string, LocalEntry]): string | undefined {
+function checkCopyable([name, entry]: readonly [string, LocalEntry]): string | undefined {
   const texts = entry.type === "link" ? `${name}/${entry.target}` : name;
   if (entry.type === "other")
-    return `${onOneLine(name)} is not a regular file, directory or link, so it cannot be copied. Add it to "exclude"`;
+    return `${quoteIfNeeded(name)} is not a regular file, directory or link, so it cannot be copied. Add it to "exclude"`;
   if (!/[\r\n]/.test(texts) && texts === texts.normalize("NFC")) return undefined;
-  return `${onOneLine(name)} has a line break or a decomposed Unicode character in its name. Rename it, or add it to "exclude"`;
+  return `${quoteIfNeeded(name)} has a line break or a decomposed Unicode character in its name. Rename it, or add it to "exclude"`;
 }

@@ -31,16 +31,16 @@ import {
   shouldFollowLink,
   toWriteOptions,
 } from "../../framework/index.ts";
-import { onlyWhenEmpty } from "../directory/directory.ts";
-import { inside } from "../directory/inside.ts";
-import { makeDirectory, setDirectory } from "../directory/make.ts";
-import { difference, exclusionsOf, extraOf, typeOf } from "./compare.ts";
+import { removeIfEmpty } from "../directory/directory.ts";
+import { buildSearchScript } from "../directory/inside.ts";
+import { createDirectory, setDirectoryMetadata } from "../directory/make.ts";
+import { createTreeExcludeMatcher, describeEntryDrift, getEntryType, listExtraEntries } from "./compare.ts";
 import type { EntryFacts, TreeFacts } from "./facts.ts";
-import { type Entry, manifestOf, parentsOf } from "./manifest.ts";
+import { listParents, parseManifest, type TreeEntry } from "./manifest.ts";
 import removeLeaves from "./remove-leaves.sh";
 import type { TreeSettings } from "./schema.ts";
 
-type Entries = readonly (readonly [name: string, entry: Entry])[];
+type Entries = readonly (readonly [name: string, entry: TreeEntry])[];
 
 /**
  * The settings of a tree. Some may be unknown, because the plan also builds the operations to report their errors
@@ -48,7 +48,7 @@ type Entries = readonly (readonly [name: string, entry: Entry])[];
  */
 type Tree = Planned<TreeSettings>;
 
-const rootOf = ({ path }: Tree): string => normalizeSlashes(path);
+const getRootPath = ({ path }: Tree): string => normalizeSlashes(path);
 
 const refuse = (problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
@@ -59,7 +59,7 @@ const refuse = (problem: string, cause?: FailureCause): Refusal => ({
 
 /** Returns the error for a tree that could not be read. */
 export const refuseUnreadable = (tree: Tree, why: string, cause?: FailureCause): Refusal =>
-  refuse(`${rootOf(tree)} ${why}`, cause);
+  refuse(`${getRootPath(tree)} ${why}`, cause);
 
 /**
  * Returns the operations that update a tree. Obsolete entries are deleted last, so that a website keeps working during
@@ -72,38 +72,38 @@ export function updateTree(
 ): readonly Operation[] {
   // The files are externally managed.
   if (tree.files === null) return [];
-  const wanted = manifestOf(tree);
+  const wanted = parseManifest(tree);
   if (facts === null)
     return [
-      makeDirectory({ ...tree, path: rootOf(tree), mode: tree.directory_mode }),
-      ...writeAll(tree, new Map()),
+      createDirectory({ ...tree, path: getRootPath(tree), mode: tree.directory_mode }),
+      ...writeEntries(tree, new Map()),
     ];
-  const squatted = refuseUntrustedEntry(rootOf(tree), facts.root, definiteValue(tree.owner));
+  const squatted = refuseUntrustedEntry(getRootPath(tree), facts.root, definiteValue(tree.owner));
   if (squatted !== undefined) return [squatted];
-  const isExcluded = exclusionsOf(tree);
-  const old = [...manifestOf(prior ?? {})].filter(
+  const isExcluded = createTreeExcludeMatcher(tree);
+  const old = [...parseManifest(prior ?? {})].filter(
     ([name, { type }]) => type !== "other" && !isExcluded(name),
   );
   const retyped = new Set(
     old.filter(([name, { type }]) => (wanted.get(name)?.type ?? type) !== type).map(([name]) => name),
   );
-  const isInTheWay = (name: string) => [name, ...parentsOf(name)].some((one) => retyped.has(one));
-  const writes = writeAll(tree, new Map([...facts.entries].filter(([name]) => !isInTheWay(name))));
+  const isRetyped = (name: string) => [name, ...listParents(name)].some((one) => retyped.has(one));
+  const writes = writeEntries(tree, new Map([...facts.entries].filter(([name]) => !isRetyped(name))));
   const refusal = writes.find((operation) => operation.do === "refuse");
   if (refusal !== undefined) return [refusal];
   return [
     ...removeEntries(
       tree,
-      old.filter(([name]) => isInTheWay(name)),
+      old.filter(([name]) => isRetyped(name)),
     ),
     ...writes,
     ...removeEntries(
       tree,
-      old.filter(([name]) => !wanted.has(name) && !isInTheWay(name)),
+      old.filter(([name]) => !wanted.has(name) && !isRetyped(name)),
     ),
     ...purge(
       tree,
-      extraOf(facts, tree).filter((name) => !isInTheWay(String(name))),
+      listExtraEntries(facts, tree).filter((name) => !isRetyped(String(name))),
     ),
   ];
 }
@@ -112,24 +112,31 @@ export function updateTree(
  * Returns the operations that write all entries that differ. Files are written after all directories, so the file
  * writes are independent of each other.
  */
-function writeAll(tree: Tree, there: TreeFacts["entries"]): readonly Operation[] {
-  const all = [...manifestOf(tree)].flatMap(([name, entry]) => write(tree, name, entry, there.get(name)));
+function writeEntries(tree: Tree, existing: TreeFacts["entries"]): readonly Operation[] {
+  const all = [...parseManifest(tree)].flatMap(([name, entry]) =>
+    writeEntry(tree, name, entry, existing.get(name)),
+  );
   const others = all
     .filter((one) => one.do !== "put")
     .map((one) => (one.do === "script" ? { ...one, chained: true } : one));
   return [...others, ...all.filter((one) => one.do === "put")];
 }
 
-function write(tree: Tree, name: string, entry: Entry, found: EntryFacts | undefined): readonly Operation[] {
+function writeEntry(
+  tree: Tree,
+  name: string,
+  entry: TreeEntry,
+  found: EntryFacts | undefined,
+): readonly Operation[] {
   if (entry.type === "other") return [];
-  const path = `${rootOf(tree)}/${name}`;
+  const path = `${getRootPath(tree)}/${name}`;
   const squatted =
     entry.type === "file"
       ? refuseUntrustedFile(path, found, tree)
       : refuseUntrustedEntry(path, found, definiteValue(tree.owner));
   if (squatted !== undefined) return [squatted];
-  if (found !== undefined && difference(entry, found, tree) === undefined) return [];
-  const type = found && typeOf(found);
+  if (found !== undefined && describeEntryDrift(entry, found, tree) === undefined) return [];
+  const type = found && getEntryType(found);
   if (type === "other" || (type !== undefined && (type === "directory") !== (entry.type === "directory")))
     return [
       refuse(
@@ -141,8 +148,8 @@ function write(tree: Tree, name: string, entry: Entry, found: EntryFacts | undef
   if (entry.type === "directory")
     return [
       found === undefined
-        ? makeDirectory(settings)
-        : setDirectory(settings, planMetadataChange(settings, found)!),
+        ? createDirectory(settings)
+        : setDirectoryMetadata(settings, planMetadataChange(settings, found)!),
     ];
   const content = { localPath: `${definiteValue(tree.source)}/${name}`, sha256: entry.sha256 };
   return [{ ...putContent(content, toWriteOptions(settings)), concurrent: true, isNew: found === undefined }];
@@ -166,28 +173,30 @@ ${lines(innermostFirst.map((name) => script`printf ${`./${octal(name)}\\000`}`))
 function removeEntries(tree: Tree, entries: Entries): readonly Operation[] {
   if (entries.length === 0) return [];
   const remove = lines([
-    enterDirectory(rootOf(tree), shouldFollowLink(tree)),
+    enterDirectory(getRootPath(tree), shouldFollowLink(tree)),
     removeNames(entries.map(([name]) => Buffer.from(name))),
   ]);
-  return [{ do: "script", script: remove, purpose: `remove copied files from ${rootOf(tree)}`, own: true }];
+  return [
+    { do: "script", script: remove, purpose: `remove copied files from ${getRootPath(tree)}`, own: true },
+  ];
 }
 
 /** Returns the operation that removes unmanaged entries and the unmanaged directories that become empty. */
 function purge(tree: Tree, leaves: readonly Buffer[]): readonly Operation[] {
   if (leaves.length === 0) return [];
-  const wanted = manifestOf(tree);
+  const wanted = parseManifest(tree);
   const managed = new Set(knownStrings(tree.managed).map(plainPath));
-  const parents = [...new Set(leaves.flatMap((name) => parentsOf(name.toString("latin1"))))]
+  const parents = [...new Set(leaves.flatMap((name) => listParents(name.toString("latin1"))))]
     .map((name) => Buffer.from(name, "latin1"))
-    .filter((name) => !wanted.has(String(name)) && !managed.has(`${rootOf(tree)}/${name}`));
+    .filter((name) => !wanted.has(String(name)) && !managed.has(`${getRootPath(tree)}/${name}`));
   const remove = lines([
     notMovedFunction,
     raw("c3x_not_moved || exit"),
     refuseMovedSubdirectories,
     removeNames([...leaves, ...parents]),
   ]);
-  const purpose = `remove unmanaged files from ${rootOf(tree)}`;
-  return [{ do: "script", script: inside(tree, "purge", remove), purpose, own: true }];
+  const purpose = `remove unmanaged files from ${getRootPath(tree)}`;
+  return [{ do: "script", script: buildSearchScript(tree, "purge", remove), purpose, own: true }];
 }
 
 /**
@@ -200,16 +209,16 @@ export function removeTree({
   createdContainer,
 }: DeleteRequest<TreeSettings, TreeFacts | null>): readonly Operation[] {
   if (facts === null) return [];
-  const root = rootOf(prior);
-  const ours = [...manifestOf(prior)].filter(([name, { type }]) => {
-    const there = facts.entries.get(name);
-    return there !== undefined && typeOf(there) === type;
+  const root = getRootPath(prior);
+  const copiedEntries = [...parseManifest(prior)].filter(([name, { type }]) => {
+    const existing = facts.entries.get(name);
+    return existing !== undefined && getEntryType(existing) === type;
   });
   const removeRoot: Operation = {
     do: "script",
-    script: onlyWhenEmpty(root),
+    script: removeIfEmpty(root),
     purpose: `remove the directory ${root}`,
     own: false,
   };
-  return [...removeEntries(prior, ours), ...(createdContainer ? [removeRoot] : [])];
+  return [...removeEntries(prior, copiedEntries), ...(createdContainer ? [removeRoot] : [])];
 }

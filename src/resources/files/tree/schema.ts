@@ -21,7 +21,7 @@ const { follow, managed, extra } = directorySettings;
  * The options for settings whose effect is reflected in `files`. Only a change to `files` counts as a change on the
  * host and updates the revision.
  */
-const inFiles = { optional: true, hostEffect: false } as const;
+const manifestSettingOptions = { optional: true, hostEffect: false } as const;
 
 export type TreeSettings = typeof treeSettings;
 
@@ -40,19 +40,19 @@ export const treeSettings = {
     check: (path) => (path === "" ? "must be the path of a directory" : undefined),
   }),
   exclude: stringList({
-    ...inFiles,
+    ...manifestSettingOptions,
     description:
       "Patterns for entries that are neither copied nor removed, such as `.git`, `*.log` or `/cache`. Excluding a directory also excludes its contents. The syntax is the same as for `fileset`, and a pattern without a slash matches at any depth.",
     check: (patterns, show) => patterns.map((pattern) => checkGlob(pattern, show)).find(Boolean),
   }),
   file_mode: string({
-    ...inFiles,
+    ...manifestSettingOptions,
     description:
       "The permissions of files, in octal. If a file is executable in the source, an execute bit is added for each read bit. Defaults to `0644`.",
     check: fileMode("0644").check!,
   }),
   directory_mode: string({
-    ...inFiles,
+    ...manifestSettingOptions,
     description:
       "The permissions of directories, in octal. If this setting is omitted, new directories are created with mode `0755` and existing directories keep their mode.",
     check: fileMode("0755").check!,

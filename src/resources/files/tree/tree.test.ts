@@ -5,8 +5,8 @@ import { testObject } from "../../framework/testing/test-object.ts";
 import { treeKind } from "./tree.ts";
 
 /** `printf 'hello\n' | sha256sum` */
-const hello = "5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03";
-const files = { css: "directory", "css/a": `file 0644 ${hello}` };
+const helloHash = "5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03";
+const files = { css: "directory", "css/a": `file 0644 ${helloHash}` };
 const object = (values: PlainObject = {}) =>
   testObject(treeKind, { path: "/srv/site", source: "site", files, ...values });
 
@@ -18,14 +18,14 @@ const withFile = (mode: string, hash: string) =>
     real: "/srv/site",
     entries: ["entry:41ed:0:0:root:root:./css", `entry:${mode}:0:0:root:root:./css/a`, `${hash}  ./css/a`],
   });
-const intact = withFile("81a4", hello);
+const intact = withFile("81a4", helloHash);
 const edited = withFile("81a4", "0".repeat(64));
 
 test.each([
   [files["css/a"], intact],
   ["file with different content", edited],
-  ["file with mode 0600", withFile("8180", hello)],
-  ["different file type", withFile("41ed", hello)],
+  ["file with mode 0600", withFile("8180", helloHash)],
+  ["different file type", withFile("41ed", helloHash)],
 ])("observes an entry as %j", (entry, found) => {
   expect(found.state === "present" && treeKind.observe(found.facts, object())).toMatchObject({
     files: { css: "directory", "css/a": entry },
@@ -55,7 +55,7 @@ test.each([
 });
 
 test("refuses to replace a directory with a file", () => {
-  const found = withFile("41ed", hello);
+  const found = withFile("41ed", helloHash);
   expect(treeKind.planCheck?.(object(), found)).toMatchObject([{ code: "tree-change-blocked" }]);
   expect(treeKind.operate(object(), found)).toMatchObject([{ code: "tree-change-blocked" }]);
 });

@@ -36,10 +36,10 @@ import {
   realPathId,
   requireOwnerAndGroup,
 } from "../../framework/index.ts";
-import { plannedNames, purgedNames, willBeRemoved } from "../directory/contents.ts";
-import { changedPaths, describeEntries, extraOf, readValues } from "./compare.ts";
-import { otherLeaves, type TreeFacts, treeFacts } from "./facts.ts";
-import { besideFiles, manifestOf, planFiles, storedEntries } from "./manifest.ts";
+import { describePurgedEntries, getPlannedNames, warnAboutPurge } from "../directory/contents.ts";
+import { describeChangedPaths, describeEntries, listExtraEntries, readValues } from "./compare.ts";
+import { purgeFollowUp, type TreeFacts, treeQuery } from "./facts.ts";
+import { getStoredEntries, parseManifest, planFiles, settingsOutsideManifest } from "./manifest.ts";
 import { refuseUnreadable, removeTree, updateTree } from "./operate.ts";
 import { type TreeSettings, treeSettings } from "./schema.ts";
 
@@ -59,13 +59,13 @@ export const treeKind = defineStep({
   occupies: {
     id: realPathId,
     lock: pathLock,
-    displaces: ({ settings, facts }) => extraOf(facts, settings).map(String).sort(),
+    displaces: ({ settings, facts }) => listExtraEntries(facts, settings).map(String).sort(),
     createsContainer: ({ isAbsent }) => isAbsent,
   },
   read: {
-    query: treeFacts,
+    query: treeQuery,
     absent: null,
-    followUp: otherLeaves,
+    followUp: purgeFollowUp,
     // A tree that Conn3x created exists even without files, because a killed run may have created only the directories.
     exists: ({ facts, settings, wasCreated }) => wasCreated === true || hasAnyFile(facts, settings),
     values: readValues,
@@ -88,7 +88,7 @@ export const treeKind = defineStep({
     },
     modify({ diff, localTree }) {
       planFiles(diff, localTree);
-      if (!diff.isIgnored("purge")) diff.setNew("extra", plannedNames(diff.get("purge")));
+      if (!diff.isIgnored("purge")) diff.setNew("extra", getPlannedNames(diff.get("purge")));
     },
     check: checkPlan,
     needs: ({ planned }) => requireOwnerAndGroup(planned),
@@ -98,7 +98,10 @@ export const treeKind = defineStep({
   import: pathImport,
   display: {
     hidden: ["managed"],
-    details: ({ before, after }) => [...purgedNames(before, after), ...changedPaths(before, after)],
+    details: ({ before, after }) => [
+      ...describePurgedEntries(before, after),
+      ...describeChangedPaths(before, after),
+    ],
   },
 });
 
@@ -113,7 +116,7 @@ function withEditedFiles({
   wasSet,
 }: ApplyRequest<TreeSettings, unknown>): Desired<TreeSettings> {
   if (prior === undefined) return desired;
-  const isEdited = besideFiles.some(
+  const isEdited = settingsOutsideManifest.some(
     (name) => isSet(name) && (!wasSet(name) || desired[name] !== prior[name]),
   );
   return isEdited ? { ...desired, files: desired.files ?? prior.files } : desired;
@@ -124,13 +127,13 @@ function withEditedFiles({
  * copied files are deleted when the step is removed.
  */
 function hasAnyFile({ entries }: TreeFacts, settings: Planned<TreeSettings>): boolean {
-  const files = [...manifestOf(settings)].filter(([, { type }]) => type !== "directory");
+  const files = [...parseManifest(settings)].filter(([, { type }]) => type !== "directory");
   return files.length === 0 || files.some(([name]) => entries.has(name));
 }
 
 const canCheck = ({ files, follow }: Planned<TreeSettings>): boolean => !hasUnknown([files, follow]);
 
-const asPlanError = ({ code, summary, detail }: Refusal): Diagnostic =>
+const toPlanError = ({ code, summary, detail }: Refusal): Diagnostic =>
   persistentErrorAt("path", code, summary, detail);
 
 function reportUnreadable({
@@ -141,7 +144,7 @@ function reportUnreadable({
   if (failure.state === "absent") return [];
   const refusal = refuseUnreadable(settings, failure.why, failure.cause);
   if (phase !== "plan") return [refusal];
-  return canCheck(settings) ? [asPlanError(refusal)] : [];
+  return canCheck(settings) ? [toPlanError(refusal)] : [];
 }
 
 function checkPlan({
@@ -152,12 +155,12 @@ function checkPlan({
 }: CheckRequest<TreeSettings, TreeFacts | null>): Problems {
   if (facts === null || !canCheck(planned)) return [];
   const [first] = updateTree(planned, facts, prior);
-  const copied = storedEntries(prior ?? {});
-  const extra = extraOf(facts, planned).map(String);
+  const copied = getStoredEntries(prior ?? {});
+  const extra = listExtraEntries(facts, planned).map(String);
   return [
-    ...(first?.do === "refuse" ? [asPlanError(first)] : []),
+    ...(first?.do === "refuse" ? [toPlanError(first)] : []),
     ...findLockouts(planned, facts, context),
-    ...willBeRemoved(planned, extra.filter((name) => !copied.has(name)).sort(), "exclude"),
+    ...warnAboutPurge(planned, extra.filter((name) => !copied.has(name)).sort(), "exclude"),
   ];
 }
 
@@ -170,7 +173,7 @@ const findLockouts = (
   { entries }: TreeFacts,
   context: PlanContext | undefined,
 ): readonly Diagnostic[] =>
-  [...manifestOf(planned)].flatMap(([name, entry]) => {
+  [...parseManifest(planned)].flatMap(([name, entry]) => {
     const existing = entries.get(name);
     if (existing === undefined || (entry.type !== "file" && entry.type !== "directory")) return [];
     const settings = { path: `${planned.path}/${name}`, owner: planned.owner, mode: entry.mode ?? null };

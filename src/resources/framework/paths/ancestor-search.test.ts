@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { linkFacts } from "../../files/link/facts.ts";
+import { linkQuery } from "../../files/link/facts.ts";
 import needsLibrary from "../needs/facts.sh";
 import { requirementsQuery } from "../needs/facts.ts";
 import pathFactsLibrary from "./path-facts.sh";
@@ -25,7 +25,7 @@ test("path queries terminate for a path that is not absolute", () => {
   for (const path of ["null", "a/b", ""]) {
     const scripts = [
       buildPathsScript([[path, true]], true),
-      linkFacts.buildScript([[path, ""]], false),
+      linkQuery.buildScript([[path, ""]], false),
       requirementsQuery.buildScript([{ what: "space", name: path }], false),
     ];
     for (const { text } of scripts) expect(shell(text).error).toBeUndefined();
