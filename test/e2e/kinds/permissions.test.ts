@@ -1,6 +1,6 @@
 /** `permissions` against the host's chmod, and against its users. */
 import { expect, test } from "vitest";
-import { setPermissions } from "../../../src/resources/files/permissions/operate.ts";
+import { setPermissions } from "../../../src/resources/files/permissions/operations.ts";
 import { parseModeChange } from "../../../src/values/file-mode.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";

@@ -69,7 +69,7 @@ import {
   warnAboutPurge,
   warnAboutRecursiveChange,
 } from "./contents.ts";
-import { createDirectory, setDirectoryMetadata } from "./make.ts";
+import { createDirectory, setDirectoryMetadata } from "./create.ts";
 import { removeExtraEntries } from "./purge.ts";
 import { setMetadataRecursively } from "./recurse.ts";
 import { type DirectorySettings, directorySettings } from "./schema.ts";

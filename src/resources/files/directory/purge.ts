@@ -14,7 +14,7 @@ import {
   type Script,
   script,
 } from "../../framework/index.ts";
-import { buildSearchScript, type SearchSettings } from "./inside.ts";
+import { buildSearchScript, type SearchSettings } from "./search.ts";
 
 /**
  * Returns a script that lists the unmanaged entries, except for non-empty directories. Each name starts with `./` and

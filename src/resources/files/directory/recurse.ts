@@ -19,8 +19,8 @@ import {
   temporaryFamily,
   temporaryNamePattern,
 } from "../../framework/index.ts";
-import { buildSearchScript, type SearchSettings } from "./inside.ts";
 import type { DirectorySettings } from "./schema.ts";
+import { buildSearchScript, type SearchSettings } from "./search.ts";
 
 /** The names of the settings that `recurse` applies to the contents of a directory. */
 export const recursiveSettings = ["owner", "group", "mode"] as const;

@@ -31,7 +31,7 @@ import {
   requireOwnerAndGroup,
   withRealNames,
 } from "../../framework/index.ts";
-import { computeDesiredMode, setPermissions } from "./operate.ts";
+import { computeDesiredMode, setPermissions } from "./operations.ts";
 import { type PermissionsSettings, permissionsSettings } from "./schema.ts";
 
 interface PermissionFacts {

@@ -40,7 +40,7 @@ import { describePurgedEntries, getPlannedNames, warnAboutPurge } from "../direc
 import { describeChangedPaths, describeEntries, listExtraEntries, readValues } from "./compare.ts";
 import { purgeFollowUp, type TreeFacts, treeQuery } from "./facts.ts";
 import { getStoredEntries, parseManifest, planFiles, settingsOutsideManifest } from "./manifest.ts";
-import { refuseUnreadable, removeTree, updateTree } from "./operate.ts";
+import { refuseUnreadable, removeTree, updateTree } from "./operations.ts";
 import { type TreeSettings, treeSettings } from "./schema.ts";
 
 export const treeKind = defineStep({

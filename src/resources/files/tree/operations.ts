@@ -31,9 +31,9 @@ import {
   shouldFollowLink,
   toWriteOptions,
 } from "../../framework/index.ts";
+import { createDirectory, setDirectoryMetadata } from "../directory/create.ts";
 import { removeIfEmpty } from "../directory/directory.ts";
-import { buildSearchScript } from "../directory/inside.ts";
-import { createDirectory, setDirectoryMetadata } from "../directory/make.ts";
+import { buildSearchScript } from "../directory/search.ts";
 import { createTreeExcludeMatcher, describeEntryDrift, getEntryType, listExtraEntries } from "./compare.ts";
 import type { EntryFacts, TreeFacts } from "./facts.ts";
 import { listParents, parseManifest, type TreeEntry } from "./manifest.ts";
