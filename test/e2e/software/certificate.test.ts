@@ -43,9 +43,11 @@ describeLab("certificate", () => {
     await verify("ca", "web");
     await sh("rm /srv/tls/ca.key");
     await converge("certificate", ca, renewed);
-    expect((await drifted("certificate", first)).differing).toEqual(["it is signed by another authority"]);
+    expect((await drifted("certificate", first)).differing).toEqual([
+      "it was not signed by the expected issuer",
+    ]);
     await sh("openssl genpkey -algorithm ED25519 >/srv/tls/web.key");
-    expect((await drifted("certificate", first)).differing).toEqual(["it is for another key"]);
+    expect((await drifted("certificate", first)).differing).toEqual(["it does not match the configured key"]);
     await converge("certificate", web, first);
     await verify("ca", "web");
   });
@@ -106,7 +108,9 @@ describeLab("certificate", () => {
     await sh(`key=$(openssl pkey -in ${own.key_path} -pubout -outform DER | od -An -v -tx1 | tr -d ' \\n')
 openssl req ${options} -newkey ed25519 -nodes -keyout /run/forged.key -subj /CN=${own.common_name} \
   -addext 1.2.3.4=DER:$key -out ${own.path} 2>&1`);
-    expect((await drifted("certificate", stored)).differing).toEqual(["it is for another key"]);
+    expect((await drifted("certificate", stored)).differing).toEqual([
+      "it does not match the configured key",
+    ]);
   });
 
   test("does not adopt a user's copy of a certificate in /var/tmp", async () => {

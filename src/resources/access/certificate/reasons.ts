@@ -1,5 +1,6 @@
 /**
- * @module Why a certificate has to be issued again. It is judged by what it says, not by who wrote it.
+ * @module Determines why a certificate must be reissued. Only its contents are checked, regardless of which tool
+ * created it.
  */
 
 import { X509Certificate } from "node:crypto";
@@ -11,22 +12,25 @@ import { subjectPublicKey } from "./subject-public-key.ts";
 
 const day = 86_400_000;
 
-/** Undefined for what is no certificate. */
+/** Parses a PEM certificate. Returns undefined if the text is not a valid certificate. */
 export function parseCertificate(pem: string | undefined): X509Certificate | undefined {
   try {
     const certificate = new X509Certificate(pem ?? "");
-    // Reading the key throws where that is damaged.
+    // Accessing `publicKey` throws if the key is corrupt.
     return certificate.publicKey && !Number.isNaN(Date.parse(certificate.validTo)) ? certificate : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** RFC 3339. */
+/** Formats the expiry time of a certificate as an RFC 3339 timestamp. */
 export const expiryOf = ({ validTo }: X509Certificate): string =>
   new Date(validTo).toISOString().replace(".000", "");
 
-/** Empty if the file can stay. No reason changes with the time, so that a saved plan stays valid. */
+/**
+ * Returns the reasons why a certificate must be reissued, or an empty list if it is up to date. The texts never include
+ * the current time, so that a saved plan stays valid.
+ */
 export function reasonsToIssue(
   facts: CertificateFacts,
   settings: Stored<CertificateSettings>,
@@ -35,11 +39,12 @@ export function reasonsToIssue(
   if (settings.key_path !== null && key === undefined) return ["its private key is missing"];
   const certificate = parseCertificate(pem);
   if (settings.request ? !pem.includes("REQUEST") : certificate === undefined)
-    return [`the file is no ${settings.request ? "request" : "certificate"}`];
+    return [`the file does not contain a valid ${settings.request ? "signing request" : "certificate"}`];
   const certified = subjectPublicKey(certificate?.raw ?? derOf(pem), certificate ? "certificate" : "request");
-  if (publicKey !== undefined && !certified?.equals(publicKey)) return ["it is for another key"];
+  if (publicKey !== undefined && !certified?.equals(publicKey))
+    return ["it does not match the configured key"];
   if (certificate !== undefined) return mismatches(certificate, facts, settings);
-  return typeof settings.pem === "string" && settings.pem !== pem ? ["the request was replaced"] : [];
+  return typeof settings.pem === "string" && settings.pem !== pem ? ["the signing request was replaced"] : [];
 }
 
 function mismatches(
@@ -54,23 +59,26 @@ function mismatches(
   const names = (certificate.subjectAltName?.split(", ") ?? []).map((name) =>
     alternativeName(name.replace(/^(DNS|IP Address):/, "")),
   );
-  const checks: readonly (readonly [holds: boolean, otherwise: string])[] = [
-    [to - now > profile.renewDays * day, `it is valid until ${expiryOf(certificate)} only`],
+  const checks: readonly (readonly [passes: boolean, reason: string])[] = [
+    [to - now > profile.renewDays * day, `it is due for renewal (expiry: ${expiryOf(certificate)})`],
     [from < now + day, "it is not valid yet"],
     [
       settings.valid_days === null || Math.round((to - from) / day) === profile.validDays,
-      "it has another lifetime",
+      "its validity period differs from valid_days",
     ],
-    [isSameSet(subject.map(String), profile.subject.map(String)), "it has another subject"],
-    [isSameSet(names, profile.names), "it is for other names"],
+    [
+      isSameSet(subject.map(String), profile.subject.map(String)),
+      "its subject differs from the configuration",
+    ],
+    [isSameSet(names, profile.names), "its DNS names or IP addresses differ from the configuration"],
     [
       certificate.ca === profile.isCa && isSameSet(certificate.keyUsage ?? [], profile.usages),
-      "it has other usages",
+      "its key usages or CA flag differ from the configuration",
     ],
     [
       issuer !== undefined && certificate.issuer === issuer.subject && certificate.verify(issuer.publicKey),
-      "it is signed by another authority",
+      "it was not signed by the expected issuer",
     ],
   ];
-  return checks.flatMap(([holds, otherwise]) => (holds ? [] : [otherwise]));
+  return checks.flatMap(([passes, reason]) => (passes ? [] : [reason]));
 }

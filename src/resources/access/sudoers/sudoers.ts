@@ -1,11 +1,14 @@
 /**
- * @module `conn3x_sudoers`: a file in `/etc/sudoers.d`.
+ * @module The `conn3x_sudoers` kind, which manages a file in `/etc/sudoers.d`.
  *
- * Faults of its peers that it avoids: a name with a dot is written, and skipped by sudo; a syntax error takes sudo away from
- * everybody; `NOPASSWD` is the default; a comma in an argument starts another command; the rule that the run depends on is removed,
- * or overridden by a later file, without a warning.
+ * It avoids these bugs of similar tools:
+ * - A file name that contains a dot is accepted, although sudo skips such files.
+ * - A syntax error breaks sudo for all users.
+ * - `NOPASSWD` is the default.
+ * - A comma in an argument starts another command.
+ * - The rule that the run depends on is removed, or overridden by a later file, without a warning.
  *
- * Reported in ansible-collections/community.general#4745, chef-boneyard/sudo#71.
+ * See ansible-collections/community.general#4745, chef-boneyard/sudo#71.
  */
 
 import {
@@ -54,13 +57,13 @@ import { accountsOfRule, renderSudoers } from "./rules.ts";
 import { renderedFrom, ruleSettings, type SudoersSettings, sudoersSettings } from "./schema.ts";
 
 export interface SudoersFacts extends TextFile {
-  /** Read only for a plan of a change. */
+  /** The additional facts that are only read when a change is planned. */
   readonly host?: {
     readonly database: AccountDatabase;
     readonly hasSudo: boolean;
-    /** False if `/etc/sudoers` is known not to read the directory. */
+    /** Whether `/etc/sudoers` includes `/etc/sudoers.d`. It is assumed to be true if `/etc/sudoers` cannot be read. */
     readonly isIncluded: boolean;
-    /** What visudo has against the wanted text. */
+    /** The errors that visudo reported for the desired content. */
     readonly objections: readonly string[];
   };
 }
@@ -76,7 +79,7 @@ const file = renderedFileHooks({
     owner: "0",
     group: "0",
     validate: "visudo -cf %s",
-    // A rename deletes the old file first, and that file may have held the only rule of the run's user.
+    // Renaming the step deletes the old file first, and that file may contain the only rule for the login user.
     isValidationBuiltIn: true,
   }),
 });
@@ -104,7 +107,7 @@ fi`;
       database: parseAccounts(sections),
       hasSudo: sections.hasProgram("visudo"),
       isIncluded: main.length === 0 || main.some((line) => /^\s*[#@]includedir\s.*sudoers\.d/.test(line)),
-      // Without the lines that it quotes, which may be sensitive.
+      // The source lines that visudo quotes are dropped, because they may be sensitive.
       objections: sections.lines("objection").flatMap((line) => /stdin:(\d+:.*)$/.exec(line)?.[1] ?? []),
     };
     return { ...facts, host };
@@ -141,7 +144,7 @@ export const sudoersKind = defineStep({
     modify: ({ diff }) =>
       planRenderedText(diff, { settings: sudoersSettings, from: renderedFrom, render: renderSudoers }),
     check: checkSudoersPlan,
-    // sudo accepts unknown names, and one rule may serve hosts with different users.
+    // The accounts are optional, because sudo accepts unknown names and one rule may serve hosts with different users.
     needs: ({ planned, isSet }) =>
       isDesiredAbsent(planned)
         ? []
@@ -165,20 +168,24 @@ const withLoginRenewal = (operations: readonly Operation[]): readonly Operation[
   operations.length === 0 ? [] : [...operations, { do: "renew_logins" }];
 
 /**
- * Returns whether the file is present although the step has no text for it. This happens if `drift.ignore` names the text, or if
- * it names `state` and a file that was meant to be absent has been created.
+ * Checks whether the file is externally managed, meaning that it is present but the step has no content for it. This
+ * happens if `drift.ignore` lists the content, or if it lists `state` and a file that was declared absent has been
+ * created.
  */
 const isExternallyManaged = (settings: Planned<SudoersSettings>): boolean =>
   !settings.rendered && !isDesiredAbsent(settings);
 
-/** A failed read is no error if the step would not change the file anyway. */
+/** Refuses to apply a step whose file could not be read, unless the step would not change the file anyway. */
 function refuseUnreadable(request: ReadFailureRequest<SudoersSettings>): readonly Refusal[] {
   const { settings, phase } = request;
   const changesNothing = phase === "delete" ? isDesiredAbsent(settings) : isExternallyManaged(settings);
   return changesNothing ? [] : file.read.onFailure(request);
 }
 
-/** sudo skips a file that a user other than root can write to, so that is reported as drift even if the text is right. */
+/**
+ * Returns the observed values of a sudoers file. sudo skips a file that non-root users can write to, so such a file is
+ * reported as drift even if its content is correct.
+ */
 function readValues({
   settings,
   facts,
@@ -187,7 +194,7 @@ function readValues({
   if (facts.file === undefined || (!isImport && isExternallyManaged(settings))) return {};
   if (isDesiredAbsent(settings)) return { state: "present" };
   const isUnsafe = facts.file.uid !== 0 || (facts.file.mode & 0o022) !== 0;
-  const text = `${isUnsafe ? "# (others than root can write this file)\n" : ""}${getFileText(facts)}`;
+  const text = `${isUnsafe ? "# (this file is writable by users other than root)\n" : ""}${getFileText(facts)}`;
   return { rendered: redactPrivateText(facts, settings.rendered) ?? text };
 }
 
