@@ -7,7 +7,7 @@ import { aclKind } from "./acl.ts";
 const object = (values: PlainObject = {}) =>
   testObject(aclKind, { path: "/srv/a", entry: "user:1000", permissions: "rw", ...values });
 
-/** @param entries the named entries, as `getfacl -cpn` prints them */
+/** Parses the facts of a path with the given named ACL entries, in the format of `getfacl -cpn`. */
 const parse = (entries: readonly string[], type = "file") =>
   aclKind.facts.parse(
     encodeResponse({
@@ -26,7 +26,7 @@ test.each([
   ["user:1000:rw-\t#effective:r--", {}, { permissions: "r--" }],
   ["user:1000:rw-", { state: "absent", permissions: null }, { state: "present" }],
   ["user:1000:r-x", { id: null, permissions: null }, { permissions: "r-x" }],
-])("observes %j with the settings %j", (entry, values, expected) => {
+])("reads the entry %j for a step with the settings %j", (entry, values, expected) => {
   const found = parse([entry]);
   expect(found.state === "present" && aclKind.observe(found.facts, object(values))).toMatchObject(expected);
 });
@@ -51,7 +51,7 @@ test("refuses a missing path", () => {
   expect(aclKind.operate(object(), parse([], "none"))).toMatchObject([{ code: "file-not-found" }]);
 });
 
-test("removes the entry with the step, unless it was to be absent", () => {
+test("removes the entry when the step is removed, unless the step declared it absent", () => {
   expect(aclKind.remove(object(), granted)).toMatchObject(running("c3x_edit_acl user:1000 '' 0"));
   expect(aclKind.remove(object({ state: "absent" }), granted)).toEqual([]);
 });

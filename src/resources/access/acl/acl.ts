@@ -1,11 +1,13 @@
 /**
- * @module `conn3x_acl`: one entry of an access control list.
+ * @module The `conn3x_acl` kind, which manages one entry of a POSIX access control list (ACL).
  *
- * Faults of its peers that it avoids: `rw` for `rw-`, a number for a name, or `X` count as a change on each run; an entry that a
- * later chmod has masked counts as granted; recursion looks only at the top, and follows a user's links out of the tree; a
- * grant recalculates the mask, and so gives other users and groups the permissions that were masked.
+ * It avoids these bugs of similar tools:
+ * - Writing `rw` for `rw-`, a numeric ID for a name, or `X` is reported as a change on every run.
+ * - An entry counts as granted although a later chmod has masked it.
+ * - Recursive mode checks only the top directory, and follows a user's symbolic links out of the tree.
+ * - Adding an entry recalculates the mask, which gives other users and groups permissions that were masked.
  *
- * Reported in ansible-collections/ansible.posix#592, #688.
+ * See ansible-collections/ansible.posix#592, #688.
  */
 
 import {
@@ -107,7 +109,9 @@ export const aclKind = defineStep({
   display: { title: ({ settings }) => `${settings.entry} on ${settings.path}` },
 });
 
-/** Returns whether the entry is one of the three without a name, which every default ACL has. */
+/**
+ * Checks whether an entry is one of the three unnamed entries (owner, owning group, others) that every default ACL has.
+ */
 const isBaseEntry = (entry: string | undefined): boolean =>
   entry !== undefined && parseEntry(entry)?.name === "";
 
@@ -139,7 +143,8 @@ function readValues({
   isImport,
 }: ReadRequest<AclSettings, AclFacts>): PartialValues<AclSettings> {
   const below = differsBelow === true && recurse === true ? { recurse: false } : {};
-  // This happens if `state` is ignored and somebody has added an entry that was to be absent. The entry is then not managed.
+  // If `state` is ignored and an entry that was declared absent has been added on the host, the entry is externally
+  // managed.
   const isUnmanaged = !permissions && state !== "absent" && !isImport;
   if (effective === undefined || isUnmanaged) return below;
   if (state === "absent") return { state: "present" };
@@ -148,13 +153,13 @@ function readValues({
   return { ...below, permissions: isGranted ? configured : effective };
 }
 
-/** A deletion that would not change the list does not depend on the read. */
+/** Refuses to apply a step whose ACL could not be read. A deletion that would not change the ACL is still allowed. */
 function refuseUnreadable({ settings, failure, phase }: ReadFailureRequest<AclSettings>): readonly Refusal[] {
   const changesNothing = phase === "delete" && (settings.state === "absent" || isBaseEntry(settings.entry));
   return phase === "plan" || changesNothing ? [] : [readFailureRefusal(settings.path, failure)];
 }
 
-/** A missing account is reported as a need instead. */
+/** Reports problems that would make the apply fail. A missing user or group is left to `plan.needs`. */
 function checkPlan({ planned, facts }: CheckRequest<AclSettings, AclFacts>): Problems {
   const problem = facts.lacks === "account" ? undefined : findProblem(planned, facts);
   return problem && [problem];
@@ -191,7 +196,7 @@ function findProblem(
     : undefined;
 }
 
-/** Lists the masked permissions that other entries of the path lose, because the mask has to allow them for this entry. */
+/** Describes the masked permissions that other entries will lose when the mask is widened for the managed entry. */
 function listLostPermissions(
   { state, permissions }: Planned<AclSettings>,
   { masked, isDirectory }: AclFacts,
@@ -208,17 +213,20 @@ function listLostPermissions(
   );
 }
 
-/** A change to one entry. */
+/** A change to one ACL entry. */
 interface AclEdit {
   /** The entry with a numeric qualifier, such as `user:1000` or `default:group:`. */
   readonly entry: string;
-  /** Three characters, such as `r-X`. Undefined removes the entry. */
+  /** The new permissions as three characters, such as `r-X`, or undefined to remove the entry. */
   readonly permissions: string | undefined;
-  /** Whether a removal also deletes a default ACL that then only repeats the directory's own permissions. */
+  /**
+   * Whether removing the entry also deletes the default ACL, if its remaining entries equal the directory's own
+   * permissions.
+   */
   readonly removesDefaultAcl: boolean;
 }
 
-/** Returns the command that applies an edit to the files that are appended to it. */
+/** Returns the shell command that applies an ACL edit. The caller appends the files to edit as arguments. */
 const callEdit = ({ entry, permissions = "", removesDefaultAcl }: AclEdit): Script =>
   script`c3x_edit_acl ${entry} ${permissions} ${Number(removesDefaultAcl)}`;
 
@@ -244,7 +252,7 @@ function setEntry(
 c3x_act() { ${callEdit(edit)} "$1"; }`,
   );
   const purpose = `change the access control list of ${path}`;
-  // The directory last: an entry may let somebody change what is in it.
+  // The directory itself is changed last, because the new entry may allow another user to modify its contents.
   const scripts = recurses ? [below(path, edit), top] : [top];
   return scripts.map((one) => ({ do: "script", script: one, purpose, own: one !== top }));
 }
@@ -265,7 +273,10 @@ c3x_act() {
 find . -mindepth 1 -xdev -depth ${types} -print0 | ${forEachPinnedEntry(path, action, "give")}`;
 }
 
-/** The container is the default ACL, if the directory had none before this entry. */
+/**
+ * Returns the operations that remove the ACL entry. `createdContainer` is true if adding the entry created the default
+ * ACL.
+ */
 function removeEntry({
   prior,
   facts,
@@ -274,7 +285,8 @@ function removeEntry({
   if (prior.state === "absent") return [];
   if (isBaseEntry(prior.entry))
     return [{ do: "script", script: reportKept, purpose: "keep the default ACL", own: false }];
-  // The facts show whether every file below has the entry, but not whether any has it.
+  // The facts only show whether all files in the tree have the entry. Some files may still have it, so the tree is
+  // always visited.
   const differsBelow = facts.isDirectory && facts.lacks === undefined;
   return setEntry({ ...prior, state: "absent" }, { ...facts, differsBelow }, createdContainer);
 }

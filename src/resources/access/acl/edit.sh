@@ -4,16 +4,19 @@
 # reactivates permissions that a chmod had masked. The new lists are therefore computed here, for each file.
 
 # c3x_edit_acl ENTRY PERMISSIONS DROP FILE...
-# Gives ENTRY, which has a numeric qualifier, three PERMISSIONS such as r-X, or removes it if they are empty. If DROP is 1, a removal
-# also deletes a default ACL that then only repeats the permissions of the directory. It follows links, so the caller must have
-# checked the names.
+# Sets ENTRY, which must have a numeric qualifier, to PERMISSIONS such as r-X. Empty PERMISSIONS remove the entry. If
+# DROP is 1, a removal also deletes a default ACL whose remaining entries equal the permissions of the directory.
+# Symbolic links are followed, so the caller must check the paths first.
 #
-# The awk program reads the output of getfacl, and prints one setfacl command for each distinct result. The commands refer to files
-# by their position in "$@", and contain no other text from the host than numeric entries.
-# - The mask gains only the permissions that the entry needs. Other entries lose those permissions, which were masked before.
-# - The mask loses the permissions that the entry gave up, unless another entry has them.
-# - The mask does not become empty while "other" has permissions: Linux would then ignore the entries that deny access.
-# - A new default ACL starts with the effective permissions of the directory, and X considers only effective permissions.
+# The awk program reads the output of getfacl, and prints one setfacl command for each distinct result. The commands
+# refer to files by their position in "$@", and numeric entries are the only text from the host that they contain.
+# - The mask gains only the permissions that ENTRY needs. Those permissions were masked before, so other entries lose
+#   them.
+# - The mask loses the permissions that are removed from ENTRY, unless another entry has them.
+# - The mask never becomes empty while "other" has permissions, because Linux would then ignore the entries that deny
+#   access.
+# - A new default ACL starts with the effective permissions of the directory, and X considers only effective
+#   permissions.
 c3x_edit_acl() {
   c3x_acl_entry=$1 c3x_acl_permissions=$2 c3x_acl_drop=$3
   shift 3

@@ -1,16 +1,18 @@
-/**
- * @module Entries of access control lists, as acl(5) writes them.
- */
+/** @module Parses and formats ACL entries in the text form of acl(5). */
 export interface Entry {
   readonly isDefault: boolean;
   readonly type: "user" | "group" | "other";
-  /** Name or number; empty for the owner, the owning group and others. */
+  /**
+   * The name or numeric ID of the user or group. It is empty in the entries for the owner, the owning group and others.
+   */
   readonly name: string;
 }
 
 const types = { u: "user", g: "group", o: "other" } as const;
 
-/** Long or short: `default:user:alice`, `d:u:alice`. */
+/**
+ * Parses an ACL entry in long (`default:user:alice`) or short (`d:u:alice`) form. Returns undefined if it is invalid.
+ */
 export function parseEntry(text: string): Entry | undefined {
   const [, prefix, type, name = ""] =
     /^(d:|default:)?(u|user|g|group|o|other)(?::(\w[\w.@-]*\$?)?)?$/.exec(text) ?? [];
@@ -21,11 +23,14 @@ export function parseEntry(text: string): Entry | undefined {
 export const entryText = ({ isDefault, type, name }: Entry): string =>
   `${isDefault ? "default:" : ""}${type}:${name}`;
 
-/** `rw-` for `wr`; `X` stays. */
+/** Converts permissions to their three-character form, for example `wr` to `rw-`. An uppercase `X` is preserved. */
 export const permissionsText = (text: string): string =>
   [/r/, /w/, /x/i].map((letter) => letter.exec(text)?.[0] ?? "-").join("");
 
-/** `X` is `x` for a directory. For a file it depends on who else may execute that, so either is right. */
+/**
+ * Checks whether the actual permissions match the desired permissions. On a directory, `X` means `x`. On a file, `X`
+ * depends on whether the file is already executable, so it matches both `x` and `-`.
+ */
 export function grants(found: string | undefined, wanted: string, isDirectory: boolean): boolean {
   const text = permissionsText(wanted);
   return found === text.toLowerCase() || (!isDirectory && found === text.replace("X", "-"));

@@ -1,5 +1,6 @@
 /**
- * @module The access control lists of files, with one getfacl(1) for all; and whether a whole tree has an entry.
+ * @module Reads the ACLs of all requested paths with one getfacl(1) call, and checks whether a directory tree has an
+ * entry.
  */
 
 import {
@@ -21,18 +22,18 @@ import { type Entry, entryText, parseEntry, permissionsText } from "./entry.ts";
 import type { AclSettings } from "./schema.ts";
 
 export interface AclFacts {
-  /** What is missing on the host for the entry to be there. */
+  /** The prerequisite that is missing on the host, if any: the path, the getfacl program, or the user or group. */
   readonly lacks?: "path" | "tool" | "account";
   readonly isDirectory: boolean;
-  /** The entry as getfacl writes it with numbers: `user:1000`. */
+  /** The ACL entry with a numeric ID instead of a name, such as `user:1000`. */
   readonly numeric: string;
-  /** What the mask leaves of the entry's permissions; undefined without the entry. */
+  /** The entry's permissions after the mask is applied, or undefined if the entry does not exist. */
   readonly effective: string | undefined;
-  /** The other entries under the same mask that have masked permissions, with the letters of those. */
+  /** The other entries whose permissions the same mask restricts, each with the letters of its masked permissions. */
   readonly masked: readonly { readonly entry: string; readonly permissions: readonly string[] }[];
-  /** Whether it is a default entry, and the path has no default ACL. */
+  /** Whether the step manages a default entry on a path that has no default ACL yet. */
   readonly needsDefaultAcl: boolean;
-  /** With `recurse`: whether anything below is not as wanted. */
+  /** Whether the entry differs on any path inside the directory. It is only read if `recurse` is set. */
   readonly differsBelow?: boolean;
 }
 
@@ -42,7 +43,9 @@ const pathsOf = (subjects: readonly AclSubject[]): readonly string[] => [
   ...new Set(subjects.map(([path]) => path)),
 ];
 
-/** Without headers, each list ends with an empty line. */
+/**
+ * Returns a script that prints the type and the ACL of each path. Each ACL has no header and ends with an empty line.
+ */
 const askLists = (paths: readonly string[]): Script => script`set --
 c3x_section type
 for path in ${paths}; do
@@ -83,7 +86,7 @@ export const aclFacts: FactQuery<AclFacts, AclSubject, Planned<AclSettings>> = {
           : !sections.hasProgram("getfacl")
             ? "tool"
             : numeric === undefined && "account";
-      // `user:1000:rwx`, or `user:1000:rwx<TAB>#effective:r--`.
+      // A line has the form `user:1000:rwx`, or `user:1000:rwx<TAB>#effective:r--` if the mask restricts it.
       const effective = list
         .split("\n")
         .find((line) => line.startsWith(`${numeric}:`))
@@ -119,11 +122,17 @@ function withNumber(entry: Entry, { users, groups }: AccountDatabase): string | 
   return id === undefined ? undefined : entryText({ ...entry, name: String(id) });
 }
 
-/** Prints a line for the first list whose entry's effective permissions, or `none`, do not match. */
+/**
+ * An awk program that prints `differs` at the first ACL in which the entry's effective permissions do not match the
+ * pattern. A missing entry counts as `none`.
+ */
 const firstMismatch = `index($0, entry) == 1 { found = substr($0, length($0) - 2) }
 $0 == "" { if ((found == "" ? "none" : found) !~ wanted) { print "differs"; exit } found = "" }`;
 
-/** The lists are compared on the host: a tree may have millions. */
+/**
+ * Checks the ACL entry on all paths inside a directory. The comparison runs on the host, because a tree may contain
+ * millions of files.
+ */
 export const aclBelow: FollowUpHooks<AclSettings, AclFacts> = {
   buildProbe({ facts: { lacks, isDirectory, numeric }, settings }) {
     if (settings.recurse !== true || !isDirectory || lacks !== undefined) return undefined;

@@ -14,8 +14,8 @@ const file = (text: string) => ({
 });
 
 test.each<[string, string, PlainObject, PlainObject]>([
-  ["no drift for the keys of others", `${a}\n${b}\n`, {}, { key: a, exclusive: null }],
-  ["other keys as drift of exclusive", `${a}\n${b}\n`, { exclusive: true }, { exclusive: false }],
+  ["no drift for keys that the step does not declare", `${a}\n${b}\n`, {}, { key: a, exclusive: null }],
+  ["extra keys as drift if exclusive is set", `${a}\n${b}\n`, { exclusive: true }, { exclusive: false }],
   ["missing options as drift", `${a}\n`, { options: "restrict" }, { key: a, options: "" }],
   ["a key that should be absent", `${a}\n`, { state: "absent" }, { state: "present" }],
 ])("reports %s", (_, text, values, observed) => {
@@ -44,7 +44,7 @@ test.each<[string, string, PlainObject, string[]]>([
 test.each([
   ["/home/bob", ["key-revocation-failed"]],
   ["/nonexistent", []],
-])("revoking a key in the missing home %s gives %j", (home, operations) => {
+])("handles a revocation in the missing home directory %s with the errors %j", (home, operations) => {
   const [found] = kind.facts.parse(encodeResponse({ missing: home }), ["~bob/.ssh/authorized_keys"]);
   expect(summarize(kind.operate(object({ state: "absent" }), found!))).toEqual(operations);
 });

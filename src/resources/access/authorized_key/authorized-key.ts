@@ -1,13 +1,14 @@
 /**
- * @module `conn3x_authorized_key`: keys in a user's `authorized_keys`.
+ * @module The `conn3x_authorized_key` kind, which manages keys in a user's `authorized_keys` file.
  *
- * Faults of its peers that it avoids:
- * - `exclusive` in a loop leaves only the last key, without a word (ansible/ansible#11152);
- * - a key that is replaced in the configuration still logs in (ansible/ansible#6868);
- * - root's link to a shared file is replaced (ansible/ansible#14590), while a user's link makes root write elsewhere;
- * - a second, unrestricted line of the same key goes unseen; a key that was cut off is accepted;
- * - a revoked key still logs in through `authorized_keys2`, or options restrict only the first of several keys;
- * - the key that the run logs in with is removed without a warning.
+ * It avoids these bugs of similar tools:
+ * - Using `exclusive` in a loop silently keeps only the last key (ansible/ansible#11152).
+ * - A key that was replaced in the configuration can still log in (ansible/ansible#6868).
+ * - Root's symbolic link to a shared file is replaced (ansible/ansible#14590), or a user's link redirects a write by
+ *   root.
+ * - A second, unrestricted line with the same key is not detected, and a truncated key is accepted.
+ * - A revoked key can still log in through `authorized_keys2`, or options restrict only the first of several keys.
+ * - The key that the run logs in with is removed without a warning.
  */
 
 import { createHash } from "node:crypto";
@@ -111,7 +112,7 @@ export const authorizedKeyKind = defineStep({
   removal: { asSettings: () => ({ state: "absent" }) },
   import: {
     format: "USER/KEY, such as alice/ssh-ed25519 AAAA…",
-    // A user alone would stand for all its keys, and the first apply would remove those that the step lacks.
+    // The ID must include the key. Importing all keys of a user would make the first apply remove the undeclared ones.
     parse({ id }) {
       const [, user = "", ...key] = id.split("/");
       return { user, key: key.join("/") };
@@ -193,7 +194,7 @@ function readValues({
   };
 }
 
-/** What distributions give to accounts that never have a home. */
+/** The home directory paths that distributions assign to accounts that have no home directory. */
 const placeholderHomes = ["/nonexistent", "/dev/null"];
 
 function applyKeys({
@@ -210,7 +211,10 @@ function applyKeys({
   return [asRefusal({ code: "key-revocation-failed", summary: "Cannot revoke key", detail })];
 }
 
-/** A key in a shared file does not block the removal of the step. The plan warns about it. */
+/**
+ * Returns the operations that remove the step's keys. A key that remains in a shared file only causes a warning in the
+ * plan.
+ */
 function deleteKeys({
   prior,
   facts,
@@ -239,7 +243,8 @@ function writeKeys(
   // Revoking keys in the files that sshd reads, while the new keys are in a file that it ignores, would lock the user out.
   const ignored = ignoredFileProblem(facts, desired);
   if (ignored !== undefined && revoking.length > 0) return [asRefusal(ignored)];
-  // One more key changes no login, and a host may limit how often it takes one (`ufw limit`).
+  // Only a removed line requires a new login. Needless logins are avoided, because a host may rate-limit them
+  // (`ufw limit`).
   const after = new Set(editOwn(facts.lines).map(({ text }) => text));
   const removesLines = revoking.length > 0 || facts.lines.some(({ text }) => !after.has(text));
   const problem = revocationProblem(facts, desired, prior);
@@ -260,7 +265,9 @@ const hasExtraKeys: Difference = {
   remedy: "They will be removed.",
 };
 
-/** Returns the keys that `exclusive` removes. `path` is only set for a file other than the step's own. */
+/**
+ * Returns the undeclared keys that `exclusive` removes. `path` is undefined for keys in the file that the step writes.
+ */
 function extraKeys(facts: KeyFiles, settings: AuthorizedKey) {
   const own = new Set(keysOf(settings).map(({ key }) => key));
   const others = userFiles(facts).map((file) => ({ lines: linesIn(file), path: file.path }));
@@ -276,7 +283,10 @@ function describeRemoval(entry: KeyLine, path: string | undefined): string {
   return `removes the key ${fingerprintOf(entry)} ${quoted(entry.comment.slice(0, 80))}${from}`;
 }
 
-/** Describes why `exclusive` is read as false. Lines that are not keys are not quoted, because they could contain anything. */
+/**
+ * Describes the extra keys that violate `exclusive`. Lines that are not keys are never quoted, because they could
+ * contain secrets.
+ */
 function describeExtraKeys(facts: KeyFiles, settings: AuthorizedKey): readonly Difference[] {
   const keys = extraKeys(facts, settings).map(({ entry, path }) => {
     const file = path === undefined ? "The file" : `The file ${excerpt(path)}`;

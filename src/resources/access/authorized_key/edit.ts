@@ -1,5 +1,6 @@
 /**
- * @module Edits the lines of an `authorized_keys` file. A key is known by its bytes, not by its options or comment.
+ * @module Edits the lines of an `authorized_keys` file. Keys are compared by their key data, ignoring options and
+ * comments.
  */
 
 import { definiteValue, subtractStrings, type TextLine } from "../../framework/index.ts";
@@ -13,11 +14,11 @@ import {
 import { withLines } from "../shared/openssh/ssh-file.ts";
 import type { AuthorizedKey } from "./schema.ts";
 
-/** The settings that determine an edit. */
+/** The settings that determine how an `authorized_keys` file is edited. */
 export type DeclaredKeys = Pick<AuthorizedKey, "key"> &
   Partial<Pick<AuthorizedKey, "options" | "state" | "exclusive">>;
 
-/** Returns the lines that the object declares. If `options` is set, it replaces the options of each line. */
+/** Parses the keys that a step declares. If `options` is set, it replaces the options of each key. */
 export function keysOf(settings: DeclaredKeys): readonly KeyLine[] {
   const keys = parseKeyLines(definiteValue(settings.key));
   const { options } = settings;
@@ -28,7 +29,7 @@ export function keysOf(settings: DeclaredKeys): readonly KeyLine[] {
 
 export const optionsOf = ({ before }: KeyLine): string => before.join(" ");
 
-/** Returns the keys (`TYPE BASE64`) that were edited out of the stored object. */
+/** Returns the keys (`TYPE BASE64`) that are in the prior state but are no longer declared. */
 export function formerKeys(desired: DeclaredKeys, prior: DeclaredKeys | undefined): readonly string[] {
   const names = (settings: DeclaredKeys) => keysOf(settings).map(({ key }) => key);
   return prior === undefined || prior.state === "absent" ? [] : subtractStrings(names(prior), names(desired));
@@ -37,13 +38,17 @@ export function formerKeys(desired: DeclaredKeys, prior: DeclaredKeys | undefine
 export const keysIn = (lines: readonly TextLine[]): readonly KeyLine[] =>
   lines.flatMap(({ text }) => parseKeyLine(text) ?? []);
 
-/** The file's entries for the keys of the object. */
+/** Returns the entries of a file that contain one of the declared keys. */
 export function entriesFor(lines: readonly TextLine[], settings: DeclaredKeys): readonly KeyLine[] {
   const own = new Set(keysOf(settings).map(({ key }) => key));
   return keysIn(lines).filter(({ key }) => own.has(key));
 }
 
-/** @param prior the stored object: keys that only it has are removed in the same write */
+/**
+ * Returns the lines of an `authorized_keys` file after the declared keys have been added or removed.
+ *
+ * @param prior the prior state. Its keys are removed in the same write if they are no longer declared.
+ */
 export function editKeys(
   lines: readonly TextLine[],
   desired: DeclaredKeys,
@@ -54,7 +59,7 @@ export function editKeys(
   const isExclusive = desired.exclusive === true && desired.state !== "absent";
   const kept = lines.filter(({ text }) => {
     const entry = parseKeyLine(text);
-    // sshd may make more of a line than is understood here.
+    // `exclusive` also removes lines that cannot be parsed, because sshd might still accept them as keys.
     if (entry === undefined) return !isExclusive || isBlank(text);
     return wanted.has(formatKeyLine(entry)) || !(isExclusive || managed.has(entry.key));
   });
@@ -63,10 +68,10 @@ export function editKeys(
 }
 
 /**
- * Returns the lines that stay in another file of the same user. A wanted key is removed only where the step restricts it and the
- * line has different options, because sshd would accept that line too.
+ * Removes revoked keys from the lines of a secondary key file, such as `authorized_keys2`. A declared key is removed
+ * only if the step restricts it and the line has different options, because that line would bypass the restriction.
  *
- * @param prior the stored object: keys that only it has are removed
+ * @param prior the prior state. Its keys are removed if they are no longer declared.
  */
 export function revokeKeys(
   lines: readonly TextLine[],

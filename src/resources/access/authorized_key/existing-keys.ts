@@ -1,6 +1,7 @@
 /**
- * @module Protects keys that a step did not add from the step's `options`. The value of `key` may come from another host. That
- * host could send an administrator's public key, so that the step restricts it, and revokes it when the host sends another one.
+ * @module Prevents a step from applying its `options` to keys that it did not add. The value of `key` may come from
+ * another host. A malicious host could supply an administrator's public key to have it restricted, and later supply a
+ * different key to have the administrator's key revoked.
  */
 
 import { type Diagnostic, errorAt, markBlocking } from "../../framework/index.ts";
@@ -11,9 +12,9 @@ import { linesIn, userFiles } from "./other-files.ts";
 import type { AuthorizedKey } from "./schema.ts";
 
 /**
- * Returns an error if a key that is new to the step is already authorized with other options than `options`.
+ * Returns an error if a newly declared key is already authorized with options that differ from the step's `options`.
  *
- * @param prior the stored object, whose keys belong to the step
+ * @param prior the prior state, whose keys the step already manages
  */
 export function existingKeyProblem(
   facts: KeyFiles,

@@ -29,31 +29,37 @@ import type { AuthorizedKey } from "./schema.ts";
 
 export const locate = locator("authorized_keys");
 
-/** Like {@link locate}, but a `path` in the user's conventional home has the same name as the default file. */
+/**
+ * Returns the name that identifies a step's key file. A `path` that points to the default file in the user's
+ * conventional home directory gets the same name as an unset `path`.
+ */
 export function keyFileName(settings: AuthorizedKey): string {
   const home = conventionalHome(settings.user);
   return locate(settings.path === `${home}/.ssh/authorized_keys` ? { ...settings, path: null } : settings);
 }
 
-/** Another file of sshd's `AuthorizedKeysFile`. */
+/** An additional file that sshd's `AuthorizedKeysFile` option lists for a user, such as `authorized_keys2`. */
 export interface OtherKeyFile {
   readonly path: string;
-  /** Whether its path does not depend on the user, so that its keys may log in as other users too. */
+  /** Whether the file's path is the same for all users, so that its keys may also log in as other users. */
   readonly isShared: boolean;
   readonly found: ReadResult<SshFile>;
 }
 
-/** The step's own file, with the user's other files. */
+/** The key file that a step writes, together with the other key files that sshd reads for the same user. */
 export interface KeyFiles extends SshFile {
-  /** Empty for a step that sets `path`. */
+  /** The user's other key files. The list is empty if the step sets `path`. */
   readonly others: readonly OtherKeyFile[];
-  /** Whether sshd is known not to read the step's own file. */
+  /** Whether sshd's configuration shows that it does not read the file that the step writes. */
   readonly isIgnored: boolean;
-  /** Whether sshd reads the step's `path` for root too. It is only set in a plan that adds a key. */
+  /** Whether sshd also reads the step's `path` for logins as root. It is only set in a plan that adds a key. */
   readonly isReadForRoot?: boolean;
-  /** Returns whether another step declares a member. It is only set when a stored step is changed or removed. */
+  /**
+   * Checks whether another step declares a key, given its member name. It is only set when an existing step is changed
+   * or removed.
+   */
   readonly isDeclared?: (member: string) => boolean;
-  /** The stored object, including the keys that it shares with other steps. It is set together with `isDeclared`. */
+  /** The prior state, including the keys that other steps also declare. It is set together with `isDeclared`. */
   readonly stored?: AuthorizedKey;
 }
 

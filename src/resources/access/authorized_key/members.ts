@@ -1,6 +1,4 @@
-/**
- * @module The keys of a step as members that are tracked one by one. A member's name is `FILE FINGERPRINT`.
- */
+/** @module Tracks each key of an `authorized_key` step individually, as a member named `FILE FINGERPRINT`. */
 
 import type { MemberHooks } from "../../framework/index.ts";
 import { fingerprintOf, formatKeyLine, type KeyLine } from "../shared/openssh/public-key.ts";
@@ -12,14 +10,14 @@ import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";
 const memberName = (settings: AuthorizedKey, key: KeyLine): string =>
   `${keyFileName(settings)} ${fingerprintOf(key)}`;
 
-/** Returns the names of the keys that the step adds. */
+/** Returns the member names of the keys that a step adds. */
 export const declaredMembers = (settings: AuthorizedKey): readonly string[] =>
   settings.state === "absent" ? [] : keysOf(settings).map((key) => memberName(settings, key));
 
 export const keyMembers: MemberHooks<AuthorizedKeySettings, KeyFiles> = {
   declared: ({ settings }) => declaredMembers(settings),
   existing({ facts, settings }) {
-    // A line in another file counts only if it already gave the same access.
+    // A key in another file counts as existing only if it has the same options, and therefore grants the same access.
     const elsewhere = keysIn(userFiles(facts).flatMap(linesIn)).filter((entry) =>
       keysOf(settings).some((wanted) => wanted.key === entry.key && optionsOf(wanted) === optionsOf(entry)),
     );
@@ -32,7 +30,10 @@ export const keyMembers: MemberHooks<AuthorizedKeySettings, KeyFiles> = {
   withDeclared: ({ facts, isDeclared, prior }) => ({ ...facts, isDeclared, stored: prior }),
 };
 
-/** Returns the stored object without the keys that another step declares for a file by its `path`. They must stay in that file. */
+/**
+ * Returns the prior state without the keys that another step declares for the file at `path`, so that they are not
+ * revoked there.
+ */
 export function withoutKeysDeclaredIn(
   path: string | undefined,
   { isDeclared }: KeyFiles,

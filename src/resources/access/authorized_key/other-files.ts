@@ -16,11 +16,11 @@ import type { AuthorizedKey } from "./schema.ts";
 export const linesIn = ({ found }: OtherKeyFile): readonly TextLine[] =>
   found.state === "present" ? found.facts.lines : [];
 
-/** The other files that belong to the user alone. */
+/** Returns the additional key files that sshd reads only for this user, leaving out files that users share. */
 export const userFiles = ({ others }: KeyFiles): readonly OtherKeyFile[] =>
   others.filter(({ isShared }) => !isShared);
 
-/** Whether the file has a line that the step revokes. */
+/** Checks whether a key file contains a line that the step revokes. */
 export const hasRevokedLine = (file: OtherKeyFile, desired: AuthorizedKey, prior?: AuthorizedKey): boolean =>
   revokeKeys(linesIn(file), desired, prior).length < linesIn(file).length;
 
@@ -29,14 +29,17 @@ const setPath = ({ path }: OtherKeyFile): string => `path = ${quoted(path)}`;
 /** Returns a warning if the step adds keys to a file that sshd does not read. */
 export function ignoredFileProblem(facts: KeyFiles, desired: AuthorizedKey): Diagnostic | undefined {
   if (!facts.isIgnored || desired.state === "absent") return undefined;
-  // A key in a shared file would log in as other users too.
+  // Shared files are not suggested, because a key in one could also log in as other users.
   const [file] = userFiles(facts);
   const advice = file === undefined ? "Change AuthorizedKeysFile" : `Set ${setPath(file)}`;
   const detail = `The AuthorizedKeysFile option of sshd does not include ${locate(desired)}, so the keys in that file cannot be used to log in. ${advice}.`;
   return warningAt("path", "key-file-unused-by-sshd", "Key file is not used by sshd", detail);
 }
 
-/** Returns a warning if a key that the step revokes may still log in afterwards. The apply then fails with it. */
+/**
+ * Returns a warning if a revoked key might still be able to log in after the apply. The apply reports the same problem
+ * as an error.
+ */
 export function revocationProblem(
   facts: KeyFiles,
   desired: AuthorizedKey,
@@ -60,7 +63,7 @@ export function revocationProblem(
   return undefined;
 }
 
-/** Returns a warning for each shared file with keys that `exclusive` leaves alone. */
+/** Returns a warning for each shared key file whose extra keys `exclusive` does not remove. */
 export const sharedFileWarnings = ({ others }: KeyFiles, desired: AuthorizedKey): readonly Diagnostic[] =>
   others
     .filter((file) => desired.exclusive === true && file.isShared && hasRevokedLine(file, desired))

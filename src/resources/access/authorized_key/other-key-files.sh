@@ -1,7 +1,9 @@
-# Reads the files that sshd accepts a user's keys from. Needs the section functions, print-text-file.sh and home-file.sh.
+# Reads the authorized keys files that sshd uses for a user. Needs the section functions, print-text-file.sh and
+# home-file.sh.
 #
-# The tokens and the default are those of sshd_config(5). The default applies if sshd -T fails, as it does without root.
-# The client address is reserved for documentation (RFC 5737), so Match Address blocks do not apply. OpenSSH 10 expands globs.
+# The % tokens and the default files follow sshd_config(5). The default applies if sshd -T fails, for example without
+# root. The client address is reserved for documentation (RFC 5737), so Match Address blocks do not apply. OpenSSH 10
+# expands globs.
 
 # c3x_print_other_key_files USER
 # Prints a section "other" with SCOPE PATH for each file except ~/.ssh/authorized_keys, and the content of each existing one as

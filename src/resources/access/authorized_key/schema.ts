@@ -16,7 +16,10 @@ import {
 } from "../../framework/index.ts";
 import { badKeys, formatKeyLine, hasControlCharacter, parseKeyLines } from "../shared/openssh/public-key.ts";
 
-/** `NAME` or `NAME="VALUE"`, with commas between them. sshd ignores a line with anything else. `\"` never ends a value. */
+/**
+ * Matches comma-separated key options of the form `NAME` or `NAME="VALUE"`, in which `\"` is an escaped quote. sshd
+ * ignores a line whose options have any other form.
+ */
 const optionList = /^(?:[\w-]+(?:="(?:\\"|\\(?!")|[^"\\])*")?(?:,(?!$)|$))*$/;
 
 const optionSyntax =
@@ -29,7 +32,10 @@ const badKeyOptions = (text: string): string | undefined =>
 
 export type AuthorizedKeySettings = typeof authorizedKeySettings;
 
-/** The settings in any phase. `exclusive` may be externally managed, so it is compared with `true`. */
+/**
+ * The planned or desired settings of an `authorized_key` step. `exclusive` may be externally managed, so always compare
+ * it with `true`.
+ */
 export type AuthorizedKey = Planned<AuthorizedKeySettings> | Desired<AuthorizedKeySettings>;
 
 export const authorizedKeySettings = {

@@ -15,7 +15,9 @@ import { keysIn, keysOf } from "./edit.ts";
 import type { KeyFiles } from "./facts.ts";
 import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";
 
-/** Checks whether root's `AuthorizedKeysFile` names the step's `path`. It runs only in a plan that adds a key. */
+/**
+ * Checks whether sshd also reads the step's `path` for logins as root. The query runs only in a plan that adds a key.
+ */
 export const rootKeyFiles: FollowUpHooks<AuthorizedKeySettings, KeyFiles> = {
   buildProbe({ facts, settings, purpose }) {
     const path = definiteValue(settings.path);

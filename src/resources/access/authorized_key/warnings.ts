@@ -10,7 +10,7 @@ import { declaredMembers } from "./members.ts";
 import { linesIn, userFiles } from "./other-files.ts";
 import type { AuthorizedKey } from "./schema.ts";
 
-/** A key counts as lost where it is removed, or gets options that it did not have. */
+/** Returns a lockout warning if the step removes the key that the run logs in with, or gives that key new options. */
 export function ownKeyWarning(
   settings: AuthorizedKey,
   facts: KeyFiles,
@@ -38,6 +38,7 @@ export function ownKeyWarning(
   ];
 }
 
+/** Returns a warning if `exclusive` would remove a key that another step adds to the same file. */
 export function otherStepsWarning(settings: AuthorizedKey, { provided }: PlanContext): readonly Diagnostic[] {
   if (settings.exclusive !== true || settings.state === "absent") return [];
   const own = new Set(declaredMembers(settings));

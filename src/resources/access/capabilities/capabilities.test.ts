@@ -9,7 +9,7 @@ const object = (values: PlainObject = {}) =>
   testObject(capabilitiesKind, { path, capabilities: ["NET_RAW"], ...values });
 const parse = (sections: Record<string, string | readonly string[]>) =>
   capabilitiesKind.facts.parse(encodeResponse(sections), [path])[0]!;
-/** @param text the output of `getcap -v` after the path */
+/** Parses the facts of a file, given the text that `getcap -v` prints after its path. */
 const withCapabilities = (text: string) =>
   parse({ file: path, "program getcap": "", set: `${path}${text}\n` });
 const running = (command: string) => [{ script: { text: expect.stringContaining(command) } }];
@@ -18,7 +18,7 @@ test.each([
   [" cap_net_raw=ep", { capabilities: ["NET_RAW"], flags: null }],
   [" = cap_net_raw+p", { capabilities: ["NET_RAW"], flags: "p" }],
   [" cap_net_admin,cap_net_raw=ep", { capabilities: ["cap_net_admin", "cap_net_raw"] }],
-])("observes %j", (text, expected) => {
+])("reads the getcap output %j", (text, expected) => {
   const found = withCapabilities(text);
   expect(found.state === "present" && capabilitiesKind.observe(found.facts, object())).toMatchObject(
     expected,
@@ -30,17 +30,17 @@ test("runs setcap only if the capabilities differ", () => {
   expect(capabilitiesKind.operate(object(), withCapabilities(""))).toMatchObject(running("cap_net_raw=ep"));
 });
 
-test("takes externally managed settings from the host", () => {
+test("uses the host's values for externally managed settings", () => {
   expect(capabilitiesKind.inheritsHostValue).toEqual(["capabilities", "flags"]);
 });
 
-test("refuses a missing file, but removes a step whose file is gone", () => {
+test("fails to apply if the file is missing, but allows the step to be removed", () => {
   const missing = parse({ file: "", "program getcap": "" });
   expect(capabilitiesKind.operate(object(), missing)).toMatchObject([{ code: "file-not-found" }]);
   expect(capabilitiesKind.remove(object(), missing)).toEqual([]);
 });
 
-test("removes all capabilities with the step", () => {
+test("removes all capabilities when the step is removed", () => {
   expect(capabilitiesKind.remove(object(), withCapabilities(" cap_net_raw=ep"))).toMatchObject(
     running("setcap -r"),
   );

@@ -1,9 +1,12 @@
 /**
- * @module `conn3x_capabilities`: the capabilities of a program.
+ * @module The `conn3x_capabilities` kind, which manages the file capabilities of an executable.
  *
- * Faults of its peers that it avoids: each run reports a change, because libcap prints another spelling than it was given
- * (ansible/ansible#18911, ansible-collections/community.general#4067); several cannot be set at once, and one that somebody added
- * goes unseen (ansible/ansible#47156); a link such as `/usr/bin/python3` is an error.
+ * It avoids these bugs of similar tools:
+ * - Every run reports a change, because libcap prints capabilities in a different format than it accepts
+ *   (ansible/ansible#18911, ansible-collections/community.general#4067).
+ * - Several capabilities cannot be set at once, and a manually added capability is not detected
+ *   (ansible/ansible#47156).
+ * - A symbolic link such as `/usr/bin/python3` causes an error.
  */
 
 import {
@@ -70,7 +73,7 @@ export const capabilitiesKind = defineStep({
   display: { title: ({ settings }) => `of ${settings.path}` },
 });
 
-/** Returns the file's values of the settings that differ. */
+/** Returns the actual value of each setting that differs from the file's capabilities. */
 function findDifferences(
   settings: Stored<CapabilitiesSettings>,
   { sets }: CapabilityFacts,
@@ -106,7 +109,8 @@ function setCapabilities(
   if (Object.keys(findDifferences(settings, facts)).length === 0) return [];
   const { path } = settings;
   const names = fullNames(settings);
-  // Writing to a file takes its capabilities away, and the next apply would give them to whatever was written.
+  // Writing to a file clears its capabilities, but the next apply would grant them to the new content. The file must
+  // therefore be writable only by root.
   const grant = script`# shellcheck disable=SC2046 # Each field of the output is an argument.
 set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.

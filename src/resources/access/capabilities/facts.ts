@@ -1,6 +1,4 @@
-/**
- * @module The capabilities of files, with one getcap(8) for all.
- */
+/** @module Reads the capabilities of all requested files with one getcap(8) call. */
 
 import {
   buildSectionsScript,
@@ -14,13 +12,14 @@ import { parseCapabilities } from "./text.ts";
 export interface CapabilityFacts {
   readonly isFile: boolean;
   readonly hasTools: boolean;
-  /** Flags by capability. */
+  /** The flags of each capability that the file has, such as `ep`, keyed by the capability's name. */
   readonly sets: ReadonlyMap<string, string>;
 }
 
 export const capabilityFacts: FactQuery<CapabilityFacts, string, { readonly path: string }> = {
   subject: ({ path }) => path,
-  // getcap follows no link. With -v it prints a line for each file, which starts with its name: one with a line end is left out.
+  // Symbolic links are resolved first, because getcap does not follow them. With -v, getcap prints one line per file
+  // that starts with its name, so names that contain a newline are skipped.
   buildScript: (paths) =>
     buildSectionsScript(script`set --
 for path in ${paths}; do

@@ -7,6 +7,7 @@ test.each([
   [" = cap_kill+pe", { cap_kill: "ep" }],
   [" cap_kill=eip cap_chown+ep cap_kill-p", { cap_kill: "ei", cap_chown: "ep" }],
   [" = 39+p", { cap_bpf: "p" }],
-])("%j", (text, sets) => expect(Object.fromEntries(parseCapabilities(text))).toEqual(sets));
+])("parses %j", (text, sets) => expect(Object.fromEntries(parseCapabilities(text))).toEqual(sets));
 
-test("no name means all", () => expect(parseCapabilities("=ep cap_kill-ep").size).toBe(40));
+test("applies a clause without names to all capabilities", () =>
+  expect(parseCapabilities("=ep cap_kill-ep").size).toBe(40));

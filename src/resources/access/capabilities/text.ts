@@ -1,8 +1,6 @@
-/**
- * @module The names of capabilities(7), and their text form, cap_from_text(3).
- */
+/** @module Lists the capability names of capabilities(7), and parses the text format of cap_from_text(3). */
 
-/** In the order of their numbers. */
+/** The names of all Linux capabilities, indexed by capability number. */
 export const capabilityNames: readonly string[] =
   `chown dac_override dac_read_search fowner fsetid kill setgid setuid setpcap
 linux_immutable net_bind_service net_broadcast net_admin net_raw ipc_lock ipc_owner sys_module sys_rawio sys_chroot sys_ptrace
@@ -11,13 +9,19 @@ mac_override mac_admin syslog wake_alarm block_suspend audit_read perfmon bpf ch
     .split(/\s/)
     .map((name) => `cap_${name}`);
 
-/** `cap_net_raw` for `NET_RAW` and `CAP_NET_RAW`, as Docker and systemd write it. */
+/**
+ * Converts a capability name in Docker's (`NET_RAW`) or systemd's (`CAP_NET_RAW`) style to libcap's form,
+ * `cap_net_raw`.
+ */
 export const fullName = (name: string): string => `cap_${name.toLowerCase().replace(/^cap_/, "")}`;
 
 export const sortedFlags = (flags: string): string =>
   [..."eip"].filter((flag) => flags.includes(flag)).join("");
 
-/** Flags by capability, from `cap_a,cap_b=ep`, the older `= cap_a+ep`, or `=ep cap_a-ep`. */
+/**
+ * Parses capability text into a map from each capability to its flags. It accepts `cap_a,cap_b=ep`, the older
+ * `= cap_a+ep`, and `=ep cap_a-ep`.
+ */
 export function parseCapabilities(text: string): ReadonlyMap<string, string> {
   const sets = new Map<string, string>();
   for (const clause of text.split(" ")) {

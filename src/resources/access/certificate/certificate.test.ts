@@ -7,7 +7,7 @@ import type { CertificateFacts } from "./facts.ts";
 test.each([
   ["/etc/ssl/ca.key", true],
   [null, false],
-])("with key_path = %s, a removal reports data loss: %s", (keyPath, expected) => {
+])("reports data loss on removal only if there is a key file (key_path = %s: %s)", (keyPath, expected) => {
   expect(certificateKind.dataLoss?.onRemoval?.({ key_path: keyPath })).toBe(expected);
 });
 
@@ -42,7 +42,7 @@ test("generates a missing key before it issues the certificate", () => {
   ]);
 });
 
-test("does not issue a certificate if the plan has kept the old one", () => {
+test("does not reissue a certificate that the plan left unchanged", () => {
   expect(certificateKind.operate(object({ pem: "old" }), present(facts({ pem: "old" })), object())).toEqual(
     [],
   );
@@ -59,7 +59,7 @@ test.each([
   [{ renew_days: 365 }, 1],
   [{ renew_days: 365, is_ca: true }, 0],
   [{ key_path: null }, 1],
-])("validation of %j reports %i errors", (values, count) => {
+])("validates the settings %j with %i errors", (values, count) => {
   expect(certificateKind.check?.(object(values))).toHaveLength(count);
 });
 

@@ -1,11 +1,15 @@
 /**
- * @module `conn3x_certificate`: an X.509 certificate or signing request, with its private key.
+ * @module The `conn3x_certificate` kind, which manages an X.509 certificate or signing request and its private key.
  *
- * Faults of `community.crypto`, OpenTofu's `tls` provider and their like that it avoids (test/e2e/software/certificate.test.ts):
- * private keys in the state; a certificate that expires unnoticed, or is issued again on every run; a key that is regenerated
- * because it could not be read; certificates that outlive a replaced key or authority; a request that makes itself an authority.
+ * It avoids these bugs of `community.crypto`, OpenTofu's `tls` provider and similar tools (see
+ * test/e2e/software/certificate.test.ts):
+ * - Private keys are stored in the state.
+ * - A certificate expires unnoticed, or is reissued on every run.
+ * - A key is regenerated because it could not be read.
+ * - A certificate is kept after its key or its certificate authority (CA) has been replaced.
+ * - A signing request can obtain a CA certificate by including the CA extension.
  *
- * Reported in ansible-collections/community.crypto#400, saltstack/salt#50680.
+ * See ansible-collections/community.crypto#400, saltstack/salt#50680.
  */
 
 import {
@@ -72,7 +76,7 @@ step "server" {
   validate: checkSettings,
   occupies: {
     id: pathId,
-    // Two steps with one key must not both generate it.
+    // Steps that share a key are serialised, so that only one of them generates it.
     lock: ({ settings }) => definiteValue(settings.key_path) ?? settings.path,
     createsContainer: ({ facts }) => facts !== undefined && facts.key === undefined,
   },
@@ -172,8 +176,9 @@ function checkSettings({ config }: ValidateRequest<CertificateSettings>): Proble
 }
 
 /**
- * The one entry of `differing` that needs no new certificate. It is a stored value as well as a message: a plan compares it with
- * the prior state. If it is reworded, a plan without a refresh of an older state issues the certificate again.
+ * The only entry of `differing` that does not require a new certificate. This text is a stored format, because a plan
+ * compares it with the prior state. If it were reworded, planning an older state without a refresh would reissue the
+ * certificate.
  */
 const wrongKeyFile = "the key's file has another owner or mode";
 
@@ -188,7 +193,7 @@ function readValues({
   settings,
 }: ReadRequest<CertificateSettings, CertificateFacts>): PartialValues<CertificateSettings> {
   const certificate = parseCertificate(facts.pem);
-  // An import has no settings yet.
+  // During an import, there are no settings to compare the certificate with.
   const reasons = settings.key_path === null && settings.csr === null ? [] : reasonsToIssue(facts, settings);
   return {
     common_name: settings.common_name ?? String(certificate?.toLegacyObject().subject?.CN ?? ""),
@@ -199,7 +204,10 @@ function readValues({
   };
 }
 
-/** An apply issues only where the plan has left `pem` unknown: other steps may have been planned with the old one. */
+/**
+ * Marks `pem` as unknown if the certificate may have to be reissued. The apply issues a certificate only in that case,
+ * because other steps may have been planned with the old value.
+ */
 function planCertificate({ diff }: ModifyRequest<CertificateSettings>): void {
   const isEdited = hasAnyChange(diff, [...contentSettings, "renew_days", "triggers"]);
   if (!isEdited && !hasAnyChange(diff, keyFileSettings) && diff.isIgnored("path")) return;
@@ -256,7 +264,7 @@ function applyCertificate({
     keyPath !== null && hasWrongKeyFile(facts, desired)
       ? [run(`set the owner and mode of ${keyPath}`, rewriteKey(desired, keyPath))]
       : [];
-  // The content of a request is not read back, so it is written whenever it may differ.
+  // The fields of a signing request are not parsed, so the request is rewritten whenever it might differ.
   if (desired.pem !== null || (!desired.request && reasonsToIssue(facts, desired).length === 0))
     return adjust;
   const generate =
@@ -266,7 +274,10 @@ function applyCertificate({
   return [...adjust, ...generate, run(`issue ${path}`, issue(desired, facts.authorityPem))];
 }
 
-/** The container is the key, which is only deleted on request, and only if it is still the one that Conn3x generated. */
+/**
+ * Returns the operations that delete the certificate. The private key is deleted only if `on_remove` is `delete`,
+ * Conn3x generated the key (`createdContainer`), and the key has not changed since.
+ */
 function removeCertificate({
   prior,
   facts: { pem, holdsKey, key },

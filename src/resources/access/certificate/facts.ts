@@ -1,6 +1,6 @@
 /**
- * @module Facts about a certificate, its key and its authority. Of a private key only the hash of its file and its public half
- * leave the host.
+ * @module Reads a certificate, its private key file and its CA certificate. The private key never leaves the host. Only
+ * its public key and the checksum of its file are returned.
  */
 
 import {
@@ -26,19 +26,25 @@ import {
 import type { CertificateSettings } from "./schema.ts";
 
 export interface CertificateFacts {
-  /** The first certificate or request in the file, and nothing else of it. Empty if it has none; undefined without a file. */
+  /**
+   * The first certificate or signing request in the file. It is empty if the file contains neither, and undefined if
+   * the file is missing.
+   */
   readonly pem: string | undefined;
-  /** The owner of the file and of its parents; undefined without a file. */
+  /** The ownership of the certificate file and its parent directories, or undefined if the file is missing. */
   readonly file: EntryOwnership | undefined;
-  /** Whether the file holds a private key, which a new certificate would overwrite. */
+  /** Whether the certificate file contains a private key, which writing a new certificate would destroy. */
   readonly holdsKey: boolean;
-  /** Empty without one. */
+  /** The CA certificate in PEM format, or an empty string if no CA is configured or found. */
   readonly authorityPem: string;
   readonly key: PathFacts | undefined;
-  /** The public half of the key or the request, in DER; empty if openssl cannot read it. Unset: it is known to fit. */
+  /**
+   * The DER-encoded public key of the private key or of `csr`. It is empty if openssl cannot read the key, and unset if
+   * the key did not need to be checked.
+   */
   readonly publicKey?: Buffer;
   readonly hasOpenssl: boolean;
-  /** The host's time in milliseconds since 1970. */
+  /** The host's current time, in milliseconds since the Unix epoch. */
   readonly now: number;
 }
 
@@ -104,13 +110,19 @@ export const certificateFacts = defineTextQuery<
   },
 });
 
-/** Prints a private key, for a pipe: opened once, and only if no other user can have put it there. */
+/**
+ * Returns a script that writes a private key to standard output, for use in a pipe. The script opens the file only
+ * once, and fails if another user could have planted it.
+ */
 export const printKey = (path: string): Script =>
   script`{ ${printPinnedFile(path, true, "")} || { printf '%s\n' ${`${path} is missing or not readable. A key in a user's directory must belong to that user`} >&2; false; }; }`;
 
 export const derOf = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/g, ""), "base64");
 
-/** Asked only if the certificate or the key is not the one of the last apply. */
+/**
+ * Reads the public key that the certificate must match. The query runs only if the certificate or the key has changed
+ * since the last apply.
+ */
 export const publicKey: FollowUpHooks<CertificateSettings, CertificateFacts> = {
   buildProbe({ facts: { pem, key, hasOpenssl }, settings }) {
     if (!pem || !hasOpenssl || (pem === settings.pem && (key?.sha256 ?? null) === settings.key_sha256))

@@ -1,6 +1,7 @@
 /**
- * @module The scripts that make keys, requests and certificates: openssl-req(1), openssl-x509(1), x509v3_config(5). Private keys
- * reach openssl by pipes, and the host's `openssl.cnf` adds nothing.
+ * @module Builds the scripts that create private keys, signing requests and certificates. See openssl-req(1),
+ * openssl-x509(1) and x509v3_config(5). Private keys are passed to openssl through pipes, and the host's `openssl.cnf`
+ * adds no extensions.
  */
 
 import {
@@ -22,7 +23,7 @@ import { keyAlgorithms } from "./schema.ts";
 
 type Certificate = Desired<CertificateSettings>;
 
-/** Returns the mode, owner and group of the key file, with the names that `conn3x_file` has for them. */
+/** Returns the mode, owner and group of the key file, under the setting names of `conn3x_file`. */
 export const keyMetadata = (settings: Planned<CertificateSettings>) => ({
   mode: settings.key_mode,
   owner: settings.key_owner,
@@ -46,15 +47,24 @@ export function generateKey(desired: Certificate, keyPath: string): Script {
   );
 }
 
-/** {@link printKey} could not tell such a key from one that a user has moved there, and it would never be read or replaced. */
+/**
+ * A script that refuses to generate a key in a directory that other users can modify. Such a key would be
+ * indistinguishable from one that another user had planted, so it could never be read or replaced.
+ */
 const refuseAmongOthers = script`[ -z "$c3x_shared" ] ||
   refuse 'other users can change its directory. Set key_owner to the owner of the directory, or choose another key_path'`;
 
-/** Sets owner and mode by way of a new file, which is safe in the directories of users, too. */
+/**
+ * Returns a script that sets the key's owner and mode by writing a new copy of the file, which is safe even in a user's
+ * directory.
+ */
 export const rewriteKey = (desired: Certificate, keyPath: string): Script =>
   produceFile(keyFileRequest(desired, keyPath), script`${printKey(keyPath)} >"$held"`);
 
-/** Only RSA keys can encipher (RFC 8813): the script sets `C3X_ENCIPHER` for them. */
+/**
+ * Renders the openssl configuration for a certificate. The `keyEncipherment` usage is added through the variable
+ * `C3X_ENCIPHER`, because it is only valid for RSA keys (RFC 8813).
+ */
 function configuration({ subject, names, isCa, usages }: Profile): string {
   const extensions = [
     `basicConstraints = critical, CA:${isCa ? "TRUE" : "FALSE"}`,
@@ -70,7 +80,11 @@ function configuration({ subject, names, isCa, usages }: Profile): string {
   ].join("\n");
 }
 
-/** For the request of somebody else, a throw-away key signs our subject; the certificate gets their public key all the same. */
+/**
+ * Returns a script that loads the private key into `$key` and writes the public key to the file `public`. If `csr` is
+ * set, a temporary key signs a request with the configured subject, and the certificate receives the public key of
+ * `csr`.
+ */
 function keyPair(desired: Certificate): Script {
   // Validation requires `key_path` unless `csr` is set.
   if (desired.csr === null)
@@ -94,6 +108,7 @@ printf %s ${authorityPem} >authority && key=$(${printKey(authorityKey)}) &&
 printf '%s\n' "$key" | ${x509} -force_pubkey public -CA authority -CAkey /dev/stdin`;
 }
 
+/** Returns a script that writes a new certificate or signing request to `path`. */
 export function issue(desired: Certificate, authorityPem: string): Script {
   const profile = profileOf(desired);
   return produceFile(

@@ -1,6 +1,4 @@
-/**
- * @module What a certificate is to say: the settings with their defaults.
- */
+/** @module Computes the desired contents of a certificate from the step's settings and their defaults. */
 
 import { isIP } from "node:net";
 import { knownEntries, knownStrings, type Stored } from "../../framework/index.ts";
@@ -9,16 +7,16 @@ import { subjectFields, usageIds } from "./schema.ts";
 
 export interface Profile {
   readonly subject: readonly (readonly [field: string, value: string])[];
-  /** `DNS:NAME` and `IP:ADDRESS`, spelled by {@link alternativeName}. */
+  /** The subject alternative names, each in the form `DNS:NAME` or `IP:ADDRESS`. */
   readonly names: readonly string[];
   readonly isCa: boolean;
-  /** Object identifiers. */
+  /** The object identifiers (OIDs) of the extended key usages. */
   readonly usages: readonly string[];
   readonly validDays: number;
   readonly renewDays: number;
 }
 
-/** One spelling for each host name and address. */
+/** Formats a host name or IP address as a normalised subject alternative name, such as `DNS:example.com`. */
 export function alternativeName(name: string): string {
   if (isIP(name) === 0) return `DNS:${name.toLowerCase()}`;
   return `IP:${isIP(name) === 4 ? name : new URL(`http://[${name}]`).hostname.slice(1, -1)}`;

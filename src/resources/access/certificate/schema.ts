@@ -23,10 +23,10 @@ import {
   wholeNumber,
 } from "../../framework/index.ts";
 
-/** In the order in which a subject has them. */
+/** The supported fields of a certificate's subject, in the order in which they are written. */
 export const subjectFields = ["C", "ST", "L", "O", "OU", "emailAddress"];
 
-/** RFC 5280, section 4.2.1.12. */
+/** The object identifier of each extended key usage (RFC 5280, section 4.2.1.12). */
 export const usageIds: Readonly<Record<string, string>> = {
   server_auth: "1.3.6.1.5.5.7.3.1",
   client_auth: "1.3.6.1.5.5.7.3.2",
@@ -43,7 +43,7 @@ const ecdsa = (curve: string) => [
 ];
 const rsa = (bits: number) => ["RSA", "-pkeyopt", `rsa_keygen_bits:${bits}`];
 
-/** What follows `-algorithm` in openssl-genpkey(1). */
+/** The arguments that follow `-algorithm` in openssl-genpkey(1), for each value of `key_algorithm`. */
 export const keyAlgorithms: Readonly<Record<string, readonly string[]>> = {
   "ecdsa-p256": ecdsa("P-256"),
   "ecdsa-p384": ecdsa("P-384"),
@@ -53,7 +53,7 @@ export const keyAlgorithms: Readonly<Record<string, readonly string[]>> = {
   "rsa-4096": rsa(4096),
 };
 
-/** The settings that decide what a certificate says. */
+/** The names of the settings that determine the contents of a certificate. */
 export const contentSettings = [
   "key_path",
   "csr",

@@ -6,7 +6,7 @@
 const sequenceTag = 0x30;
 
 interface Sequence {
-  /** With tag and length. */
+  /** The complete DER element, including its tag and length. */
   readonly encoded: Buffer;
   readonly content: Buffer;
 }
@@ -26,7 +26,10 @@ function listSequences(der: Buffer): readonly Sequence[] {
   return sequences;
 }
 
-/** Returns the SubjectPublicKeyInfo in DER, or undefined if the input is damaged. */
+/**
+ * Extracts the DER-encoded SubjectPublicKeyInfo from a certificate or signing request. Returns undefined if the input
+ * is corrupt.
+ */
 export function subjectPublicKey(der: Buffer, type: "certificate" | "request"): Buffer | undefined {
   const firstContent = (bytes: Buffer) => listSequences(bytes)[0]?.content ?? Buffer.alloc(0);
   // The key follows the subject. In a certificate, the algorithm, the issuer and the validity come first.

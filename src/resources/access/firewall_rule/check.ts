@@ -1,6 +1,4 @@
-/**
- * @module What is wrong with a firewall rule, and what a plan says about it.
- */
+/** @module Validates the settings of a firewall rule, and produces its plan errors and warnings. */
 
 import {
   type CheckRequest,
@@ -28,7 +26,7 @@ import type { FirewallRuleSettings } from "./schema.ts";
 
 const firewallRuleType = "conn3x_firewall_rule";
 
-/** Returns whether the settings that determine the rule are known. */
+/** Checks whether all settings that define the firewall rule have known values. */
 export const isDecided = (
   settings: Planned<FirewallRuleSettings> | Displayed<FirewallRuleSettings>,
 ): boolean => knownSettings(settings, ["port", "protocol", "source", "action", "state", "backend"]) !== null;
@@ -75,7 +73,10 @@ export function noFirewall(planned: Planned<FirewallRuleSettings>): Diagnostic {
   return errorAt("backend", "firewall-not-found", "Firewall not found", detail);
 }
 
-/** Returns the errors for a firewall that cannot be read. There are none if the step would not change it anyway. */
+/**
+ * Returns the errors for a firewall that could not be read. Returns no errors if the step would not change the firewall
+ * anyway.
+ */
 export function reportUnreadableFirewall({
   settings,
   failure,
@@ -120,14 +121,17 @@ function caveats(
     return warn(
       `The nftables ${droppingTable} on the host drops all traffic that it does not explicitly accept, even if another table allows it. Allow the traffic in that table, or remove the table.`,
     );
-  // Once for a host is enough.
+  // The warning applies to the whole host, so only its first rule reports it.
   const isFirst = (context?.provided?.(firewallRuleType).size ?? 0) <= 1;
   return firewall.caveat !== undefined && isFirst && !(backend === "ufw" && isCatchAll(rule))
     ? warn(firewall.caveat)
     : [];
 }
 
-/** Counts on the host's rules, and on what the steps planned so far add and remove. */
+/**
+ * Returns a lockout warning if the step would block the run's SSH connection. The check considers the host's current
+ * rules, and the rules that earlier steps in the plan add or remove.
+ */
 function ownPortWarning(
   planned: Planned<FirewallRuleSettings>,
   facts: FirewallFacts | null,

@@ -5,15 +5,17 @@ import { type Difference, excerpt } from "../../framework/index.ts";
 import type { Firewall } from "./firewall.ts";
 import { hasRule, type Rule, ruleText } from "./rule.ts";
 
-/** The description without the facts of the host. */
+/**
+ * The fallback description of firewall drift, which is used when the host's rulesets are not available for comparison.
+ */
 export const rulesetsDiffer: Difference = {
   text: "The live ruleset differs from the saved ruleset.",
   remedy: "The rule will be loaded and saved.",
 };
 
 /**
- * Returns the reasons why a rule is not both live and saved. The list is empty if it is both, or neither. The side effects quote no
- * rule, because they are also shown for a step with sensitive settings.
+ * Describes how the live and saved rulesets disagree about a rule. Returns an empty list if the rule is in both or in
+ * neither. The side effects never quote a rule, because they are also shown for steps with sensitive settings.
  */
 export function describeRulesets({ running, stored, table }: Firewall, rule: Rule): readonly Difference[] {
   const name = `\`${ruleText(rule)}\``;

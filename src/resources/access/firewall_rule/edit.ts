@@ -1,5 +1,5 @@
 /**
- * @module What has to change in a firewall for one step, and the operations that do it.
+ * @module Computes the firewall rules that a step adds and removes, and builds the operations that apply the change.
  */
 
 import {
@@ -14,7 +14,7 @@ import type { Edit, Firewall } from "./firewall.ts";
 import { hasRule, matchText, type Rule, ruleOf, ruleText } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
-/** The distinct rules, running or stored, that match what the object's does. */
+/** Returns the distinct live and saved rules that match the same traffic as the step's rule. */
 export function rulesFor(
   { running, stored }: Firewall,
   settings: Planned<FirewallRuleSettings>,
@@ -27,10 +27,15 @@ export function rulesFor(
   ];
 }
 
+/** Checks whether a rule is in both the live and the saved ruleset. */
 export const isInSync = ({ running, stored }: Firewall, rule: Rule): boolean =>
   hasRule(running, rule) && hasRule(stored, rule);
 
-/** @param prior the stored object: its rule goes in the same change, so that a port is never closed between the two */
+/**
+ * Computes the rules to add and remove for a step.
+ *
+ * @param prior the prior state. Its rule is removed in the same change, so that a port is not closed in between.
+ */
 export function editFor(
   firewall: Firewall,
   planned: Planned<FirewallRuleSettings>,
@@ -46,6 +51,10 @@ export function editFor(
   };
 }
 
+/**
+ * Returns the operations that apply and save an edit. An edit that blocks more traffic is applied with automatic
+ * rollback.
+ */
 export function operationsFor(firewall: Firewall, edit: Edit): readonly Operation[] {
   const { add, remove } = edit;
   if (add === undefined && remove.length === 0) return [];
@@ -53,7 +62,7 @@ export function operationsFor(firewall: Firewall, edit: Edit): readonly Operatio
   const purpose = add
     ? `set the firewall rule "${ruleText(add)}"`
     : `remove the firewall rule "${ruleText(remove[0]!)}"`;
-  // A change may also load stored rules that are not running.
+  // Applying the edit may also load saved rules that are not live yet.
   const running = new Set(firewall.running.map(ruleText));
   const coming = [...(add ? [add] : []), ...firewall.stored.filter((rule) => !running.has(ruleText(rule)))];
   const refusesMore =

@@ -1,6 +1,4 @@
-/**
- * @module Which firewall a host uses, and its rules.
- */
+/** @module Detects which firewall a host uses, and reads its rules. */
 
 import {
   buildSectionsScript,
@@ -25,25 +23,27 @@ import { askChains, droppingTable, nftables } from "./nftables.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 import { ufw } from "./ufw.ts";
 
-/** In the order of preference: the first two are built on the last. */
+/**
+ * The supported firewalls, in order of preference. nftables is last, because firewalld and ufw are built on top of it.
+ */
 const backends: readonly Backend[] = [firewalld, ufw, nftables];
 
 export interface FirewallFacts {
   readonly backend: Backend["name"];
   readonly firewall: Firewall;
   readonly isChangeUnconfirmed?: boolean;
-  /** Read only for a plan of a change, like {@link droppingTable}. */
+  /** The run's SSH connection as the host sees it. Like `droppingTable`, it is only read when a change is planned. */
   readonly connection?: SshConnection | undefined;
   readonly droppingTable?: string | undefined;
 }
 
-/** The zone is empty where the step names none. */
+/** The firewall and zone to read. The backend is null and the zone is empty if the step does not set them. */
 export type FirewallSubject = readonly [backend: string | null, zone: string];
 
 const allowedBy = ([wanted]: FirewallSubject): readonly Backend[] =>
   backends.filter(({ name }) => wanted === null || name === wanted);
 
-/** A host without a firewall has no rule: `absent`. */
+/** The query that reads a host's firewall rules. Its result is `absent` if the host has no firewall. */
 export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject, Planned<FirewallRuleSettings>> = {
   subject(settings) {
     const zone = definiteValue(settings.zone);

@@ -22,7 +22,7 @@ test.each([
   [22, "10.1.0.1", "allow 22/tcp from 10.1.0.0/16"],
   [80, "2001:db8::1", "allow all from 2001:db8::/32"],
   [22, undefined, "allow 22/tcp"],
-])("port %s from %s: %s", (port, client, decides) => {
+])("matches a connection to port %s from %s with the rule %s", (port, client, decides) => {
   const rules = [
     "deny all",
     "reject 20-30",
@@ -35,7 +35,7 @@ test.each([
   expect(ruleText(decidingRule(rules.map(rule), port, client)!)).toBe(decides);
 });
 
-test("ufw: a rule goes before the broader ones of both families, where a profile has one number", () => {
+test("ufw: inserts a rule before broader IPv4 and IPv6 rules, and counts a profile as one entry", () => {
   const tuples = (any: string) =>
     [
       `allow udp 137,138 ${any} any ${any} Samba - in`,
@@ -54,7 +54,7 @@ test("ufw: a rule goes before the broader ones of both families, where a profile
   );
 });
 
-test("firewalld: a zone's ports are rules, and an unknown zone gets the nearest name", () => {
+test("firewalld: reads a zone's ports as rules, and suggests the closest name for an unknown zone", () => {
   const zones = answer({
     "running:": ["public (active)", "  ports: 80/tcp 5-9/udp"],
     "zones:pubilc": ["dmz public"],
@@ -66,7 +66,7 @@ test("firewalld: a zone's ports are rules, and an unknown zone gets the nearest 
   expect(firewalld.parse(zones, "pubilc")).toContain('Did you mean "public"?');
 });
 
-test("firewalld: permanent rules that cannot be listed do not count as removed", () => {
+test("firewalld: reports an error if the permanent rules cannot be listed", () => {
   const standIns = script`systemctl() { :; }; firewall-cmd() { [ "$1" != --permanent ] && echo public; }`;
   const stdout = execFileSync("bash", {
     input: buildSectionsScript(standIns, firewalld.ask([""], false)).text,
@@ -89,7 +89,7 @@ test("requires a port only if the protocol is configured", () => {
   expect(check("tcp")).toMatchObject([{ code: "missing-argument" }]);
 });
 
-test("refuses to add a rule without a firewall, and has nothing to delete there", () => {
+test("fails to add a rule on a host without a firewall, but allows the step to be removed", () => {
   const step = testObject(firewallRuleKind, { port: "22" });
   expect(firewallRuleKind.operate(step, { state: "absent" })).toMatchObject([{ code: "firewall-not-found" }]);
   expect(firewallRuleKind.remove(step, { state: "absent" })).toEqual([]);
@@ -116,8 +116,12 @@ test.each([
     ["The live ruleset has an extra rule: `tcp dport 8000 accept`."],
   ],
   ["a flushed table", [], ["The live ruleset is missing the rule `allow 22/tcp`."]],
-  ["another missing rule", liveTable.slice(0, -1), ["The live ruleset is missing other saved rules."]],
-])("nftables: describes %s, regardless of how nft spells the saved rules", (_, live, sentences) => {
+  [
+    "a different rule that is missing",
+    liveTable.slice(0, -1),
+    ["The live ruleset is missing other saved rules."],
+  ],
+])("nftables: describes %s, regardless of how nft formats the saved rules", (_, live, sentences) => {
   const indented = (statements: readonly string[]) => statements.map((statement) => `\t\t${statement}`);
   const sections = { "nft-installed": [], "nft-stored": indented(savedTable), "nft-running": indented(live) };
   const firewall = nftables.parse(answer(sections), "");

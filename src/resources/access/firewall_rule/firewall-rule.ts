@@ -1,12 +1,13 @@
 /**
- * @module `conn3x_firewall_rule`: a rule for incoming connections, with nftables, ufw or firewalld.
+ * @module The `conn3x_firewall_rule` kind, which manages a rule for incoming connections in nftables, ufw or firewalld.
  *
- * Faults of its peers that it avoids:
- * - "deny the rest" before "allow SSH" locks everybody out (konstruktoid/ansible-role-hardening#991, sovereign/sovereign#303);
- * - a rule that is added later lands behind a broader one and does nothing (weareinteractive/ansible-ufw#23);
- * - a rule is permanent but not running, or running and gone after a reboot;
- * - an edited rule leaves the old port open;
- * - loading the rules flushes those of Docker and fail2ban.
+ * It avoids these bugs of similar tools:
+ * - A default deny rule that is applied before SSH is allowed locks all users out
+ *   (konstruktoid/ansible-role-hardening#991, sovereign/sovereign#303).
+ * - A new rule is appended after a broader rule, and has no effect (weareinteractive/ansible-ufw#23).
+ * - A rule is saved but not live, or is live but lost after a reboot.
+ * - Editing a rule leaves the old port open.
+ * - Loading the rules flushes the rules of Docker and fail2ban.
  */
 
 import {
@@ -105,7 +106,7 @@ step "close_the_rest" {
 function parseImportId({ id }: { readonly id: string }): PartialValues<FirewallRuleSettings> {
   const [rule = "", backend] = id.slice(1).split(" with ");
   const [match = "", zone] = rule.split(" in ");
-  // The protocol and the backend may be any word here. The core validates imported values against the schema.
+  // The cast is safe, because the framework validates the imported protocol and backend against the schema.
   return {
     ...settingsOfText(match),
     zone: zone || undefined,
@@ -113,7 +114,10 @@ function parseImportId({ id }: { readonly id: string }): PartialValues<FirewallR
   } as PartialValues<FirewallRuleSettings>;
 }
 
-/** `in_sync` follows from no setting that has to be set, so the core cannot leave it alone for `mode = "warn"`. */
+/**
+ * Plans `in_sync` as true, unless the step only warns about drift. The framework cannot handle `mode = "warn"` for this
+ * attribute, because it is not derived from a required setting.
+ */
 function planInSync({ diff }: ModifyRequest<FirewallRuleSettings>): void {
   const drift = diff.config(at("drift"));
   const isEdited = (["port", "protocol", "source", "action", "state"] as const).some((name) =>
@@ -140,7 +144,7 @@ function readValues({
   return { action: other?.action, in_sync: isInSync(firewall, other ?? wanted) };
 }
 
-/** Describes the change to a rule that is either running or stored, but not both. */
+/** Describes the side effects of repairing a rule that is either live or saved, but not both. */
 function describeResync(
   planned: Planned<FirewallRuleSettings>,
   { firewall }: FirewallFacts,

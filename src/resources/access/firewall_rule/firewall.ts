@@ -1,26 +1,35 @@
-/**
- * @module What nftables, ufw and firewalld have in common.
- */
+/** @module Defines the interface that the nftables, ufw and firewalld backends implement. */
 
 import type { Operation, Script, Sections } from "../../framework/index.ts";
 import type { Rule } from "./rule.ts";
 
 export interface Backend {
   readonly name: "firewalld" | "ufw" | "nftables";
-  /** A part of `buildSectionsScript`; it starts no process where the firewall is not in use. An empty zone is the default one. */
+  /**
+   * Returns a fragment for `buildSectionsScript` that reads the firewall's rules. The fragment avoids starting
+   * processes if the firewall is not in use. An empty zone name selects the default zone.
+   */
   ask(zones: readonly string[], acts: boolean): Script;
-  /** @returns undefined where the host does not have it; a text where it cannot be used, as the rest of a sentence */
+  /**
+   * Parses the firewall's rules from the query's output.
+   *
+   * @returns undefined if the host does not have this firewall, or an error message that continues "The rule …" if it
+   *   is unusable
+   */
   parse(sections: Sections, zone: string): Firewall | string | undefined;
 }
 
-/** The firewall of one host, as it was read. */
+/** A snapshot of one host's firewall. */
 export interface Firewall {
-  /** Whether it filters now. */
+  /** Whether the firewall is currently filtering traffic. */
   readonly isActive: boolean;
-  /** The rules that a reboot brings back. */
+  /** The saved rules, which are loaded again after a reboot. */
   readonly stored: readonly Rule[];
   readonly running: readonly Rule[];
-  /** How the live table differs from the saved one, for a backend that has no `running` rules while there is any difference. */
+  /**
+   * The differences between the live and the saved table. Only nftables sets this, and it leaves `running` empty while
+   * the tables differ.
+   */
   readonly table?: {
     readonly live: readonly Rule[];
     /** The live statements that are not saved, as the host prints them. */
@@ -29,26 +38,35 @@ export interface Firewall {
     readonly isIncomplete: boolean;
     readonly isDisabledAtBoot: boolean;
   };
-  /** What else decides about connections, as far as it can be put as rules: services, profiles, a zone's target. */
+  /**
+   * The rules that are implied by other firewall configuration, such as services, application profiles or a zone's
+   * target.
+   */
   readonly implied: readonly Rule[];
-  /** Whole sentences on why a rule in it may not do what it says. */
+  /** A warning, in complete sentences, that explains why rules in this firewall may have no effect. */
   readonly caveat?: string | undefined;
   edit(edit: Edit): Change;
 }
 
 export interface Edit {
-  /** To be both stored and running afterwards; it may be either already. */
+  /** The rule that must be both saved and live after the edit. It may already be one of the two. */
   readonly add: Rule | undefined;
-  /** Each is stored or running. */
+  /** The rules to remove. Each of them is currently saved or live. */
   readonly remove: readonly Rule[];
 }
 
 export interface Change {
-  /** Runs before {@link apply} in a trial, for {@link undo}. */
+  /**
+   * The script that backs up the configuration for {@link undo}. It runs before {@link apply} if the change can be
+   * rolled back.
+   */
   readonly save?: Script;
-  /** Runs under `set -e`. */
+  /** The script that changes the live rules. It runs under `set -e`. */
   readonly apply: Script;
   readonly undo: Script;
-  /** Stores what was applied. It comes after a trial, so that a reboot is one more way back. */
+  /**
+   * The operations that save the new rules. They run after the change is confirmed, so that a reboot also undoes an
+   * unconfirmed change.
+   */
   readonly store: readonly Operation[];
 }

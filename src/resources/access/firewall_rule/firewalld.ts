@@ -1,6 +1,7 @@
 /**
- * @module Rules in a zone of firewalld: ports, and rich rules with priorities (firewalld.richlanguage(5)). The running and the
- * permanent configuration are each changed, since a reload would drop what others have added at run time.
+ * @module The firewalld backend, which handles a zone's ports and its rich rules with priorities
+ * (firewalld.richlanguage(5)). The runtime and permanent configurations are changed separately, because a reload would
+ * discard other programs' runtime rules.
  */
 import { lines, type Script, script, suggestOrListChoices } from "../../framework/index.ts";
 import type { Backend, Change, Edit } from "./firewall.ts";
@@ -16,15 +17,15 @@ import {
   verdictOf,
 } from "./rule.ts";
 
-/** A rule, and how firewall-cmd names it after `--add-` and `--remove-`. */
+/** A rule in a firewalld zone, with the firewall-cmd option that follows `--add-` or `--remove-` for it. */
 interface Item extends Rule {
   readonly option: string;
 }
 
 export const firewalld: Backend = {
   name: "firewalld",
-  // firewall-cmd takes long to find out that the daemon is not running.
-  // Its statuses 112 and 252 are INVALID_ZONE and NOT_RUNNING.
+  // systemd is queried first, because firewall-cmd is slow to detect a stopped daemon. The exit statuses 112 and 252 of
+  // firewall-cmd mean INVALID_ZONE and NOT_RUNNING.
   ask: (
     zones,
   ) => script`if c3x_has firewall-cmd && { [ ! -d /run/systemd/system ] || systemctl is-active --quiet firewalld; }; then
@@ -94,8 +95,9 @@ function itemsOf(listing: readonly string[]): readonly Item[] {
 }
 
 /**
- * Always a rich rule: firewalld merges a zone's ports into ranges, after which they cannot be told apart, and puts them after
- * every refusal. Negative priorities come before the zone's services, the catch-all after them.
+ * Formats a rule as a firewall-cmd rich rule option. Plain ports are not used, because firewalld merges them into
+ * ranges and evaluates them after all deny rules. Negative priorities are evaluated before the zone's services, and the
+ * catch-all rule after them.
  */
 const optionOf = (rule: Rule): string =>
   [

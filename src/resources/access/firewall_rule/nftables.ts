@@ -1,20 +1,23 @@
 /**
- * @module Rules in a table of their own, `inet conn3x` (nft(8)), which is replaced as a whole in one transaction. The tables of
- * Docker, fail2ban or the administrator are never touched.
+ * @module The nftables backend (nft(8)). It keeps all rules in the dedicated table `inet conn3x`, and replaces that
+ * table in a single transaction. The tables of Docker, fail2ban and the administrator are never modified.
  */
 import { type Operation, putContent, type Script, script } from "../../framework/index.ts";
 import type { Backend } from "./firewall.ts";
 import { actionOf, hasRule, inOrder, isCatchAll, isIPv6, networkText, type Rule, verdictOf } from "./rule.ts";
 
-/** Alpine's service reads this directory. */
+/** The path of the saved ruleset. Alpine's nftables service loads the files in this directory. */
 const file = "/etc/nftables.d/conn3x.nft";
 const unit = "conn3x-firewall.service";
 const unitFile = `/etc/systemd/system/${unit}`;
 
-/** What brings the rules back after a boot: a purge has to spare it. */
+/** The files that restore the rules at boot. A step that purges a directory must not delete them. */
 export const nftablesFiles = [file, unitFile, `/etc/systemd/system/sysinit.target.wants/${unit}`];
 
-/** Enabling nftables.service instead would load a configuration that nobody has tried. That flushes all tables, so this follows it. */
+/**
+ * The systemd unit that loads the rules at boot. nftables.service is not enabled instead, because it would load an
+ * untested configuration. That service flushes all tables, so this unit is restarted and reloaded with it.
+ */
 const unitText = `[Unit]
 Description=Firewall rules of Conn3x
 DefaultDependencies=no
@@ -49,7 +52,7 @@ fi`,
     const needsUnit = hasSystemd && !sections.has("nft-enabled");
     const [saved, live] = [sections.lines("nft-stored"), sections.lines("nft-running")];
     const stored = saved.flatMap(parseRule);
-    // Whatever somebody has added to the table may override any rule.
+    // A manually added statement could override any rule, so no rule counts as live unless the table is intact.
     const isIntact = statements(live) === statements(saved) && !needsUnit;
     return {
       isActive: saved.length > 0,
@@ -98,7 +101,10 @@ function statementsNotIn(lines: readonly string[], others: readonly string[]): r
 
 const isStatement = (line: string): boolean => line.startsWith("\t\t");
 
-/** `nft list` spells some statements differently from the file that they were loaded from. */
+/**
+ * Normalises a statement for comparison, because `nft list` formats some statements differently from the file that they
+ * were loaded from.
+ */
 const canonicalStatement = (line: string): string =>
   parseRule(line).map(statementOf)[0] ??
   line
@@ -124,7 +130,10 @@ const statementOf = (rule: Rule): string =>
     verdictOf[rule.action],
   ].join(" ");
 
-/** What a host needs to stay on its network, as ufw and firewalld allow it too: ICMP (RFC 4890) and answers of DHCP servers. */
+/**
+ * The statements that allow the traffic a host needs to stay on its network: ICMP (RFC 4890) and DHCP replies. ufw and
+ * firewalld allow the same traffic.
+ */
 const essentials = [
   "meta l4proto { 1, 58 } accept",
   "udp sport 67 udp dport 68 accept",
@@ -141,7 +150,10 @@ function tableOf(rules: readonly Rule[]): readonly string[] {
   return ["table inet conn3x {", "\tchain input {", ...chain.map((line) => `\t\t${line}`), "\t}", "}"];
 }
 
-/** Declaring the table first lets the deletion succeed where there is none. */
+/**
+ * Renders an nft script that replaces the table. It declares the table first, so that the deletion succeeds even if the
+ * table does not exist.
+ */
 const replacing = (table: readonly string[]): string =>
   ["table inet conn3x", "delete table inet conn3x", ...table, ""].join("\n");
 
@@ -167,10 +179,13 @@ rm -f ${unitFile} ${file}`,
   own: true,
 };
 
-/** A part of `buildSectionsScript`, for {@link droppingTable}. */
+/** A fragment for `buildSectionsScript` that lists all nftables chains. */
 export const askChains: Script = script`c3x_section chains; nft list chains 2>/dev/null`;
 
-/** Another table that drops what it does not accept itself: a packet has to pass all tables. */
+/**
+ * Returns the first table that has an input chain with a drop policy, if any. Such a table can block traffic that
+ * Conn3x allows, because a packet must pass every table.
+ */
 export function droppingTable(chains: readonly string[]): string | undefined {
   const dropping = chains.findIndex((line) => /hook input .*policy drop/.test(line));
   return chains

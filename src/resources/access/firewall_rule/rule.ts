@@ -1,6 +1,6 @@
 /**
- * @module Rules for incoming connections, whatever firewall has them. The most specific rule that matches decides, so the result
- * does not depend on the order in which steps were added over the years.
+ * @module Models rules for incoming connections independently of the firewall backend. The most specific matching rule
+ * wins, so the result does not depend on the order in which the steps were added.
  */
 
 import { addressText, definiteValue, type MaybeUnknown, parseAddress } from "../../framework/index.ts";
@@ -9,24 +9,27 @@ export type Action = "allow" | "deny" | "reject";
 
 export interface Rule {
   readonly action: Action;
-  /** `22` or `8000-8100`. Undefined: all ports of all protocols. */
+  /**
+   * The destination port or port range, such as `22` or `8000-8100`. If undefined, the rule matches all ports and
+   * protocols.
+   */
   readonly port: string | undefined;
-  /** Counts only with a port. */
+  /** The protocol of `port`. It is ignored if the rule has no port. */
   readonly protocol: string | undefined;
-  /** As {@link networkText} writes it. Undefined: anywhere. */
+  /** The normalised source address or network. If undefined, the rule matches any source. */
   readonly source: string | undefined;
 }
 
 type Optional<T extends string> = MaybeUnknown<T> | null | undefined;
 
-/** The settings that select connections. An unknown one counts as unset. */
+/** The settings that determine which connections a rule matches. Unknown values are treated as unset. */
 export interface MatchSettings {
   readonly port?: Optional<string>;
   readonly protocol?: Optional<string>;
   readonly source?: Optional<string>;
 }
 
-/** Returns the connections that the settings select. */
+/** Returns the port, protocol and source that a step's settings match. */
 export function matchOf(settings: MatchSettings): Omit<Rule, "action"> {
   const source = definiteValue(settings.source);
   return {
@@ -42,13 +45,18 @@ export const ruleOf = (settings: MatchSettings & { readonly action?: Optional<Ac
   ...matchOf(settings),
 });
 
-/** What the rule matches, which identifies it: `22/tcp from 10.0.0.0/8`, `all`. */
+/**
+ * Formats the traffic that a rule matches, such as `22/tcp from 10.0.0.0/8` or `all`. The result identifies the rule.
+ */
 export const matchText = ({ port, protocol, source }: Omit<Rule, "action">): string =>
   `${port === undefined ? "all" : `${port}/${protocol}`}${source === undefined ? "" : ` from ${source}`}`;
 
 export const ruleText = (rule: Rule): string => `${rule.action} ${matchText(rule)}`;
 
-/** The settings that a {@link ruleText} or a {@link matchText} stands for; any other text becomes an invalid port. */
+/**
+ * Parses a formatted rule, with or without its action, into settings. Unrecognised text is returned as `port`, where it
+ * fails validation.
+ */
 export function settingsOfText(text: string): Partial<Rule> {
   const groups =
     /^(?:(?<action>allow|deny|reject) )?(?:all|(?<port>[\d-]+)(?:\/tcp|\/(?<protocol>\w+))?)(?: from (?<source>\S+))?$/.exec(
@@ -74,14 +82,20 @@ export function parseNetwork(text: string) {
   return { bits: address.bits, value, prefix, hostBits, hasHostPart: value !== address.value };
 }
 
-/** As firewalls list it: without a host part, and a single address without its length. Any other text stays as it is. */
+/**
+ * Formats a network as firewalls list it: without host bits, and without a prefix length for a single address. Invalid
+ * text is returned unchanged.
+ */
 export function networkText(text: string): string {
   const network = parseNetwork(text);
   if (network === undefined) return text;
   return `${addressText(network)}${network.prefix === network.bits ? "" : `/${network.prefix}`}`;
 }
 
-/** Greater for a rule that comes first: the longer prefix; then a port, a range, no port; then refusing before allowing. */
+/**
+ * Returns a number that is higher for rules that are evaluated first. Longer source prefixes rank highest. Ties are
+ * broken by port (a single port, then a range, then all ports), and then by action (blocking before allowing).
+ */
 export function precedence({ action, port, source }: Rule): number {
   const byPort = port === undefined ? 0 : port.includes("-") ? 1 : 2;
   return ((parseNetwork(source ?? "")?.prefix ?? 0) * 3 + byPort) * 2 + (action === "allow" ? 0 : 1);
@@ -100,8 +114,9 @@ function contains(source: string, client: string): boolean {
 }
 
 /**
- * The rule that decides about a TCP connection.
- * @param client undefined where its address is not known: rules with a source then do not match
+ * Returns the rule that determines whether a TCP connection is accepted, or undefined if no rule matches.
+ *
+ * @param client the client's IP address. If it is undefined, rules with a source do not match.
  */
 export function decidingRule(
   rules: readonly Rule[],
@@ -117,7 +132,7 @@ export function decidingRule(
   });
 }
 
-/** By the names that netfilter has for them, in lower case. */
+/** The rule action for each netfilter verdict, keyed by the verdict's lowercase name. */
 export const actionOf: Readonly<Record<string, Action>> = { accept: "allow", drop: "deny", reject: "reject" };
 
 export const verdictOf: Readonly<Record<Action, string>> = {

@@ -1,6 +1,6 @@
 /**
- * @module Rules of ufw(8). They are read from its files, where it keeps each as a `### tuple ###` line, which works while it is
- * disabled and starts no Python. The rule for everything else is its default policy, and turns it on.
+ * @module The ufw(8) backend. Rules are read from the `### tuple ###` lines in ufw's files, which works while ufw is
+ * disabled and avoids starting Python. A catch-all rule sets ufw's default policy and enables ufw.
  */
 
 import { lines, raw, rollbackDirectory, type Script, script } from "../../framework/index.ts";
@@ -21,13 +21,13 @@ import ufwQuery from "./ufw.sh";
 
 /** One numbered line of `ufw status numbered`. */
 interface Entry {
-  /** What it does to incoming connections. */
+  /** The rules that the entry applies to incoming connections. */
   readonly rules: readonly Rule[];
-  /** Whether it is no more than one rule: no profile, interface, destination, limit or logging. */
+  /** Whether the entry is a single simple rule, without a profile, interface, destination, rate limit or logging. */
   readonly isPlain: boolean;
 }
 
-/** IPv4 or IPv6: ufw numbers the entries of the second after those of the first. */
+/** The ufw rules for either IPv4 or IPv6. ufw numbers the IPv6 entries after the IPv4 entries. */
 interface Family {
   readonly anywhere: "0.0.0.0/0" | "::/0";
   readonly entries: readonly Entry[];
@@ -53,7 +53,7 @@ export const ufw: Backend = {
     });
     const isActive = variable("ENABLED") === "yes";
     const isLoaded = (section: string): boolean => sections.lines(`${section}-running`).length > 0;
-    // ufw leaves IPv6 out by itself where the kernel has none.
+    // ufw skips IPv6 automatically if the kernel does not support it.
     const hasIPv6 = variable("IPV6") === "yes" && (isLoaded("ufw6") || !isLoaded("ufw4"));
     const families = [family("ufw4", "0.0.0.0/0"), ...(hasIPv6 ? [family("ufw6", "::/0")] : [])];
     const action = actionOf[variable("DEFAULT_INPUT_POLICY") ?? ""] ?? "allow";
@@ -87,7 +87,10 @@ const plainRules = ({ entries }: Family): readonly Rule[] =>
 const familiesOf = (families: readonly Family[], rule: Rule): readonly Family[] =>
   families.filter(({ anywhere }) => rule.source === undefined || isIPv6(rule) === (anywhere === "::/0"));
 
-/** `ACTION PROTOCOL PORT DESTINATION SOURCE-PORT SOURCE [PROFILE SOURCE-PROFILE] DIRECTION [comment=HEX]` */
+/**
+ * Parses the tuples in a ufw rules file. Each has the form `ACTION PROTOCOL PORT DESTINATION SOURCE-PORT SOURCE
+ * [PROFILE SOURCE-PROFILE] DIRECTION [comment=HEX]`.
+ */
 function parseEntries(file: readonly string[]): readonly Entry[] {
   const entries = new Map<string, Entry>();
   for (const line of file.filter((one) => one.startsWith("### tuple ### "))) {
@@ -110,7 +113,7 @@ function parseEntries(file: readonly string[]): readonly Entry[] {
       rules.length === 1 &&
       (ports === "any") === (protocol === "any") &&
       !isCatchAll(rules[0]!);
-    // The tuples of one profile share a number.
+    // ufw lists all tuples of an application profile as one numbered entry.
     const key = rest.length > 1 ? [destination, source, ...rest].join() : line;
     entries.set(key, { rules: [...(entries.get(key)?.rules ?? []), ...rules], isPlain });
   }
@@ -141,21 +144,24 @@ const words = ({ action, port, protocol, source }: Rule, anywhere = "any"): read
   ...(port === undefined ? [] : ["to", "any", "port", port.replace("-", ":"), "proto", protocol!]),
 ];
 
-/** ufw takes the first rule that matches: a new one goes before the first that is less specific. */
+/**
+ * Returns the commands that add a rule. ufw uses the first matching rule, so the new rule is inserted before any less
+ * specific rule.
+ */
 function addRule(rule: Rule, families: readonly Family[]): readonly Script[] {
   if (isCatchAll(rule)) return [script`ufw default ${rule.action} incoming`];
   const insertions = familiesOf(families, rule).map((family) => {
     const index = family.entries.findIndex(({ rules }) =>
       rules.some((other) => precedence(other) < precedence(rule)),
     );
-    // One with the same match gets the new action where it stands.
+    // If a rule already matches the same traffic, ufw updates its action in place.
     const isInserted =
       index >= 0 && !plainRules(family).some((other) => matchText(other) === matchText(rule));
     const number = index + 1 + (family === families[0] ? 0 : families[0]!.entries.length);
     return { anywhere: family.anywhere, insert: isInserted ? ["insert", String(number)] : [] };
   });
   if (insertions.every(({ insert }) => insert.length === 0)) return [script`ufw ${words(rule)}`];
-  // IPv6 first, since an entry for IPv4 shifts its numbers.
+  // The IPv6 entry is inserted first, because inserting an IPv4 entry renumbers the IPv6 entries.
   return insertions
     .toReversed()
     .map(({ anywhere, insert }) => script`ufw ${[...insert, ...words(rule, anywhere)]}`);
@@ -183,6 +189,6 @@ function change(
   };
 }
 
-/** Arch and Fedora install its unit disabled. */
+/** A script that enables ufw and its systemd unit, which Arch Linux and Fedora install in a disabled state. */
 const enable = script`ufw --force enable
 [ ! -d /run/systemd/system ] || systemctl is-enabled --quiet ufw || systemctl enable --quiet ufw`;

@@ -1,11 +1,13 @@
 /**
- * @module `conn3x_group`: a local group.
+ * @module The `conn3x_group` kind, which manages a local group.
  *
- * Faults of its peers that it avoids: members cannot be stated as a whole, so one added by hand goes unseen; a gid that is taken,
- * or the deletion of a primary group, fails only in the middle of a run; a new gid orphans files without a word; on BusyBox a gid
- * cannot be changed.
+ * It avoids these bugs of similar tools:
+ * - The complete member list cannot be declared, so a manually added member is not detected.
+ * - A duplicate GID, or the deletion of a primary group, only fails in the middle of a run.
+ * - Changing the GID orphans files without a warning.
+ * - The GID cannot be changed on BusyBox hosts.
  *
- * Reported in ansible/ansible#29808, #85565.
+ * See ansible/ansible#29808, #85565.
  */
 
 import {
@@ -50,7 +52,7 @@ export interface GroupFacts {
 }
 
 const groupFacts: FactQuery<GroupFacts, string, Planned<GroupSettings>> = {
-  // Old systems have password hashes in passwd and group.
+  // On old systems, /etc/passwd and /etc/group may contain password hashes.
   hidesResponse: true,
   subject: ({ name }) => name,
   buildScript: (names) => tidy(buildSectionsScript(buildAccountsScript([], names))),
@@ -148,7 +150,7 @@ function checkNotPrimary(
 function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings, GroupFacts>): Problems {
   const user = context?.login?.user;
   const leaves = user !== undefined && memberChanges(planned, facts.group).leaving.includes(user);
-  // When the step itself is removed, the step of its user is usually removed before it.
+  // When a group's step is removed, the step of its user is usually removed first, so the check would be a false alarm.
   const primary =
     planned.on_remove === "delete" || context?.hasOtherChanges ? undefined : checkNotPrimary(planned, facts);
   const taken = checkGidIsFree(planned, facts);

@@ -1,6 +1,6 @@
 /**
- * @module Edits the entries of one name in a `known_hosts` file (sshd(8)). Keys are `TYPE BASE64`, after the marker of an
- * authority where they are one's.
+ * @module Edits the entries for one host name in a `known_hosts` file (sshd(8)). Keys are represented as `TYPE BASE64`,
+ * with the prefix `@cert-authority` for the key of a certificate authority.
  */
 import { randomBytes } from "node:crypto";
 import { hashHostName, isHashOf, newLine, subtractStrings, type TextLine } from "../../framework/index.ts";
@@ -14,7 +14,10 @@ const markedKey = ({ before, key }: KeyLine): string =>
 
 export const wantedKeys = (text: string | undefined): readonly string[] => parseKeyLines(text).map(markedKey);
 
-/** The entry on a line if it lists the name itself, with its other names. A pattern that only covers the name is another entry. */
+/**
+ * Parses a line that lists the host name explicitly, and returns the entry with the other names on that line. Returns
+ * undefined for all other lines, including those that match only through a wildcard.
+ */
 function entryOf({ text }: TextLine, name: string) {
   const entry = parseKeyLine(text);
   if (entry === undefined || entry.before[0] === "@revoked") return undefined;
@@ -23,11 +26,13 @@ function entryOf({ text }: TextLine, name: string) {
   return others.length === names.length ? undefined : { ...entry, others };
 }
 
-/** @param name in lower case */
+/** Returns the keys that a `known_hosts` file lists for a host name, which must be in lower case. */
 export const knownKeys = (lines: readonly TextLine[], name: string): readonly string[] =>
   lines.flatMap((line) => entryOf(line, name) ?? []).map(markedKey);
 
-/** The lines with exactly these keys for the name, which is in lower case. */
+/**
+ * Returns the file's lines, edited so that the host name has exactly the given keys. The name must be in lower case.
+ */
 export function withKeys(
   lines: readonly TextLine[],
   name: string,

@@ -10,8 +10,8 @@ const object = (values: PlainObject = {}) => testObject(kind, { name: "Git", key
 const file = (text: string) => sshFile("/etc/ssh/ssh_known_hosts", text);
 
 test.each<[string, string, PlainObject, PlainObject]>([
-  ["no drift for a name in another case", `git ${a}\n`, {}, { key: a, state: null }],
-  ["another key as drift", `git ${b}\n`, {}, { key: b }],
+  ["no drift if the name differs only in letter case", `git ${a}\n`, {}, { key: a, state: null }],
+  ["a different key as drift", `git ${b}\n`, {}, { key: b }],
   ["an entry that should be absent", `git ${b}\n`, { key: null, state: "absent" }, { state: "present" }],
   ["the key of an imported entry", `git ${b}\n`, { key: null, id: null }, { key: b }],
 ])("reports %s", (_, text, values, observed) => {
@@ -21,13 +21,13 @@ test.each<[string, string, PlainObject, PlainObject]>([
 test.each<[string, string, PlainObject, string[]]>([
   ["replaces an old key", `git ${b}\n`, {}, [`git ${a}\n`]],
   ["leaves an up-to-date file alone", `git ${a}\n`, {}, []],
-  ["removes an absent name", `web,git ${b}\n`, { state: "absent" }, [`web ${b}\n`]],
+  ["removes a name that is declared absent", `web,git ${b}\n`, { state: "absent" }, [`web ${b}\n`]],
   ["keeps an externally managed entry", `git ${b}\n`, { key: null, drift: { ignore: ["state"] } }, []],
 ])("%s", (_, text, values, operations) => {
   expect(summarize(kind.operate(object(values), present(file(text))))).toEqual(operations);
 });
 
-test("fails if the user has no home", () => {
+test("fails if the user has no home directory", () => {
   const [found] = kind.facts.parse(encodeResponse({ missing: "" }), ["~bob/.ssh/known_hosts"]);
   expect(summarize(kind.operate(object({ user: "bob" }), found!))).toEqual(["home-directory-not-found"]);
 });

@@ -1,11 +1,14 @@
 /**
- * @module `conn3x_known_host`: the keys of one name in a `known_hosts` file.
+ * @module The `conn3x_known_host` kind, which manages the keys of one host name in a `known_hosts` file.
  *
- * Faults of its peers that it avoids: a hashed entry is added again on each run; the output of ssh-keyscan counts as a change
- * whenever its order differs; an old key stays trusted beside the new one; removing one name takes the others on its line along;
- * `host:2222` is written where ssh looks for `[host]:2222`.
+ * It avoids these bugs of similar tools:
+ * - A hashed entry is added again on every run.
+ * - The output of ssh-keyscan is reported as a change whenever its order differs.
+ * - An old key remains trusted alongside the new one.
+ * - Removing one name also removes the other names on the same line.
+ * - The entry is written as `host:2222`, although ssh expects `[host]:2222`.
  *
- * Reported in ansible/ansible#29363, #29224, #29343, #85637.
+ * See ansible/ansible#29363, #29224, #29343, #85637.
  */
 
 import {

@@ -7,7 +7,10 @@ import { parseOption, startsBlock } from "../shared/openssh/config-line.ts";
 import { withLines } from "../shared/openssh/ssh-file.ts";
 
 interface Block {
-  /** Its patterns; empty for the lines before the first block, undefined for `Match`. */
+  /**
+   * The patterns of the block's `Host` line. It is empty for the lines before the first block, and undefined for a
+   * `Match` block.
+   */
   readonly host: string | undefined;
   readonly lines: TextLine[];
 }
@@ -29,16 +32,19 @@ const sets = ({ text }: TextLine, name: string): boolean => parseOption(text)?.k
 
 const linesOf = (blocks: readonly Block[]): readonly TextLine[] => blocks.flatMap(({ lines }) => lines);
 
-/** The values that the blocks of exactly that `host` give the option. */
+/** Returns the values of an option in all blocks whose `Host` patterns are exactly `host`. */
 export const optionValues = (lines: readonly TextLine[], host: string, name: string): readonly string[] =>
   linesOf(blocksOf(lines).filter((block) => block.host === host))
     .filter((line) => sets(line, name))
     .map(({ text }) => parseOption(text)!.value);
 
-/** Keywords whose values add up; of any other the first counts. */
+/**
+ * Matches the keywords whose values accumulate when they are repeated. For all other keywords, ssh uses the first
+ * value.
+ */
 const repeatable = /^(certificatefile|identityfile|sendenv|(local|remote|dynamic)forward)$/i;
 
-/** Whether a line for all hosts sets the option before the block does. */
+/** Checks whether an earlier line that applies to all hosts overrides the option in the host's block. */
 export function isOverridden(lines: readonly TextLine[], host: string, name: string): boolean {
   const first = blocksOf(lines).find(
     (block) =>
@@ -47,7 +53,9 @@ export function isOverridden(lines: readonly TextLine[], host: string, name: str
   return first !== undefined && first.host !== host && !repeatable.test(name);
 }
 
-/** The lines with exactly these values for the option; none removes it. */
+/**
+ * Returns the file's lines, edited so that the option has exactly the given values. An empty list removes the option.
+ */
 export function withOption(
   lines: readonly TextLine[],
   host: string,
@@ -82,7 +90,10 @@ function editBlock(lines: readonly TextLine[], name: string, values: readonly st
   return isEmptied ? edited.slice(1) : edited;
 }
 
-/** Before the first block that may cover the host, and before the comment above that. */
+/**
+ * Returns the line index for a new `Host` block. It is placed before the first wildcard or `Match` block, and before
+ * that block's comment.
+ */
 function newBlockIndex(lines: readonly TextLine[], blocks: readonly Block[], host: string): number {
   const general = blocks.find((block) => block.host === undefined || /[*?]/.test(block.host));
   if (host === "*" || general === undefined) return lines.length;

@@ -11,8 +11,8 @@ const file = (text: string) => sshFile("/etc/ssh/ssh_config", text);
 const disabled = "Host git\n  Compression no\n";
 
 test.each<[string, string, PlainObject, PlainObject]>([
-  ["no drift for another spelling", "Host git\n  compression=yes\n", {}, { value: "true" }],
-  ["another value as drift", disabled, {}, { value: "no" }],
+  ["no drift for an equivalent spelling", "Host git\n  compression=yes\n", {}, { value: "true" }],
+  ["a different value as drift", disabled, {}, { value: "no" }],
   ["an option that should be absent", disabled, { value: null, state: "absent" }, { state: "present" }],
 ])("reports %s", (_, text, values, observed) => {
   expect(kind.observe(file(text), object(values))).toMatchObject(observed);

@@ -1,10 +1,13 @@
 /**
- * @module `conn3x_ssh_config_option`: one option in the configuration of the `ssh` client.
+ * @module The `conn3x_ssh_config_option` kind, which manages one option in the configuration of the `ssh` client.
  *
- * Faults of its peers that it avoids: the whole file is rewritten and loses its comments; only a fixed list of options is known;
- * a new block lands after `Host *`, where it has no effect; a misspelt keyword stops every later `ssh`.
+ * It avoids these bugs of similar tools:
+ * - The whole file is rewritten, and its comments are lost.
+ * - Only a fixed list of options is supported.
+ * - A new block is added after `Host *`, where it has no effect.
+ * - A misspelt keyword breaks every later `ssh` command.
  *
- * Reported in saz/puppet-ssh#182.
+ * See saz/puppet-ssh#182.
  */
 
 import {
@@ -39,7 +42,7 @@ import { isOverridden, optionValues, withOption } from "./edit.ts";
 import { type SshConfigOptionSettings, sshConfigOptionSettings, systemFile } from "./schema.ts";
 
 export interface OptionFacts extends SshFile {
-  /** What the host's `ssh` has against the wanted option. */
+  /** The error with which the host's `ssh` rejected the desired option, if any. */
   readonly objection?: string | undefined;
 }
 
@@ -98,7 +101,7 @@ export const sshConfigOptionKind = defineStep({
         const options = declaredValues(settings).map((value) => `${settings.name} ${value}`);
         if (purpose === "refresh" || options.length === 0 || editLines(lines, settings) === lines)
           return undefined;
-        // In a block that does not apply, options are parsed and not acted on.
+        // The options go in a block that does not match, so that ssh parses them without acting on them.
         const verdict = askVerdict(
           ["Host other", ...options].join("\n"),
           script`ssh -G -T -F /dev/stdin localhost`,

@@ -9,7 +9,9 @@ test.each([
   ["Port 2\nport=3", [2, 3]],
   ["Port 2\nListenAddress [::1]:4\nListenAddress 10.0.0.1:5", [4, 5]],
   ["Port 2\nListenAddress ::1", [2]],
-])("%j listens on %j", (text, ports) => expect(listeningPorts(config(text))).toEqual(ports));
+])("finds that the configuration %j listens on the ports %j", (text, ports) =>
+  expect(listeningPorts(config(text))).toEqual(ports),
+);
 
 test.each([
   ["AllowUsers a\nAllowUsers r??t@10.*", "key", []],
@@ -22,6 +24,9 @@ test.each([
   ],
   ["PermitRootLogin yes\nPermitRootLogin no", "key", []],
   ["Match User a\nForceCommand internal-sftp", "key", []],
-])("%j refuses root with %s by %j", (text, key, keywords) => {
-  expect(refusingKeywords(config(text), { user: "root", port: 22, key }, ["wheel"])).toEqual(keywords);
-});
+])(
+  "finds that the configuration %j blocks a root login (key: %s) through the keywords %j",
+  (text, key, keywords) => {
+    expect(refusingKeywords(config(text), { user: "root", port: 22, key }, ["wheel"])).toEqual(keywords);
+  },
+);

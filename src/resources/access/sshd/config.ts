@@ -1,5 +1,6 @@
 /**
- * @module sshd's configuration as it reads it (sshd_config(5)): the main file with its drop-ins, where the first value counts.
+ * @module Models how sshd reads its main configuration file and its drop-ins. The first value of a keyword wins
+ * (sshd_config(5)).
  */
 
 import { groupBy, type PartialValues, type Planned, Unknown } from "../../framework/index.ts";
@@ -9,12 +10,12 @@ import type { SshdSettings } from "./schema.ts";
 export const mainFile = "/etc/ssh/sshd_config";
 const dropIns = "/etc/ssh/sshd_config.d/*.conf";
 
-/** The settings that determine a step's file. */
+/** The settings that determine the path and content of a step's drop-in file. */
 export type DropIn = Pick<Planned<SshdSettings>, "name" | "settings" | "match">;
 
 export const fileOf = ({ name }: DropIn): string => dropIns.replace("*", `00-${name}`);
 
-/** Lines by path. */
+/** The lines of each sshd configuration file, keyed by the file's path. */
 export type ConfigFiles = ReadonlyMap<string, readonly string[]>;
 
 const settingsOf = ({ settings }: DropIn): readonly (readonly [name: string, text: string])[] =>
@@ -22,7 +23,10 @@ const settingsOf = ({ settings }: DropIn): readonly (readonly [name: string, tex
     ? []
     : Object.entries(settings).map(([name, text]) => [name, String(text)]);
 
-/** The lines of a step's file; undefined for one without settings, which has no file. */
+/**
+ * Renders the lines of a step's drop-in file. Returns undefined if there are no settings, in which case the file must
+ * not exist.
+ */
 export function renderConfig(dropIn: DropIn): readonly string[] | undefined {
   const options = settingsOf(dropIn).flatMap(([name, text]) =>
     valuesOf(text).map((value) => `${name} ${value}`),
@@ -35,7 +39,7 @@ export function renderConfig(dropIn: DropIn): readonly string[] | undefined {
 
 export interface LocatedOption extends Option {
   readonly file: string;
-  /** From 1. */
+  /** The line number of the option, starting at 1. */
   readonly line: number;
 }
 
@@ -53,13 +57,16 @@ function beforeMatch(options: readonly LocatedOption[]): readonly LocatedOption[
 const includesDropIns = ({ keyword, value }: Option): boolean =>
   keyword === "include" && /(^|[\s"]|\/etc\/ssh\/)sshd_config\.d\/\*/.test(value);
 
-/** Without a main file in /etc the distribution's own is in use, which reads the drop-ins (openSUSE). */
+/**
+ * Checks whether the main configuration file fails to include the drop-ins. If /etc has no main file, as on openSUSE,
+ * sshd uses the distribution's default file, which does include them.
+ */
 export const lacksInclude = (files: ConfigFiles): boolean =>
   files.has(mainFile) && !beforeMatch(optionsIn(files, mainFile)).some(includesDropIns);
 
 export const includeLine = `Include ${dropIns}`;
 
-/** The options that apply to all connections, by keyword, in the order in which sshd reads them. */
+/** Returns the options that apply to all connections, grouped by keyword, in the order in which sshd reads them. */
 export function globalOptions(files: ConfigFiles): ReadonlyMap<string, readonly LocatedOption[]> {
   const included = [...files.keys()]
     .filter((file) => file !== mainFile)
@@ -71,7 +78,7 @@ export function globalOptions(files: ConfigFiles): ReadonlyMap<string, readonly 
   return groupBy(files.has(mainFile) ? main : included, ({ keyword }) => keyword);
 }
 
-/** The files once the object is applied. */
+/** Returns the configuration files as they will be after the drop-in has been applied. */
 export function filesWith(files: ConfigFiles, dropIn: DropIn): ConfigFiles {
   const after = new Map(files);
   const lines = renderConfig(dropIn);
@@ -81,11 +88,14 @@ export function filesWith(files: ConfigFiles, dropIn: DropIn): ConfigFiles {
   return after.set(fileOf(dropIn), lines);
 }
 
-/** Keywords whose lines add up. */
+/** Matches the keywords whose values accumulate when they are repeated. */
 const repeatable =
   /^(acceptenv|(allow|deny)(users|groups)|hostcertificate|hostkey|listenaddress|port|subsystem)$/;
 
-/** The lines of other files that come first and give a keyword of this file another value. */
+/**
+ * Returns the options in other files that override an option in `file`, because sshd reads them first and their value
+ * differs.
+ */
 export const overriding = (files: ConfigFiles, file: string): readonly LocatedOption[] =>
   [...globalOptions(files)].flatMap(([keyword, options]) => {
     const own = options.find((option) => option.file === file);
@@ -104,7 +114,10 @@ export function listeningPorts(files: ConfigFiles): readonly number[] {
   return [...new Set(options.get("listenaddress")?.flatMap(ofAddress) ?? ports)];
 }
 
-/** `settings` and `match` as they are in effect, in the object's spelling where that means the same. */
+/**
+ * Returns the effective values of `settings` and `match` for a drop-in. Equivalent values keep the spelling of the
+ * configuration.
+ */
 export function readConfig(files: ConfigFiles, dropIn: DropIn): PartialValues<SshdSettings> {
   const file = fileOf(dropIn);
   if (lacksInclude(files)) return { settings: {} };

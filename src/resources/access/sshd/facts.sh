@@ -6,7 +6,7 @@ for file in /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf; do
   [ -r "$file" ] || c3x_section unreadable "$file"
   c3x_show "$file"
 done
-# Ubuntu has a generator that gives the socket the ports of sshd_config.
+# On Ubuntu, a systemd generator copies the ports from sshd_config to the socket unit, so they are not fixed.
 for unit in ssh sshd; do
   if [ -L /etc/systemd/system/sockets.target.wants/$unit.socket ] && [ ! -e /usr/lib/systemd/system-generators/sshd-socket-generator ]; then c3x_section socket; fi
 done

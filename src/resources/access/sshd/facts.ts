@@ -1,5 +1,6 @@
 /**
- * @module What is known of a host's sshd: its configuration, and for a plan what decides about the run's own login.
+ * @module Reads the sshd configuration of a host. During planning, it also reads the data that is needed to detect a
+ * lockout.
  */
 
 import {
@@ -28,14 +29,14 @@ import type { SshdSettings } from "./schema.ts";
 
 export interface SshdFacts {
   readonly files: ConfigFiles;
-  /** Whether a socket unit listens for sshd whose ports do not follow `Port`. */
+  /** Whether sshd is activated by a systemd socket unit that ignores the `Port` option. */
   readonly hasFixedSocket: boolean;
   readonly isChangeUnconfirmed?: boolean;
-  /** Read only for a plan of a change. */
+  /** The additional facts that are only read when a change is planned. */
   readonly plan?: {
     readonly database: AccountDatabase;
     readonly connection: SshConnection | undefined;
-    /** What the host's sshd has against the wanted settings. */
+    /** The error with which the host's sshd rejected the desired settings, if any. */
     readonly objection: string | undefined;
   };
 }

@@ -1,13 +1,16 @@
 /**
- * @module Which of sshd's global settings would refuse the run's login. It serves a plan's warning: the trial has the last word.
+ * @module Predicts which global sshd options would block the run's login. The result is only used for a plan warning.
+ * During the apply, a second login tests the change.
  */
 import { type RunLogin, wildcardRegExp } from "../../framework/index.ts";
 import { type ConfigFiles, globalOptions } from "./config.ts";
 
-/** PATTERNS of ssh_config(5), without the `@HOST` that a user's may have. */
+/**
+ * Checks whether a name matches a pattern (ssh_config(5), "PATTERNS"). The `@HOST` suffix of a user pattern is ignored.
+ */
 const matches = (pattern: string, name: string): boolean => wildcardRegExp(pattern.split("@")[0]!).test(name);
 
-/** @returns the keywords, in their usual spelling */
+/** Returns the keywords, such as `AllowUsers`, whose values would block the run's login. */
 export function refusingKeywords(
   files: ConfigFiles,
   { user, key }: RunLogin,

@@ -56,7 +56,7 @@ export const sshdKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name },
     paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: wholeFile }],
     lock: unconfirmedChangeLock,
-    // A later firewall rule has to leave the new ports open, instead of the current one.
+    // Later firewall rules must keep the new ports open instead of the current port.
     provides: ({ settings }) =>
       globalOptions(filesWith(new Map(), settings))
         .get("port")

@@ -12,9 +12,10 @@ c3x_replace() {
 }
 
 # c3x_restart
-# Restarts sshd if "sshd -t" accepts the configuration, and fails otherwise. On Debian that check needs /run/sshd, which is removed
-# when the service stops. Unlike a reload, a restart returns only when the new settings are in force, and it revives an sshd that
-# the last settings have killed. Sessions survive it. reset-failed lifts systemd's limit of five starts in ten seconds.
+# Restarts sshd if "sshd -t" accepts the configuration, and fails otherwise. On Debian that check needs /run/sshd,
+# which is removed when the service stops. Unlike a reload, a restart returns only once the new settings are in effect,
+# and it also starts an sshd that exited because of the previous settings. Open sessions are not affected. reset-failed
+# clears systemd's limit of five starts in ten seconds.
 c3x_restart() {
   [ ! -e /lib/systemd/system/ssh.service ] || mkdir -p /run/sshd
   sshd -t || return

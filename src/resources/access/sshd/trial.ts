@@ -1,5 +1,6 @@
 /**
- * @module The trial of new settings of sshd: write, check, restart; and the way back.
+ * @module Builds the unconfirmed change that writes and validates new sshd settings and restarts sshd, together with
+ * its rollback.
  */
 
 import {
@@ -20,7 +21,11 @@ const write = (file: string, content: readonly string[] | undefined): Script =>
     ? script`rm -f ${file}`
     : script`mkdir -p /etc/ssh/sshd_config.d && c3x_replace ${file} printf '%s\n' ${content}`;
 
-/** @param file the drop-in that differs; the main file differs at most by the line that includes it */
+/**
+ * Returns the operation that changes the sshd configuration from `before` to `after`, with automatic rollback.
+ *
+ * @param file the drop-in file that changes. The only possible change to the main file is a new `Include` line.
+ */
 export function sshdTrial(file: string, before: ConfigFiles, after: ConfigFiles): UnconfirmedChangeOperation {
   const ifIncluding = (step: Script) => (before.get(mainFile) === after.get(mainFile) ? [] : [step]);
   return {

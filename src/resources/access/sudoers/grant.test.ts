@@ -21,7 +21,9 @@ test.each([
   ["Defaults use_pty, noexec", "denied"],
   ["Defaults noexec\nDefaults:me !noexec", "none"],
   ["Defaults:you noexec\nDefaults!/bin/less noexec", "none"],
-])("%j grants a root shell: %s", (text, grant) => expect(findGrant(text, ["me", "%us"])).toBe(grant));
+])("evaluates root shell access under %j as %s", (text, grant) =>
+  expect(findGrant(text, ["me", "%us"])).toBe(grant),
+);
 
 test("checks the rule for the become user", () => {
   expect(findGrant("me ALL=(app) NOPASSWD: ALL", ["me"], "app")).toBe("without password");

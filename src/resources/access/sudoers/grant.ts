@@ -3,13 +3,16 @@
  * ignored, and only the file's own command aliases are resolved.
  */
 
-/** `none` if no rule applies, so that other files decide. `denied` overrides the rules of earlier files. */
+/**
+ * The shell access that a sudoers file grants. `none` means that no rule applies, so other files decide. `denied`
+ * overrides the rules of earlier files.
+ */
 export type Grant = "none" | "denied" | "with password" | "without password";
 
 /**
- * Returns the grant of the last rule that applies to `/bin/sh`.
+ * Returns the access that the last matching rule of a sudoers file grants to `/bin/sh`.
  *
- * @param names the login user's name, and the names of its groups after `%`
+ * @param names the login user's name, and the names of its groups prefixed with `%`
  * @param becomeUser the user that the shell runs as
  */
 export function findGrant(text: string, names: readonly string[], becomeUser = "root"): Grant {
@@ -46,7 +49,10 @@ function matchList(list: string, names: readonly string[]): boolean | undefined 
   return member === undefined ? undefined : !member.startsWith("!");
 }
 
-/** A `Runas_Spec` and tags also apply to the later commands of a rule, until they are overridden (sudoers(5), "Tag_Spec"). */
+/**
+ * Returns the shell access that the command list of one rule grants, or undefined if no command matches. A `Runas_Spec`
+ * and tags carry over to later commands until they are overridden (sudoers(5), "Tag_Spec").
+ */
 function findCommandGrant(
   commands: string,
   shells: readonly string[],

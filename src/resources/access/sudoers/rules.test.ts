@@ -20,14 +20,16 @@ test.each([
   [{ users: ["#x", "#1000", "!%#27"], commands: ["ALL"] }, "\\#x,#1000,!%#27 ALL=(root) ALL\n"],
   [{ defaults: ["use_pty"] }, "Defaults use_pty\n"],
   [{ content: "# no end" }, "# no end\n"],
-])("%j", (settings, text) => expect(renderSudoers({ ...unset, ...settings })).toBe(text));
+])("renders the settings %j", (settings, text) =>
+  expect(renderSudoers({ ...unset, ...settings })).toBe(text),
+);
 
 test.each<[{ users?: string[]; run_as?: string }, string[]]>([
   [{ users: ["ann", "%domain users", "!bob"] }, ["user ann", "group domain users", "user bob"]],
   [{ users: ["ALL", "ADMINS", "#1000", "%#27", "+net", "%:other"] }, []],
   [{ run_as: "ann, %staff:adm" }, ["user ann", "group staff", "group adm"]],
   [{ run_as: "ALL:ALL" }, []],
-])("%j names %j", (settings, accounts) =>
+])("finds that the rule %j refers to the accounts %j", (settings, accounts) =>
   expect(
     accountsOfRule(settings.users ?? null, settings.run_as).map(({ what, name }) => `${what} ${name}`),
   ).toEqual(accounts),

@@ -1,16 +1,14 @@
-/**
- * @module The text of a sudoers(5) file from settings, and the accounts that it names.
- */
+/** @module Renders a sudoers(5) file from a step's settings, and lists the accounts that its rule refers to. */
 
 import { type AccountRequirement, knownStrings, type Planned, type Settings } from "../../framework/index.ts";
 import type { renderedFrom, SudoersSettings } from "./schema.ts";
 
-/** Returns the text of the file. */
+/** Renders the content of a sudoers file from a step's settings. */
 export function renderSudoers(
   settings: Pick<Settings<SudoersSettings>, (typeof renderedFrom)[number]>,
 ): string {
   const { content, run_as, nopasswd, setenv } = settings;
-  // Older versions of sudo refuse a last line without its end.
+  // Older versions of sudo reject a file that does not end with a newline.
   if (content !== null) return content.endsWith("\n") ? content : `${content}\n`;
   const users = (settings.users ?? [])
     // "#" starts a comment unless it introduces a numeric ID.
@@ -26,7 +24,9 @@ export function renderSudoers(
   ].join("");
 }
 
-/** The users and groups that a rule names; not aliases, `ALL`, numbers after `#` or netgroups. */
+/**
+ * Returns the users and groups that a rule refers to by name. Aliases, `ALL`, numeric IDs and netgroups are skipped.
+ */
 export function accountsOfRule(
   users: Planned<SudoersSettings>["users"],
   runAs: string | undefined,

@@ -17,15 +17,19 @@ export const ruleSettings = ["users", "commands", "run_as", "nopasswd", "setenv"
 
 export const renderedFrom = [...ruleSettings, "content"] as const;
 
-/** sudo continues a line after a backslash, even if blanks follow it. */
+/**
+ * Validates that a value is a single sudoers line. A trailing backslash would continue the line, even if spaces follow
+ * it.
+ */
 const badLine = (text: string): string | undefined =>
   text.trim() === "" || hasLineBreak(text) || /\p{Cc}|\\ *$/u.test(text)
     ? "must be a single non-empty line that does not end in a backslash"
     : undefined;
 
 /**
- * Since sudo 1.9.10, arguments that start with `^` are a regular expression (sudoers(5), "Regular expressions"). It extends to the
- * next unescaped `$`, even if that is in a later command of the rule.
+ * Rejects a command with an unterminated regular expression. Since sudo 1.9.10, arguments that start with `^` are a
+ * regular expression (sudoers(5), "Regular expressions"). It extends to the next unescaped `$`, even if that is in a
+ * later command of the rule.
  */
 const badRegexpArguments = (command: string): string | undefined =>
   /^(?:\\.|[^\\ ])+ +\^(?:\\.|[^\\$])*$/.test(command)
@@ -39,7 +43,10 @@ const badCommand = (command: string, show: Show): string | undefined =>
     ? undefined
     : `must be "ALL" or an alias, or start with the absolute path of a program${show(`, but it is ${JSON.stringify(command)}`)}`);
 
-/** A comma outside of quotes starts another option, such as `!authenticate`. */
+/**
+ * Validates that a value is a single `Defaults` option. An unquoted comma could inject another option, such as
+ * `!authenticate`.
+ */
 const badDefault = (text: string): string | undefined =>
   badLine(text) ??
   (text.replace(/\\.|"(?:\\.|[^\\"])*"/g, "").includes(",")

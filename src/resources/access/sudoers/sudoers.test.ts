@@ -20,7 +20,7 @@ test.each<[PlainObject, string[]]>([
   expect(sudoersKind.check?.(rule(values)).map(({ code }) => code)).toEqual(codes);
 });
 
-test("needs the user of run_as only if it is configured", () => {
+test("requires the run_as user to exist only if run_as is configured", () => {
   expect(sudoersKind.needs?.(rule(), new Map())).toMatchObject([{ name: "ann" }]);
   expect(sudoersKind.needs?.(rule({ run_as: "root" }), new Map())).toMatchObject([
     { name: "ann" },
@@ -28,7 +28,7 @@ test("needs the user of run_as only if it is configured", () => {
   ]);
 });
 
-test("renews the logins after it writes the file", () => {
+test("logs in again after writing the file", () => {
   expect(actions(sudoersKind.operate(rule(), missing))).toEqual(["put", "renew_logins"]);
 });
 

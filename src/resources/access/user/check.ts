@@ -1,6 +1,4 @@
-/**
- * @module What stops the change of a user, and what a plan says about it.
- */
+/** @module Detects problems that prevent a change to a user, and produces the plan's warnings and side effects. */
 
 import {
   type CheckRequest,
@@ -24,6 +22,7 @@ import { changedFields, changedGroups, hasAny, needsNoProcesses } from "./differ
 import type { UserFacts } from "./facts.ts";
 import { expiryDay, hasPassed, type UserSettings } from "./schema.ts";
 
+/** Returns an error if the user is not a local account, the UID is in use, or running processes block the change. */
 export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts): Diagnostic | undefined {
   const { database, user, process } = facts;
   const fields = changedFields(planned, facts);
@@ -72,7 +71,8 @@ export function checkUserPlan({
   prior,
   context,
 }: CheckRequest<UserSettings, UserFacts>): Problems {
-  // When the step is removed, so may be that of the service which runs as the user, and that goes first.
+  // When a user's step is removed, the step of a service that runs as the user may be removed first, which stops its
+  // processes.
   const isRemoval = isDesiredAbsent(planned) && planned.on_remove === "delete";
   const problem = findUserProblem(planned, facts);
   return [
@@ -149,7 +149,7 @@ export function describeSideEffects(planned: Planned<UserSettings>, facts: UserF
       planned.remove_home === true ? `removes ${user.home} and all of its contents` : `keeps ${user.home}`,
     ];
   const { uid, home } = changedFields(planned, facts);
-  // A plan shows only the new list where the step had none before.
+  // The removed groups are listed here, because the diff shows only the new list if `groups` was previously unset.
   const { leaving } = changedGroups(planned, facts);
   return [
     ...(leaving.length === 0 ? [] : [`removes the user from ${leaving.join(", ")}`]),

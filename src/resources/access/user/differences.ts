@@ -1,5 +1,5 @@
 /**
- * @module What differs between a wanted user and the host's. Settings that are unset or not known yet make no difference.
+ * @module Compares the desired settings of a user with the account on the host. Unset and unknown settings are ignored.
  */
 
 import {
@@ -23,9 +23,11 @@ interface Account {
 const ifOther = <T>(wanted: T | undefined, found: T | undefined): T | undefined =>
   wanted === found ? undefined : wanted;
 
+/** Returns the passwd fields that must change. Fields that are already up to date are undefined. */
 export function changedFields(planned: Planned<UserSettings>, { database, user }: Account): UserFields {
   const home = definiteValue(planned.home);
-  // useradd refuses to create the user's own group where that exists.
+  // A new user joins an existing group with the same name, because useradd would fail when it tries to create that
+  // group.
   const group = definiteValue(planned.group) ?? (user ? undefined : planned.name);
   return {
     uid: ifOther(definiteValue(planned.uid), user?.uid),
@@ -39,7 +41,11 @@ export function changedFields(planned: Planned<UserSettings>, { database, user }
 export const hasAny = (fields: UserFields): boolean =>
   Object.values(fields).some((value) => value !== undefined);
 
-/** @param prior the stored object: with `append`, the groups that only it names are left */
+/**
+ * Returns the supplementary groups that the user must join and leave.
+ *
+ * @param prior the prior state. With `append`, the user leaves only the groups that were removed from `groups`.
+ */
 export function changedGroups(
   planned: Planned<UserSettings>,
   { database }: Account,
@@ -53,7 +59,9 @@ export function changedGroups(
   return { joining: subtractStrings(wanted, now), leaving: subtractStrings(managed, wanted) };
 }
 
-/** See CAVEATS in usermod(8) and userdel(8). */
+/**
+ * Checks whether the planned change fails if the user has running processes. See CAVEATS in usermod(8) and userdel(8).
+ */
 export function needsNoProcesses(planned: Planned<UserSettings>, account: Account): boolean {
   const { uid, home } = changedFields(planned, account);
   return isDesiredAbsent(planned) || uid !== undefined || home !== undefined;

@@ -1,5 +1,6 @@
 /**
- * @module What is known of a user: its entries in passwd(5) and shadow(5), and before some changes whether it has processes.
+ * @module Reads a user's passwd(5) and shadow(5) entries. Before some changes, it also checks whether the user has
+ * running processes.
  */
 
 import {
@@ -25,25 +26,33 @@ import type { UserSettings } from "./schema.ts";
 import shadowLibrary from "./shadow.sh";
 
 export interface Shadow {
-  /** Without the mark of a lock; empty where there is none, `x` for one that the step does not manage. */
+  /**
+   * The password hash without the `!` lock prefix. It is empty if there is no hash, and `x` if the step does not manage
+   * the password.
+   */
   readonly hash: string;
   readonly isLocked: boolean;
-  /** Days since 1970-01-01; null: never. */
+  /** The account's expiry date in days since 1970-01-01, or null if it never expires. */
   readonly expiry: number | null;
 }
 
 export interface UserFacts {
   readonly database: AccountDatabase;
   readonly user: User | undefined;
-  /** Undefined where no setting needs it. */
+  /** The user's shadow(5) entry. It is only read if a setting depends on it. */
   readonly shadow: Shadow | undefined;
-  /** Whether the wanted shell is no program on the host. */
+  /** Whether the desired login shell is missing or not executable on the host. */
   readonly lacksShell: boolean;
-  /** The shells of shells(5), if it lacks the wanted one. */
+  /** The shells that /etc/shells lists. They are only read if the desired shell is missing. */
   readonly shells: readonly string[];
-  /** One of the user's processes, `812 (nginx)`, where it would stop the change. */
+  /**
+   * One of the user's running processes, such as `812 (nginx)`. It is only read if a process would block the change.
+   */
   readonly process?: string;
-  /** Whether sshd runs without PAM, and so refuses the keys of a locked account. It is only set in a plan that locks it. */
+  /**
+   * Whether sshd runs without PAM, in which case it rejects the keys of a locked account. It is only set in a plan that
+   * locks the account.
+   */
   readonly sshdLacksPam?: boolean;
 }
 
@@ -51,7 +60,7 @@ export type UserSubject = {
   readonly name: string;
   readonly groups: readonly string[];
   readonly shell: string | null;
-  /** How much of its entry in shadow leaves the host. */
+  /** The parts of the user's shadow(5) entry that the query returns from the host. */
   readonly shadow: "nothing" | "status" | "hash";
 };
 
@@ -128,10 +137,13 @@ function parseShadow(line: string): readonly [string, Shadow] {
   ];
 }
 
-/** Like usermod(8), it passes over processes with another root: a container's user 1000 is not the host's. */
+/**
+ * Finds a running process of the user. Like usermod(8), it skips processes with a different root directory, because a
+ * UID in a container does not refer to the host's user.
+ */
 const userProcesses: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe({ facts, settings, purpose }) {
-    // Before an operation it is not known whether that is the removal.
+    // The read that precedes an operation cannot distinguish an update from a removal.
     const mayBeRemoved = purpose === "act" && settings.on_remove === "delete";
     if (facts.user === undefined || purpose === "refresh" || purpose === "verify") return undefined;
     if (!mayBeRemoved && !needsNoProcesses(settings, facts)) return undefined;
@@ -151,17 +163,21 @@ done`,
 
 const noPam = "no PAM\n";
 
-/** An sshd that was built without PAM does not list `UsePAM`. */
+/**
+ * A script that prints a marker if sshd does not use PAM. An sshd that was built without PAM omits `UsePAM` from its
+ * settings.
+ */
 const askPam = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
   case $settings in *'usepam yes'*) ;; *) printf %s ${noPam} ;; esac
 fi`;
 
-/** Queries the user's processes, and before the password is locked also whether sshd uses PAM. */
+/** Queries the user's running processes or, if the plan locks the password, whether sshd uses PAM. */
 export const userDetails: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe(request) {
     const { facts, settings, purpose } = request;
     const locks = isPlanRead(purpose) && settings.locked === true && facts.shadow?.isLocked === false;
-    // A change that needs the processes fails anyway for the run's user, which always has some.
+    // One probe is enough. The PAM check only matters for the login user, whose processes would block the change
+    // anyway.
     return userProcesses.buildProbe(request) ?? (locks ? { type: "script", script: askPam } : undefined);
   },
   parse: ({ response, facts }) =>

@@ -1,6 +1,7 @@
 /**
- * @module Refuses a home directory that another user may have prepared. Files such as `.profile` and `.ssh/authorized_keys` in
- * it decide who can act as the account. Also refuses to move or delete a home that another account uses.
+ * @module Rejects a home directory that another user could have prepared, because files such as `.profile` and
+ * `.ssh/authorized_keys` control access to the account. It also refuses to move or delete a home directory that another
+ * account uses.
  */
 import { normalizeSlashes, type Script, script, type User, walkFunctions } from "../../framework/index.ts";
 
@@ -8,11 +9,12 @@ const reason =
   "is not safe as a home directory, because other users can create or replace it, or add files such as .profile to it. Choose a path in a directory that only root can write to. If you trust those users, create the directory in an earlier step and set allow_shared_home = true.";
 
 /**
- * Returns a script that fails unless only root and the account decide which directory is at `home`. The home need not exist.
- * It may belong to a third user if root placed it, but must not be world-writable.
+ * Returns a script that fails if a user other than root and the account could create or replace the directory at
+ * `home`. The directory need not exist. It may belong to a third user if root placed it there, but it must not be
+ * world-writable.
  *
  * @param home a path, or a shell word that expands to one
- * @param uid of the account, if it is known
+ * @param uid the account's UID, if it is known
  */
 export const requirePrivateHome = (home: string | Script, uid: number | undefined): Script => script`( set +e
 ${walkFunctions}
@@ -28,11 +30,12 @@ esac || c3x_refuse ${reason}
 ) || exit`;
 
 /**
- * Returns a script that fails if the home of another local account is the user's home, or is inside it. Moving or deleting it would
- * take that account's files and SSH keys too (deric/puppet-accounts#84). The script reads passwd(5) itself, because an earlier
- * step of the same batch may have changed it.
+ * Returns a script that fails if the user's home directory is or contains the home directory of another local account.
+ * Moving or deleting it would also affect that account's files and SSH keys (deric/puppet-accounts#84). The script
+ * reads passwd(5) itself, because an earlier step of the same batch may have changed it.
  *
- * @param onlyIfOwned whether the host's tools leave the home alone unless it belongs to the user
+ * @param onlyIfOwned whether to skip the check if the user does not own the directory, because the host's tools would
+ *   not touch it
  */
 export const requireUnsharedHome = ({ name, home, uid }: User, onlyIfOwned: boolean): Script =>
   script`if [ -d ${home} ]${onlyIfOwned ? script` && [ "$(stat -c %u ${home})" = ${uid} ]` : script``}; then

@@ -1,5 +1,6 @@
 /**
- * @module The operations that make a user as wanted. Only what differs is passed to the host's tools.
+ * @module Builds the operations that bring a user into the desired state. Only changed values are passed to the host's
+ * tools.
  */
 
 import {
@@ -115,12 +116,12 @@ function passwordCommands(
   const { name } = desired;
   const wanted = desired.password_hash;
   if (wanted !== null && wanted !== hash) {
-    // A bare "!" is how useradd leaves an account without a password, not somebody's decision to lock it.
+    // useradd writes a bare "!" for an account without a password, so that value is not treated as a deliberate lock.
     const staysLocked = desired.locked ?? (isLocked && hash !== "");
     return [tools.setPassword(name, `${staysLocked ? "!" : ""}${wanted}`)];
   }
   if (desired.locked === null || desired.locked === isLocked) return [];
-  // Without its "!" the field would be empty, which lets anybody in.
+  // Removing a bare "!" would leave the field empty, which allows logins without a password.
   return [
     !desired.locked && hash === "" ? tools.setPassword(name, "*") : tools.setLocked(name, desired.locked),
   ];

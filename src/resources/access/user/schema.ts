@@ -30,7 +30,10 @@ export const expiryText = (day: number | null): string =>
 
 export const hasPassed = (day: number | null): boolean => day !== null && day * dayLength <= Date.now();
 
-/** Day 0 is left out: shadow(5) says that tools read it both as "expired" and as "never". */
+/**
+ * Validates the setting `expires`. 1970-01-01 is rejected, because tools interpret day 0 as either "expired" or "never"
+ * (shadow(5)).
+ */
 function badExpiry(text: string): string | undefined {
   const day = expiryDay(text);
   return day === null || (day > 0 && expiryText(day) === text)

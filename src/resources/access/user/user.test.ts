@@ -29,8 +29,8 @@ test.each<[PlainObject, string[]]>([
   [{ groups: ["wheel"] }, ["Group not found"]],
   [{ name: "remote", groups: ["adm"] }, ["gpasswd -a remote adm >/dev/null"]],
   [{ name: "remote", shell: "/bin/zsh" }, ["User is not a local account"]],
-])("%j", (settings, expected) => expect(commands(settings)).toEqual(expected));
+])("applies the settings %j", (settings, expected) => expect(commands(settings)).toEqual(expected));
 
-test("an answer that is cut off does not mean that the user is gone", () => {
+test("fails on a truncated response instead of treating the user as deleted", () => {
   expect(() => userKind.facts.parse(answer.subarray(0, 120), [])).toThrow("incomplete");
 });

@@ -1,15 +1,17 @@
 /**
- * @module `conn3x_user`: a user account.
+ * @module The `conn3x_user` kind, which manages a user account.
  *
- * Faults of its peers that it avoids:
- * - usermod fails for a user with processes although only its shell or groups change, and a change of uid or home fails only in
- *   the middle of a run (ansible/ansible#11324, #7475);
- * - new groups of the login user do not reach later steps;
- * - a list of groups takes the login user out of `sudo` without a word;
- * - a password in plain text is written as if it were a hash; hashes show in the process list; a new hash unlocks the account;
- * - a new account counts as locked, so that sshd without PAM refuses its keys; unlocking it leaves an empty password;
- * - an expiry date moves by a day with the time zone;
- * - creating a user fails where a group of its name exists.
+ * It avoids these bugs of similar tools:
+ * - usermod fails for a user with running processes although only the shell or groups change, and a change of UID or
+ *   home directory only fails in the middle of a run (ansible/ansible#11324, #7475).
+ * - New groups of the login user do not take effect for later steps.
+ * - A list of groups removes the login user from `sudo` without a warning.
+ * - A plain-text password is stored as if it were a hash, hashes appear in the process list, or a new hash unlocks the
+ *   account.
+ * - A new account counts as locked, so sshd without PAM rejects its keys. Unlocking the account leaves an empty
+ *   password.
+ * - An expiry date shifts by a day depending on the time zone.
+ * - Creating a user fails if a group with the same name exists.
  */
 
 import { createHash } from "node:crypto";
@@ -91,7 +93,10 @@ export const userKind = defineStep({
   },
 });
 
-/** Without useradd(8), Conn3x chooses new IDs from those that were free when the host was read, so it must read again. */
+/**
+ * Returns the facts that a step can reuse within a step batch, or undefined if the host must be read again. Without
+ * useradd(8), Conn3x picks new IDs itself, so it needs a fresh read after each earlier user.
+ */
 function predictFacts({
   step: { want, found },
   earlierOfKind,

@@ -29,11 +29,11 @@ test.each<[string, PlainObject, readonly string[], string]>([
   expect(sqlText(kind.operate(database(settings), read(rows)))).toContain(expected);
 });
 
-test("treats utf8 as the alias of utf8mb3 that it is", () => {
+test("treats utf8 as an alias of utf8mb3", () => {
   expect(kind.operate(database({ character_set: "utf8" }), read(existing))).toEqual([]);
 });
 
-test("recognises a database in another letter case under lower_case_table_names", () => {
+test("compares database names case-insensitively if lower_case_table_names is set", () => {
   const found = read(existing);
   const ids = ["wiki", "Wiki"].map(
     (name) => found.state === "present" && kind.id.canonical!(database({ name }), found.facts),

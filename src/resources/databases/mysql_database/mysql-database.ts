@@ -1,10 +1,13 @@
 /**
- * @module `conn3x_mysql_database`: a database of MySQL or MariaDB.
+ * @module The `conn3x_mysql_database` kind, which manages a MySQL or MariaDB database.
  *
- * Faults of its peers that it avoids: the character set of an existing database is ignored; `utf8` differs for ever from the
- * `utf8mb3` that the server reports; `my_app` is taken to exist because `my-app` does; a driver for Python needed on the host.
+ * It avoids these bugs of similar tools:
+ * - The character set of an existing database is ignored.
+ * - `utf8` is always reported as a change, because the server calls it `utf8mb3`.
+ * - `my_app` is assumed to exist because `my-app` does.
+ * - The host needs a Python database driver.
  *
- * Reported in ansible/ansible#10093, #8419.
+ * See ansible/ansible#10093, #8419.
  */
 
 import {
@@ -47,7 +50,10 @@ import { badName, idOnServer, loginNames, type ServerIdentity } from "../shared/
 
 const spelled = (name: string): string => name.toLowerCase().replace(/^utf8(?=_|$)/, "utf8mb3");
 
-/** Not computed: each of the two changes with the other. */
+/**
+ * Declares the `character_set` or `collation` setting. Neither is computed, because changing one also changes the
+ * other.
+ */
 const textRule = (description: string) =>
   string({
     optional: true,
@@ -80,11 +86,11 @@ const databaseSettings = {
 };
 
 interface DatabaseFacts extends ServerIdentity {
-  /** Its observed settings; undefined where it does not exist. */
+  /** The database's current settings, or undefined if the database does not exist. */
   readonly database: { readonly character_set: string; readonly collation: string } | undefined;
   readonly characterSets: readonly string[];
   readonly collations: readonly string[];
-  /** Whether the server compares database names without case, because of `lower_case_table_names`. */
+  /** Whether the server compares database names case-insensitively, because `lower_case_table_names` is set. */
   readonly ignoresCase: boolean;
 }
 

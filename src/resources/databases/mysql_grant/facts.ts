@@ -1,6 +1,6 @@
 /**
- * @module Reads privileges from `information_schema`, which lists them one by one; SHOW GRANTS abbreviates them differently in
- * each version.
+ * @module Reads MySQL privileges from `information_schema`, which lists them individually. SHOW GRANTS is not used,
+ * because each server version abbreviates its output differently.
  */
 
 import { knownSettings, type Planned, type Stored } from "../../framework/index.ts";
@@ -11,9 +11,9 @@ import { loginNames } from "../shared/settings.ts";
 import type { GrantSettings } from "./schema.ts";
 
 export interface GrantFacts {
-  /** All accounts, as `NAME@HOST`. */
+  /** All accounts on the server, as `NAME@HOST`. */
   readonly accounts: readonly string[];
-  /** What `ALL` stands for at this level on this server. */
+  /** The privileges that `ALL` expands to on this server, at the level of the grant. */
   readonly all: readonly string[];
   readonly held: readonly string[];
   readonly hasGrantOption: boolean;
@@ -25,7 +25,9 @@ const querySettings = [...grantIdentity, ...loginNames] as const;
 
 type Subject = Pick<Stored<GrantSettings>, (typeof querySettings)[number]>;
 
-/** By the manuals' pages on GRANT; each server has some of them. */
+/**
+ * The table-level privileges that the MySQL and MariaDB manuals list for GRANT. Each server supports a subset of them.
+ */
 const onTables =
   "ALTER,CREATE,CREATE VIEW,DELETE,DELETE HISTORY,DROP,INDEX,INSERT,REFERENCES,SELECT,SHOW VIEW,TRIGGER,UPDATE".split(
     ",",
@@ -42,7 +44,10 @@ export function levelOf({ database, table }: Subject): "USER" | "SCHEMA" | "TABL
   return table === "*" ? "SCHEMA" : "TABLE";
 }
 
-/** The catalogue compares without regard to letter case; the server does so only with `lower_case_table_names`. */
+/**
+ * Returns an SQL condition that compares a column with a database or table name. It compares bytes, because
+ * `information_schema` always ignores letter case, while the server does so only with `lower_case_table_names`.
+ */
 const isNamed = (column: string, name: string): string =>
   `HEX(${column}) = HEX(IF(@@lower_case_table_names, LOWER(${literal(name)}), ${literal(name)}))`;
 

@@ -1,9 +1,12 @@
 /**
- * @module `conn3x_mysql_grant`: the privileges of an account at one level: the server, a database or a table.
+ * @module The `conn3x_mysql_grant` kind, which manages an account's privileges on the whole server, a database or a
+ * table.
  *
- * Faults of its peers that it avoids: `ALL` on `*.*` is "changed" on every run (ansible/ansible#63403), and so is a privilege
- * that the server lists under another name; everything is revoked before it is granted again, or in other databases too; a
- * misspelt user is created by the grant, without a password.
+ * It avoids these bugs of similar tools:
+ * - `ALL` on `*.*` is reported as a change on every run (ansible/ansible#63403), as is a privilege that the server
+ *   lists under a different name.
+ * - All privileges are revoked before they are granted again, sometimes in other databases as well.
+ * - A grant to a misspelt user creates that user without a password.
  */
 
 import {
@@ -25,7 +28,7 @@ import { idOnServer } from "../shared/settings.ts";
 import { type GrantFacts, grantFacts, grantIdentity, levelOf } from "./facts.ts";
 import { type GrantSettings, grantSettings } from "./schema.ts";
 
-/** `host` is part of the id, so it is known whenever the server is read. */
+/** Formats the grantee as `USER@HOST`. `host` is part of the id, so it is always known when the server is read. */
 const accountName = ({ user, host }: Pick<Planned<GrantSettings>, "user" | "host">): string =>
   `${user}@${hostOfAccount({ host: definiteValue(host) ?? "" })}`;
 
@@ -88,14 +91,17 @@ export const mysqlGrantKind = defineStep({
   },
 });
 
-/** MariaDB's names since 10.5. */
+/** The names that MariaDB 10.5 and newer report for privileges that have an alias. */
 const aliases = {
   "REPLICATION CLIENT": "BINLOG MONITOR",
   "REPLICATION REPLICA": "REPLICATION SLAVE",
   "REPLICA MONITOR": "SLAVE MONITOR",
 };
 
-/** USAGE is the word for none. */
+/**
+ * Returns the configured privileges with `ALL` and aliases expanded. `USAGE` is dropped, because it means "no
+ * privileges".
+ */
 const wantedPrivileges = (
   { privileges }: Pick<Planned<GrantSettings>, "privileges">,
   { all }: GrantFacts,
@@ -109,7 +115,8 @@ function changePrivileges(grant: Desired<GrantSettings>, facts: GrantFacts): rea
   const target = { USER: "*.*", SCHEMA: `${database}.*`, TABLE: `${database}.${identifier(grant.table)}` }[
     levelOf(grant)
   ];
-  // MySQL keeps the option for each of its dynamic privileges (BACKUP_ADMIN): they gain and lose it only by being granted again.
+  // MySQL stores the grant option separately for each dynamic privilege, such as BACKUP_ADMIN. Those privileges must be
+  // granted again to add or remove the option.
   const renewed = hasGrantOption && !passesOn ? wanted.filter((name) => /^\w+_\w+$/.test(name)) : [];
   const granted = passesOn && !hasGrantOption ? ["USAGE", ...wanted] : without(wanted, held);
   const revoked = [

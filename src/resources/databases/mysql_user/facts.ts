@@ -16,16 +16,19 @@ export interface UserFacts {
   readonly rejectsHashes: boolean;
   /** Whether the step's own connection to the server uses TLS. */
   readonly usesTls: boolean;
-  /** Its observed settings; undefined where it does not exist. */
+  /** The account's current settings, or undefined if the account does not exist. */
   readonly user?: {
     readonly plugin: string;
     readonly locked: boolean;
     readonly require_tls: boolean;
     readonly connection_limit: number;
   };
-  /** Its `authentication_string`. */
+  /** The account's password hash, from the column `authentication_string`. */
   readonly hash?: string;
-  /** Where the step is logged in as this very account: what lets it in. */
+  /**
+   * The authentication method of the step's own connection. It is only set if the step logs in as the account that it
+   * manages.
+   */
   readonly ownLogin?: "password" | "socket";
 }
 
@@ -41,11 +44,13 @@ const columns = [
   "ssl_type <> ''",
   "max_user_connections",
   "HEX(CURRENT_USER()) = HEX(CONCAT(User, '@', Host))",
-  // MariaDB's accounts may have several ways to authenticate.
+  // A MariaDB account can have several authentication methods.
   byDialect({ mysql: "0", mariadb: `LOCATE('unix_socket', ${globalPriv}) > 0` }),
 ];
 
-/** Returns whether the client connects to a Unix socket. It also does for `localhost`, unless a port is set. */
+/**
+ * Checks whether the client connects through a Unix socket. This includes connections to `localhost` without a port.
+ */
 export const connectsToSocket = ({
   login_host: host,
   login_port: port,

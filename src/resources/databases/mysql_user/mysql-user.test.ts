@@ -26,6 +26,6 @@ test.each<[string, PlainObject, readonly string[], string]>([
   expect(apply(settings, rows)).toContain(expected);
 });
 
-test("does not set a password whose hash the account has already", () => {
+test("does not set the password if the account already has its hash", () => {
   expect(apply({ password: "mypass" }, existing(0))).toBe("");
 });

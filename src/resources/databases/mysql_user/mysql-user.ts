@@ -1,11 +1,14 @@
 /**
- * @module `conn3x_mysql_user`: an account of MySQL or MariaDB.
+ * @module The `conn3x_mysql_user` kind, which manages a MySQL or MariaDB account.
  *
- * Faults of its peers that it avoids: "changed" on every run with a plugin whose hash they cannot compute; a password for
- * MariaDB's root takes away its login by the socket, and one for the account in use locks the next run out; an account without
- * a password is created open to all; a password is silently ignored for an account that authenticates by the socket.
+ * It avoids these bugs of similar tools:
+ * - Every run reports a change if the tool cannot compute the hash for the account's plugin.
+ * - Setting a password for MariaDB's root account disables its socket authentication.
+ * - Changing the password of the login account locks out the next run.
+ * - An account without a password is created, and any client can log in to it.
+ * - A password is silently ignored for an account that uses socket authentication.
  *
- * Reported in ansible-collections/ansible.mysql#241, saltstack/salt#35353.
+ * See ansible-collections/ansible.mysql#241, saltstack/salt#35353.
  */
 
 import {
@@ -100,7 +103,10 @@ const dropAccount = (settings: Subject, { user }: UserFacts): readonly Operation
     user ? [`DROP USER ${account(settings.name, settings)};`] : [],
   );
 
-/** The plugin that the account is to have; undefined for MySQL's default, which depends on version and configuration. */
+/**
+ * Returns the authentication plugin that the account will use. Returns undefined for MySQL's default plugin, which
+ * depends on the server's version and configuration.
+ */
 const pluginOf = (settings: Account, { user, isMariadb }: UserFacts): string | undefined =>
   knownStrings([settings.plugin, user?.plugin ?? null, isMariadb ? nativePlugin : null])[0];
 
@@ -139,7 +145,10 @@ function opensToAll(settings: Account, facts: UserFacts): boolean {
   return facts.hash === "" && facts.user?.locked === true && settings.locked === false;
 }
 
-/** A socket plugin accepts only the host's user with the account's name, which is the client's default, or root with `become`. */
+/**
+ * Checks whether the step could log in with socket authentication. That requires the account name to match the
+ * operating system user, which holds for the client's default account and for root with `become`.
+ */
 const mayLogInBySocket = (settings: Account): boolean =>
   connectsToSocket(settings) && (settings.login_user ?? "root") === "root";
 
@@ -161,11 +170,14 @@ function locksOut(settings: Account, facts: UserFacts): boolean {
   );
 }
 
-/** Returns the hash to send instead of the password; undefined if the server has to hash the password. */
+/** Returns the hash to send instead of the password, or undefined if the server has to hash the password itself. */
 const hashToSend = (plugin: string | undefined, password: string, facts: UserFacts): string | undefined =>
   facts.isMariadb && !facts.rejectsHashes ? hashPassword(plugin, password) : undefined;
 
-/** MySQL rewrites passwords in its logs. MariaDB logs statements as it receives them. */
+/**
+ * Checks whether the password could appear in the server's logs. MySQL redacts passwords, but MariaDB logs statements
+ * verbatim.
+ */
 const mayLogPassword = (settings: Account, facts: UserFacts): boolean =>
   facts.isMariadb &&
   typeof settings.password === "string" &&
@@ -183,8 +195,8 @@ function warnOfLogging(settings: Account, facts: UserFacts): readonly Diagnostic
 }
 
 /**
- * Turns the query logs off if the login has the SUPER privilege; other logins must still be able to set passwords. The compound
- * statement only tests the privilege, because the server restores `sql_log_off` at its end.
+ * SQL that turns off the query logs if the login has the SUPER privilege, and does not fail for other logins. The
+ * compound statement only tests for the privilege, because the server restores `sql_log_off` when it ends.
  */
 const disableQueryLogs = `DELIMITER //
 BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN END; SET SESSION sql_log_off = 1; SET @permitted = 1; END//
@@ -214,7 +226,8 @@ function createOrAlter({
   if (typeof password === "string" && !isNewPlugin(desired, facts)) {
     const hash = hashPassword(plugin, password);
     const isSet = hash !== undefined ? hash === facts.hash : isPasswordUnchanged(prior, changing);
-    // Unlike ALTER USER, this keeps the account's other ways to authenticate. It comes before any unlocking.
+    // Unlike ALTER USER, SET PASSWORD keeps the account's other authentication methods. It must run before the account
+    // is unlocked.
     if (!isSet) statements.unshift(`SET PASSWORD FOR ${name} = ${secret(plugin, password, facts)};`);
   }
   if (statements.length > 0 && mayLogPassword(desired, facts)) statements.unshift(disableQueryLogs);

@@ -5,7 +5,10 @@ import { createHash } from "node:crypto";
 
 export const nativePlugin = "mysql_native_password";
 
-/** Returns the value that the plugin stores for the password; undefined if it is salted or the plugin is not known. */
+/**
+ * Returns the hash that an authentication plugin stores for a password, or undefined if the plugin salts its hashes or
+ * is not supported.
+ */
 export function hashPassword(plugin: string | undefined, password: string): string | undefined {
   if (plugin === nativePlugin) return `*${sha1(sha1(password)).toString("hex").toUpperCase()}`;
   return plugin === "ed25519" ? deriveEd25519Key(password).toString("base64").replace(/=+$/, "") : undefined;
@@ -14,8 +17,8 @@ export function hashPassword(plugin: string | undefined, password: string): stri
 const sha1 = (data: string | Buffer): Buffer => createHash("sha1").update(data).digest();
 
 /**
- * Derives the public key as in RFC 8032, section 5.1.5. MariaDB uses the password as the private key, whatever its length
- * (`plugin/auth_ed25519/ref10/keypair.c`), while `node:crypto` accepts only 32 bytes.
+ * Derives an Ed25519 public key from a password (RFC 8032, section 5.1.5). MariaDB uses a password of any length as the
+ * private key (`plugin/auth_ed25519/ref10/keypair.c`), while `node:crypto` accepts only 32 bytes.
  */
 function deriveEd25519Key(password: string): Buffer {
   const digest = createHash("sha512").update(password).digest().subarray(0, 32);

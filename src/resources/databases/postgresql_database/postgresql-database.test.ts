@@ -12,15 +12,20 @@ const read = (settings: PlainObject, rows: readonly string[]) =>
   readRows(kind, database(settings), postgresqlServer, rows);
 
 test.each<[string, PlainObject, readonly string[], string]>([
-  // CREATE DATABASE: only template0 may be copied with another encoding.
+  // CREATE DATABASE allows a different encoding only when it copies template0.
   [
-    "uses template0 for an encoding",
+    "uses template0 if an encoding is set",
     { encoding: "LATIN1" },
     [],
     'CREATE DATABASE "shop" TEMPLATE "template0"',
   ],
   ["changes the owner in place", { owner: "shop" }, existing, 'ALTER DATABASE "shop" OWNER TO "shop";'],
-  ["refuses another encoding", { encoding: "LATIN1" }, existing, "refused: in-place-update-unsupported"],
+  [
+    "refuses to change the encoding",
+    { encoding: "LATIN1" },
+    existing,
+    "refused: in-place-update-unsupported",
+  ],
   ["drops an absent database", { state: "absent" }, existing, 'DROP DATABASE "shop";'],
   [
     "refuses to drop a system database",
@@ -32,7 +37,7 @@ test.each<[string, PlainObject, readonly string[], string]>([
   expect(sqlText(kind.operate(database(settings), read(settings, rows)))).toContain(expected);
 });
 
-test("accepts another spelling of the encoding", () => {
+test("accepts an equivalent spelling of the encoding", () => {
   expect(kind.operate(database({ encoding: "utf-8" }), read({}, existing))).toEqual([]);
 });
 
@@ -42,7 +47,7 @@ test("refuses to delete a system database when its step is removed", () => {
   );
 });
 
-test("reports data loss if an absent database exists or could not be read", () => {
+test("reports data loss if a database that is declared absent exists or could not be read", () => {
   const absent = database({ state: "absent" });
   expect([{ database: {} }, undefined, {}].map((facts) => kind.dataLoss!.onApply!(absent, facts))).toEqual([
     true,

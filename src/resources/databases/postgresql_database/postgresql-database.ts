@@ -1,11 +1,14 @@
 /**
- * @module `conn3x_postgresql_database`: a database, with its owner and extensions.
+ * @module The `conn3x_postgresql_database` kind, which manages a PostgreSQL database, its owner and its extensions.
  *
- * Faults of its peers that it avoids: "new encoding is incompatible with the template" until `template0` is named; `utf-8` and
- * `UTF8` taken for different; a changed locale that replaces the database and its data; a stopped server taken for a database
- * that is gone; names with quotes or `=` that break the statement or the connection.
+ * It avoids these bugs of similar tools:
+ * - Creation fails with "new encoding is incompatible with the template" unless the user selects `template0`.
+ * - `utf-8` and `UTF8` are treated as different encodings.
+ * - Changing the locale replaces the database and destroys its data.
+ * - A stopped server is mistaken for a deleted database.
+ * - Names that contain quotes or `=` break the statement or the connection.
  *
- * Reported in ReinerNippes/nextcloud#121, geerlingguy/ansible-role-postgresql#151.
+ * See ReinerNippes/nextcloud#121, geerlingguy/ansible-role-postgresql#151.
  */
 
 import {
@@ -50,11 +53,11 @@ import { forgetServerDefaults, idOnServer, loginNames } from "../shared/settings
 import { type DatabaseSettings, databaseSettings } from "./schema.ts";
 
 interface DatabaseFacts extends PostgresqlServer {
-  /** The settings that can be altered; undefined where it does not exist. */
+  /** The current values of the settings that can be altered, or undefined if the database does not exist. */
   readonly database?: { readonly owner: string; readonly connection_limit: number };
-  /** The settings that are fixed when it is created. */
+  /** The current values of the settings that cannot change after the database is created. */
   readonly fixed?: PartialValues<DatabaseSettings>;
-  /** Extensions; asked only where some are wanted. */
+  /** The extensions that are installed in the database. They are only queried if the step lists extensions. */
   readonly installed?: readonly string[];
   readonly available?: readonly string[];
 }

@@ -13,7 +13,10 @@ const letters = (name: string): string =>
     .replace(/[^a-z0-9]/g, "")
     .replace(/^posix$/, "c");
 
-/** `UTF8` and `utf-8`, `en_US.UTF-8` and `en_US.utf8`. */
+/**
+ * Checks whether two names refer to the same encoding or locale, such as `UTF8` and `utf-8`, or `en_US.UTF-8` and
+ * `en_US.utf8`.
+ */
 const equivalent = (a: string, b: string): boolean => letters(a) === letters(b);
 
 const atCreation = { optional: true, hostEffect: false, check: badIdentifier } as const;

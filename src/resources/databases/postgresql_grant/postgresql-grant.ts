@@ -1,11 +1,15 @@
 /**
- * @module `conn3x_postgresql_grant`: the privileges of a role, read from the access lists in the catalogue.
+ * @module The `conn3x_postgresql_grant` kind, which manages a role's privileges. It reads them from the ACLs in the
+ * system catalogue.
  *
- * Faults of its peers that it avoids: `ALL`, or a schema without tables, is "changed" on every run; a privilege that is taken
- * out of the list stays granted; tables created since go unseen; default privileges apply to what the login creates, which is
- * nothing; an owner loses the rights to its own tables.
+ * It avoids these bugs of similar tools:
+ * - `ALL`, or a grant in a schema without tables, is reported as a change on every run.
+ * - A privilege that is removed from the list stays granted.
+ * - Tables that were created after the grant are not detected.
+ * - Default privileges apply to the objects of the login role, which never creates any.
+ * - An owner loses the privileges on its own tables.
  *
- * Reported in hashicorp/terraform-provider-postgresql#72, ansible/ansible#51073.
+ * See hashicorp/terraform-provider-postgresql#72, ansible/ansible#51073.
  */
 
 import {
@@ -42,14 +46,17 @@ import { idOnServer, loginNames } from "../shared/settings.ts";
 import { checkGrant, type GrantSettings, grantSettings } from "./schema.ts";
 import { type TargetName, targets } from "./targets.ts";
 
-/** All of its own members are missing where the database cannot be entered. */
+/** The current privileges of a role. Only the server's fields are set if Conn3x cannot connect to the database. */
 interface GrantFacts extends PostgresqlServer {
-  /** What the role holds on the objects, each combination once. */
+  /** The distinct combinations of privileges that the role holds on the selected objects. */
   readonly holdings?: readonly { readonly held: readonly string[]; readonly grantable: readonly string[] }[];
-  /** The privileges that this version of the server has for such objects. */
+  /** The privileges that this server version supports for the selected type of object. */
   readonly all?: readonly string[];
   readonly schemas?: readonly string[];
-  /** The objects to pick from, where the one that is named was not found. */
+  /**
+   * The names of the existing tables or sequences, for suggestions. It is only set if the configured object was not
+   * found.
+   */
   readonly names?: readonly string[] | null;
 }
 
@@ -122,7 +129,7 @@ const fromObjects = (grant: Grant): string =>
 
 function query(grant: Grant): string {
   const { aclType, names, objects } = targets[grant.on];
-  // A superuser grants and revokes as the owner.
+  // Only grants by the owner count, because PostgreSQL records a superuser's GRANT and REVOKE as the owner's.
   const privileges = (condition: string) =>
     `ARRAY(SELECT privilege_type FROM aclexplode(acl) WHERE grantee = ${granteeOid(grant)} AND grantor = owner AND ${condition} ORDER BY 1)`;
   const holding = jsonObject({ held: privileges("true"), grantable: privileges("is_grantable") });
@@ -137,7 +144,10 @@ function query(grant: Grant): string {
   );
 }
 
-/** A grant on no objects is in effect once it was applied, but was not there before: its removal revokes what came of it. */
+/**
+ * Checks whether a grant exists on the server. A grant that matches no objects exists only once Conn3x has applied it.
+ * It is thus not treated as adopted, and removing the step revokes the privileges that it granted later.
+ */
 function isInEffect(facts: GrantFacts, grant: Planned<GrantSettings>, made = false): boolean {
   const { holdings } = facts;
   if (holdings === undefined || missing(grant, facts).length > 0) return false;
@@ -155,7 +165,10 @@ const optionDiffers = (
   { holdings = [] }: GrantFacts,
 ): boolean => holdings.some(({ held, grantable }) => grantable.length !== (option ? held.length : 0));
 
-/** Of several objects, the first that differs stands for all. */
+/**
+ * Returns the observed values that differ from the grant. If it covers several objects, the first one that differs is
+ * reported.
+ */
 function observe(facts: GrantFacts, grant: Stored<GrantSettings>): PartialValues<GrantSettings> {
   const wanted = wantedPrivileges(grant, facts);
   return {

@@ -8,13 +8,17 @@ export interface Selection {
 }
 
 export interface Target {
-  /** The letter for its objects in `acldefault`. */
+  /** The letter that identifies the object type in PostgreSQL's `acldefault` function. */
   readonly aclType: string;
   /**
-   * A query for a row for each object: its `acl` and `owner`, and the SQL before GRANT (`prefix`) and after ON (`target`).
+   * Returns a query with one row per selected object. The columns are `acl`, `owner`, the SQL that precedes GRANT
+   * (`prefix`), and the SQL that follows ON (`target`).
    */
   readonly objects: (grant: Selection) => string;
-  /** Where `object` picks one: a query for the names to pick from. */
+  /**
+   * Returns a query for the names that `object` can refer to. It is only defined for targets that select a single
+   * object by name.
+   */
   readonly names?: (grant: Selection) => string;
 }
 
@@ -32,7 +36,7 @@ const listed = (
     `SELECT coalesce(${columns}acl, acldefault('${aclType}', ${ownerColumn(columns)})) AS acl, ${ownerColumn(columns)} AS owner, '' AS prefix, ${target} AS target FROM ${from(grant)}`,
 });
 
-/** @param columns what the names of a catalogue's columns begin with */
+/** Returns the name of a system catalogue's owner column, given the prefix of its column names, such as `rel`. */
 const ownerColumn = (columns: string): string => (columns === "dat" ? "datdba" : `${columns}owner`);
 
 function relations(
@@ -57,7 +61,11 @@ function relations(
   };
 }
 
-/** @param objectType the letter in `pg_default_acl` */
+/**
+ * Returns the grant target for the default privileges on future objects of one type.
+ *
+ * @param objectType the letter that identifies the object type in `pg_default_acl`
+ */
 const future = (aclType: string, objectType: string, keyword: string): Target => ({
   aclType,
   objects(grant) {
@@ -75,7 +83,7 @@ WHERE ${creator} AND n.oid = ${namespace(grant)}`;
 const tables = relations("r", "TABLE", "'r', 'p', 'v', 'm', 'f'");
 const sequences = relations("s", "SEQUENCE", "'S'");
 
-/** By the value of `on`. */
+/** The grant target for each value of the setting `on`. */
 export const targets = {
   database: listed(
     "d",
@@ -104,5 +112,5 @@ export const targets = {
   future_functions: future("f", "f", "FUNCTIONS"),
 } satisfies Record<string, Target>;
 
-/** A value of `on`. */
+/** A valid value of the `postgresql_grant` setting `on`. */
 export type TargetName = keyof typeof targets;

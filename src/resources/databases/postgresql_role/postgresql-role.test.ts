@@ -37,7 +37,7 @@ test.each<[string, PlainObject, readonly string[], string]>([
   expect(apply(settings, rows)).toContain(expected);
 });
 
-test("leaves unset attributes as the server has them", () => {
+test("leaves attributes unchanged if they are not configured", () => {
   expect(apply({}, existing)).toBe("");
 });
 
@@ -46,7 +46,7 @@ test("sends a hash instead of the password", () => {
   expect(apply({ password: "correct horse" }, [])).not.toContain("correct horse");
 });
 
-test("forgets a dropped role without reaching the server", () => {
+test("removes the step of a dropped role even if the server is unreachable", () => {
   expect(kind.remove(role({ state: "absent" }), { state: "unreadable", why: "is down" })).toEqual([]);
   expect(sqlText(kind.remove(role({}), { state: "unreadable", why: "is down" }))).toContain("refused");
 });

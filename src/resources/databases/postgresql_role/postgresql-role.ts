@@ -1,9 +1,13 @@
 /**
- * @module `conn3x_postgresql_role`: a role, with its password, memberships and session defaults.
+ * @module The `conn3x_postgresql_role` kind, which manages a PostgreSQL role, its password, memberships and session
+ * defaults.
  *
- * Faults of its peers that it avoids: "changed" on every run with SCRAM (ansible/ansible#49878), with a hash as the password
- * (community.postgresql#301), or where `pg_authid` may not be read; the password in the server's log; a `search_path` of several
- * schemas stored as one name; a driver for Python needed on the host.
+ * It avoids these bugs of similar tools:
+ * - Every run reports a change with SCRAM (ansible/ansible#49878), with a hash as the password
+ *   (community.postgresql#301), or if `pg_authid` is not readable.
+ * - The password appears in the server's log.
+ * - A `search_path` with several schemas is stored as a single name.
+ * - The host needs a Python database driver.
  */
 import {
   type ApplyRequest,
@@ -43,9 +47,12 @@ import { type RoleSettings, roleFlags, roleSettings } from "./schema.ts";
 import { hashPassword, isHashOf } from "./scram.ts";
 
 interface RoleFacts extends PostgresqlServer {
-  /** Its observed settings; undefined where it does not exist. */
+  /** The role's current settings, or undefined if the role does not exist. */
   readonly role?: PartialValues<RoleSettings>;
-  /** Empty without a password; undefined where the login may not read it, as on managed servers. */
+  /**
+   * The role's password hash. It is empty if the role has no password, and undefined if the login may not read it, as
+   * on managed servers.
+   */
   readonly hash?: string;
 }
 
@@ -137,7 +144,10 @@ ${selectJson({ hash: "coalesce(rolpassword, '')" }, `FROM pg_authid WHERE rolnam
 \\endif`;
 }
 
-/** What CREATE ROLE makes. Only what differs is named, since a login that is no superuser may not even say NOSUPERUSER. */
+/**
+ * The attributes that CREATE ROLE assigns by default. Statements list only the attributes that differ, because a login
+ * that is not a superuser may not even specify NOSUPERUSER.
+ */
 const newRole: PartialValues<RoleSettings> = {
   ...Object.fromEntries(roleFlags.map(({ name }) => [name, name === "inherit"])),
   connection_limit: -1,
@@ -196,7 +206,10 @@ const memberships = (
   ...without(present, wanted).map((group) => `REVOKE ${identifier(group)} FROM ${role};`),
 ];
 
-/** Parameters for which SET takes a literal as one element (GUC_LIST_QUOTE); FROM CURRENT stores the list as it is written. */
+/**
+ * Matches the list parameters for which SET would treat a string as a single element (GUC_LIST_QUOTE). They are set
+ * with FROM CURRENT, which stores the list verbatim.
+ */
 const listParameter = /^(?:search_path|temp_tablespaces|\w+_preload_libraries)$/i;
 
 const sessionDefaults = (role: string, settings: Desired<RoleSettings>["settings"]): readonly string[] => [

@@ -1,12 +1,15 @@
 /**
- * @module Passwords as PostgreSQL stores them in `pg_authid`: SCRAM-SHA-256 verifiers (RFC 5802, 5803, 7677). They are computed
- * here, so that the password reaches neither the host nor the server's log of statements.
+ * @module Computes the SCRAM-SHA-256 verifiers that PostgreSQL stores in `pg_authid` (RFC 5802, 5803, 7677). They are
+ * computed on the controller, so that the password never reaches the host or the server's statement log.
  */
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from "node:crypto";
 
 const scramPattern = /^SCRAM-SHA-256\$([1-9]\d*):([\w+/=]+)\$[\w+/=]+:[\w+/=]+$/;
 
-/** A role can store any verifier for itself: one with more iterations than these is replaced, not computed. */
+/**
+ * The highest iteration count of a stored verifier that is checked. A role can store an arbitrarily expensive verifier
+ * for itself, so one with a higher count is replaced without being checked.
+ */
 const mostIterations = 100_000;
 
 const isHash = (password: string): boolean =>
@@ -19,10 +22,17 @@ function verifier(password: string, salt: Buffer, iterations: number): string {
   return `SCRAM-SHA-256$${iterations}:${salt.toString("base64")}$${storedKey}:${key("Server Key").toString("base64")}`;
 }
 
+/**
+ * Returns a SCRAM verifier with a random salt for a password. A value that is already a SCRAM or MD5 hash is returned
+ * unchanged.
+ */
 export const hashPassword = (password: string): string =>
   isHash(password) ? password : verifier(password, randomBytes(16), 4096);
 
-/** A stored MD5 hash is never that of a plain password: it is to be replaced by a verifier. */
+/**
+ * Checks whether a stored hash matches a password. An MD5 hash never matches a plain-text password, so that it is
+ * upgraded to SCRAM.
+ */
 export function isHashOf(stored: string, password: string): boolean {
   if (isHash(password)) return stored === password;
   const [, iterations, salt] = scramPattern.exec(stored) ?? [];
@@ -30,7 +40,10 @@ export function isHashOf(stored: string, password: string): boolean {
   return verifier(password, Buffer.from(salt, "base64"), Number(iterations)) === stored;
 }
 
-/** Some clients rewrite such passwords before hashing (SASLprep, RFC 4013) and some do not: no verifier fits all. */
+/**
+ * Rejects passwords that SASLprep (RFC 4013) would change. Only some clients apply SASLprep before hashing, so no
+ * verifier would work for all of them.
+ */
 export const badPassword = (password: string): string | undefined =>
   password.normalize("NFKC") !== password || /[\p{Default_Ignorable_Code_Point}\u1680\u1806]/u.test(password)
     ? "must not contain invisible characters or compatibility characters such as ligatures, because clients hash them inconsistently"

@@ -1,6 +1,6 @@
 /**
- * @module Queries and statements through a database's own client on the host. SQL goes to its standard input, never into an
- * argument, and one run of it reads all objects of a kind on a server.
+ * @module Runs SQL through a database's command-line client on the host. The SQL is passed on standard input, never as
+ * an argument. A single client call reads all objects of one kind on a server.
  */
 
 import {
@@ -18,7 +18,10 @@ import {
 } from "../../framework/index.ts";
 import { type Login, loginNames, type ServerIdentity } from "./settings.ts";
 
-/** Runs SQL on the server that `login` names, prints a line for each row, and stops at the first error. */
+/**
+ * Builds a script that runs SQL on the server that `login` selects. The script prints one line per row, and stops at
+ * the first error.
+ */
 export interface Client {
   (login: Login, sql: string, purpose: "read" | "write"): Script;
   /** A query for one row that identifies the running server, whichever address, port or socket was used to reach it. */
@@ -36,7 +39,10 @@ export interface Queries<C, F, Q, O> {
   readonly parse: (rows: readonly string[], common: C, subject: Q) => F;
 }
 
-/** No row of a query is this one: each is JSON, or has several columns. */
+/**
+ * The row that marks the end of a query's output. It cannot clash with a real row, because those are JSON or have
+ * several columns.
+ */
 const endRow = "conn3x-end";
 
 const byServer = <Q extends Login>(subjects: readonly (Q | null)[]): readonly (readonly Q[])[] => [
@@ -52,7 +58,7 @@ export const queryFacts = <C, F, Q extends Login & Plain, O>(
   queries: Queries<C, F, Q, O>,
 ): FactQuery<F & ServerIdentity, Q | null, O> => ({
   subject: queries.subject,
-  // Hashes of passwords are among the rows.
+  // The rows may contain password hashes.
   hidesResponse: true,
   buildScript: (subjects) =>
     lines(
@@ -83,7 +89,7 @@ export const queryFacts = <C, F, Q extends Login & Plain, O>(
   },
 });
 
-/** One operation for all statements; none without any. */
+/** Returns one operation that runs all SQL statements, or no operation if there are no statements. */
 export const execute = (
   client: Client,
   login: Login,

@@ -1,5 +1,6 @@
 /**
- * @module The hooks that databases and their accounts share, because they can be dropped with `state = "absent"`.
+ * @module Provides the shared hooks for databases, accounts and roles, all of which can be dropped with
+ * `state = "absent"`.
  */
 import {
   asRefusal,
@@ -15,7 +16,11 @@ import {
 
 type State = { readonly state: MaybeUnknown<"present" | "absent"> };
 
-/** Declares the setting `state`. @param absent the effect of `absent`, as the end of a sentence */
+/**
+ * Declares the setting `state` for an object that can be dropped.
+ *
+ * @param absent the end of the sentence that describes the effect of `absent`
+ */
 export const droppableState = (absent: string) => ({ ...presence(absent), inheritsHostValue: true }) as const;
 
 /** Returns whether the settings declare that the object must not exist. */
@@ -55,7 +60,7 @@ export const databaseDataLoss = {
     (facts === undefined || facts.database !== undefined),
 };
 
-/** Returns an error if the name is that of one of the server's own databases. */
+/** Returns an error if `name` is a system database, which must never be dropped. */
 export const protectSystemDatabase = (systemNames: RegExp, name: string): readonly Diagnostic[] =>
   systemNames.test(name)
     ? [

@@ -1,5 +1,6 @@
 /**
- * @module MySQL (5.7 and newer) and MariaDB (10.4 and newer) through their client: logging in, quoting, and rows.
+ * @module Connects to MySQL 5.7+ and MariaDB 10.4+ through their command-line client, quotes SQL values, and parses
+ * result rows.
  */
 
 import { groupBy, raw, script, string } from "../../framework/index.ts";
@@ -32,7 +33,7 @@ export const badMysqlName =
     return badName(bytes)(name);
   };
 
-/** The second half of an account's name. */
+/** The declaration of the setting `host`, which is the host part of an account name (`USER@HOST`). */
 export const accountHost = string({
   optional: true,
   identity: true,
@@ -43,19 +44,22 @@ export const accountHost = string({
   check: badMysqlName(255),
 });
 
-/** Servers store it in lower case. */
+/** Returns the host part of an account name in lower case, as the server stores it. */
 export const hostOfAccount = ({ host }: { readonly host: string }): string => host.toLowerCase();
 
 export const account = (user: string, settings: { readonly host: string }): string =>
   `${literal(user)}@${literal(hostOfAccount(settings))}`;
 
-/** `NAME` or `NAME@HOST`, of an import id. */
+/** Parses an account in an import ID, which has the form `NAME` or `NAME@HOST`. */
 export function parseAccount(text: string): { readonly name: string; readonly host?: string } {
   const at = text.lastIndexOf("@");
   return at < 0 ? { name: text } : { name: text.slice(0, at), host: text.slice(at + 1) };
 }
 
-/** Executable comments: MariaDB skips those for MySQL 5.7, and MySQL those with an M. */
+/**
+ * Returns SQL that runs one fragment on MySQL and the other on MariaDB. It uses executable comments: MariaDB skips
+ * those for MySQL 5.7, and MySQL skips those that are marked with `M`.
+ */
 export const byDialect = (sql: { readonly mysql: string; readonly mariadb: string }): string =>
   `/*!50700 ${sql.mysql} */ /*M! ${sql.mariadb} */`;
 
@@ -64,11 +68,12 @@ export const mysql: Client = (login, sql, purpose) => {
   const isSocket = host?.startsWith("/");
   const options = [
     ...(host === null ? [] : [`--${isSocket ? "socket" : "host"}=${host}`]),
-    // With "localhost" the client would ignore the port, and reach another server by the socket.
+    // TCP is forced, because for "localhost" the client would ignore the port and might reach a different server
+    // through the socket.
     ...(port === null || isSocket ? [] : [`--port=${port}`, "--protocol=tcp"]),
     ...(user === null ? [] : [`--user=${user}`]),
   ];
-  // Quoting must not depend on the server's mode.
+  // sql_mode is cleared, so that quoting does not depend on the server's configuration.
   const session = `SET SESSION sql_mode = '', lock_wait_timeout = ${purpose === "read" ? 20 : 60};`;
   return script`(
 if command -v mariadb >/dev/null 2>&1; then set -- mariadb
@@ -84,16 +89,22 @@ printf '%s\n' ${session} ${sql} | "$@" --batch --skip-column-names --skip-force 
 // MariaDB has no `server_uuid`. Two servers on one machine cannot share a data directory.
 mysql.serverQuery = "SELECT @@hostname, @@port, @@socket, @@datadir, @@server_id;";
 
-/** Without a home, since a password in `~/.my.cnf` would win. */
+/**
+ * Returns a script that passes the password to the client. It also overrides HOME, because a password in `~/.my.cnf`
+ * would take precedence.
+ */
 const withPassword = (password: string) => script`export HOME=/nonexistent MYSQL_PWD=${password}`;
 
 const escapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", 0: "\0" };
 
-/** The columns of a row as `--batch` prints it. */
+/** Splits a row of the client's `--batch` output into its unescaped columns. */
 export const columnsOf = (row: string): readonly string[] =>
   row.split("\t").map((column) => column.replace(/\\(.)/g, (_, letter: string) => escapes[letter] ?? letter));
 
-/** For rows whose first column says what they are: the other columns of those with a tag. */
+/**
+ * Groups rows by their first column, the tag. Returns a function that looks up the remaining columns of all rows with a
+ * given tag.
+ */
 export function rowsByTag(rows: readonly string[]): (tag: string) => readonly (readonly string[])[] {
   const groups = groupBy(rows.map(columnsOf), ([tag]) => tag);
   return (tag) => (groups.get(tag) ?? []).map((columns) => columns.slice(1));

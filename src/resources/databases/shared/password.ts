@@ -1,6 +1,4 @@
-/**
- * @module The write-only password of an account in a database.
- */
+/** @module Declares the write-only password setting of database accounts and roles. */
 import { bool, type Changing, string, topName } from "../../framework/index.ts";
 
 export const passwordSettings = (description: string, check?: (password: string) => string | undefined) => ({
@@ -20,7 +18,10 @@ export const passwordSettings = (description: string, check?: (password: string)
   }),
 });
 
-/** For a hash that cannot be verified: whether the password was set before, and neither edited nor changed by hand since. */
+/**
+ * Checks whether the password was applied earlier and has not changed since, either in the configuration or on the
+ * server. It is used when the stored hash cannot be verified.
+ */
 export const isPasswordUnchanged = (
   prior: { readonly password_intact: boolean | null } | undefined,
   changing: Changing | undefined,

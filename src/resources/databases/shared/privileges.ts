@@ -1,5 +1,6 @@
 /**
- * @module Lists of privileges, in any order and letter case, with `ALL` for whatever the server has.
+ * @module Handles lists of database privileges. Order and letter case are ignored, and `ALL` expands to the privileges
+ * that the server supports.
  */
 import {
   bool,
@@ -21,7 +22,7 @@ export const privilegeSettings = {
     description:
       'The complete list of privileges to grant, such as `["SELECT", "INSERT"]` or `["ALL"]`. Any other privileges on the same object are revoked, so `[]` revokes all of them.',
     equivalent: (a, b) => isSameSet(a.map(spelled), b.map(spelled)),
-    // They stand in SQL without quotes.
+    // Privileges are inserted into SQL without quoting, so they must be plain words.
     check: (privileges) =>
       privileges.every((privilege) => /^\w+(?: \w+)*$/.test(privilege))
         ? undefined
@@ -38,10 +39,10 @@ export const privilegeSettings = {
 };
 
 /**
- * The privileges as the server lists them.
+ * Converts configured privileges to the names that the server reports.
  *
- * @param all what `ALL` stands for
- * @param aliases the server's names for those that it also knows by another
+ * @param all the privileges that `ALL` expands to
+ * @param aliases a map from alternative privilege names to the server's names
  */
 export function expandPrivileges(
   privileges: MaybeUnknown<readonly string[] | null>,
@@ -54,7 +55,7 @@ export function expandPrivileges(
   return [...new Set(names.flatMap((name) => (name === "ALL" ? all : name)))];
 }
 
-/** An error for each privilege that the server does not have for such an object. */
+/** Returns an error for each privilege that the server does not support for the type of object. */
 export const unknownPrivileges = (wanted: readonly string[], all: readonly string[]): readonly Diagnostic[] =>
   without(wanted, all).map((name) => ({
     ...errorAt(

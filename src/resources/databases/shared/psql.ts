@@ -1,6 +1,4 @@
-/**
- * @module PostgreSQL through psql(1): logging in, quoting, and queries whose rows are JSON.
- */
+/** @module Connects to PostgreSQL through psql(1), quotes SQL values, and builds queries that return JSON rows. */
 
 import { lines, type Plain, ResponseError, raw, runAsUser, script } from "../../framework/index.ts";
 import { type Client, queryFacts, requireServerSocket } from "./client.ts";
@@ -11,19 +9,28 @@ export const postgresqlLogin = loginSettings({
   user: "The role to log in as. If omitted, `psql` runs as the operating system user `postgres` when the effective user is root, as it is with `become`. Otherwise it runs as the effective user.",
 });
 
-/** Longer names are cut off without an error (NAMEDATALEN), and would never be found again. */
+/**
+ * Validates a PostgreSQL identifier. The server silently truncates names to 63 bytes (NAMEDATALEN), so a longer name
+ * would never be found again.
+ */
 export const badIdentifier = badName(63);
 
 export const identifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
-/** Means the same whatever `standard_conforming_strings` is. */
+/** Quotes a string as an SQL escape string literal, which does not depend on `standard_conforming_strings`. */
 export const literal = (text: string): string => `E'${text.replace(/['\\]/g, "$&$&")}'`;
 
-/** As a connection string, since psql takes a bare name with `=` in it for one. */
+/**
+ * Returns the psql command that connects to a database. It uses a connection string, because psql would misread a bare
+ * name that contains `=` as one.
+ */
 export const connect = (database: string): string =>
   `\\connect -reuse-previous=on ${identifier(`dbname='${database.replace(/['\\]/g, "\\$&")}'`)}`;
 
-/** Runs the query in a database, and skips it where there is none to connect to. */
+/**
+ * Wraps a query so that it runs in the given database. The query is skipped if the database does not exist or does not
+ * accept connections.
+ */
 export const inDatabase = (database: string, query: string): string =>
   `SELECT EXISTS (SELECT FROM pg_database WHERE datname = ${literal(database)} AND datallowconn AND datconnlimit <> -2) AS connectable \\gset
 \\if :connectable
@@ -31,7 +38,10 @@ ${connect(database)}
 ${query}
 \\endif`;
 
-/** Concurrent changes of one catalogue row fail with "tuple concurrently updated". */
+/**
+ * Returns the lock key that serialises PostgreSQL changes on a host. Concurrent changes to one catalogue row would fail
+ * with "tuple concurrently updated".
+ */
 export const oneAtATime = (): string => "postgresql";
 
 export const psql: Client = (login, sql, purpose) => {
@@ -42,7 +52,8 @@ export const psql: Client = (login, sql, purpose) => {
     PGPASSWORD: login.login_password,
     PGCONNECT_TIMEOUT: 10,
     PGCLIENTENCODING: "UTF8",
-    // The owner of a database must not get functions of its own run by a superuser (CVE-2018-1058).
+    // A fixed search_path prevents a database's owner from making a superuser run the owner's functions
+    // (CVE-2018-1058).
     PGOPTIONS: `-c search_path=pg_catalog -c ${purpose === "read" ? "statement_timeout=20s" : "lock_timeout=60s"}`,
   }).flatMap(([name, value = null]) => (value === null ? [] : script`export ${`${name}=${value}`}`));
   // libpq accepts a list of hosts, and treats each absolute path as the directory of a socket.
@@ -58,7 +69,7 @@ ${login.login_user === null ? asPostgresIfRoot : asActingUser}
 )`;
 };
 
-// The cluster's system identifier would not do: replicas and restored base backups share it.
+// The cluster's system identifier is not unique enough, because replicas and restored base backups share it.
 psql.serverQuery =
   "SELECT jsonb_build_array(extract(epoch FROM pg_postmaster_start_time()), current_setting('port'));";
 
@@ -66,7 +77,10 @@ const client = "psql -XqAtw -v ON_ERROR_STOP=1 -d postgres";
 const input = script`printf '%s\n' "$c3x_sql"`;
 const asActingUser = script`${input} | ${raw(client)}`;
 
-/** Root owns `/`: that is found out without a process. */
+/**
+ * A script that runs psql as the user `postgres` if the effective user is root. Testing who owns `/` detects root
+ * without starting a process.
+ */
 const asPostgresIfRoot = script`if [ -O / ]; then ${runAsUser({ user: "postgres", command: `exec ${client}`, input })}
 else ${asActingUser}; fi`;
 
@@ -77,7 +91,11 @@ export interface PostgresqlServer extends ServerIdentity {
   readonly databases: readonly string[];
 }
 
-/** A query for one row, a JSON object. @param members SQL expressions by name */
+/**
+ * Returns a query that selects a JSON object for each row.
+ *
+ * @param members the SQL expression for each property of the object
+ */
 export const selectJson = (members: Readonly<Record<string, string>>, from = ""): string =>
   `SELECT ${jsonObject(members)} ${from};`;
 
@@ -86,7 +104,10 @@ export const jsonObject = (members: Readonly<Record<string, string>>): string =>
     .map(([name, sql]) => `'${name}', ${sql}`)
     .join(", ")})`;
 
-/** Facts that are the members of all rows of `each`, which are {@link selectJson}s, and those of the server. */
+/**
+ * Defines the fact query of a PostgreSQL kind. `each` must return {@link selectJson} queries, whose rows are merged
+ * with the facts about the server.
+ */
 export const postgresqlFacts = <F extends PostgresqlServer, Q extends Login & Plain, O>(
   subject: (settings: O) => Q | null,
   each: (subject: Q) => string,

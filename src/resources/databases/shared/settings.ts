@@ -1,6 +1,4 @@
-/**
- * @module Settings that the kinds for PostgreSQL and MySQL share: how the server is reached, and names in it.
- */
+/** @module Provides the connection settings, validators and id hooks that the PostgreSQL and MySQL kinds share. */
 
 import {
   type Attribute,
@@ -14,10 +12,14 @@ import {
   string,
 } from "../../framework/index.ts";
 
-/** Flags of a setting that stays as the server has it unless it is set. */
+/** The flags of a setting that keeps its current value on the server unless it is configured. */
 export const keptUnlessSet = { optional: true, computed: true, observed: true } as const;
 
-/** @param bytes the longest name that the server keeps whole */
+/**
+ * Returns a validator for the name of a database object.
+ *
+ * @param bytes the maximum length that the server stores without truncation
+ */
 export const badName =
   (bytes: number) =>
   (name: string): string | undefined =>
@@ -32,7 +34,10 @@ export const badCount =
       ? undefined
       : `must be a whole number from ${least} to ${most}`;
 
-/** None of them is part of the identity: another way to the same server must not drop and create a database. */
+/**
+ * Declares the settings for connecting to a database server. None of them forces replacement, because a different route
+ * to the same server must not drop and recreate a database.
+ */
 export const loginSettings = (description: { readonly host: string; readonly user: string }) => ({
   login_host: string({ optional: true, description: description.host, check: badName(255) }),
   login_port: number({
@@ -65,7 +70,7 @@ export const lockOut = persistentErrorAt(
 /** The declarations that {@link loginSettings} returns. */
 export type LoginSettings = ReturnType<typeof loginSettings>;
 
-/** The settings with which a client reaches a server. */
+/** The settings that a client uses to connect to a database server. */
 export type Login = Stored<LoginSettings>;
 
 const serverNames = ["login_host", "login_port"] as const;
@@ -77,15 +82,17 @@ export const loginNames = [...serverNames, "login_user", "login_password"] as co
 
 /** The part of the facts of every database kind that identifies the server. */
 export interface ServerIdentity {
-  /** The result of `Client.serverQuery`. It is only compared within one run. */
+  /**
+   * The result of the client's `serverQuery`, which identifies the running server. It is only compared within one run.
+   */
   readonly serverId: string;
 }
 
 /**
- * Returns the hooks of an id that also names the server, unless it is the default one.
+ * Returns the id hooks for a database object. The id includes the server's address, unless the default server is used.
  *
  * @param format returns the name of the object on its server
- * @param canonicalName returns the name as the server compares it. Default: the result of `format`.
+ * @param canonicalName returns the name in the form that the server compares. Defaults to `format`.
  */
 export const idOnServer = <S extends LoginSettings, F extends ServerIdentity = ServerIdentity>(
   from: readonly SettingName<S>[],
@@ -108,9 +115,9 @@ export const idOnServer = <S extends LoginSettings, F extends ServerIdentity = S
 });
 
 /**
- * Returns a `plan.modify` hook. It plans the settings that the configuration leaves to the server as unknown when the server
- * changes, or when a dropped object is created again. A new role must not inherit the attributes of the old one, such as being a
- * superuser.
+ * Returns a `plan.modify` hook that marks unconfigured, server-assigned settings as unknown when the server changes or
+ * a dropped object is recreated. This prevents a new role from inheriting the old role's attributes, such as superuser
+ * status.
  */
 export const forgetServerDefaults =
   <S extends SettingDeclarations & LoginSettings & { readonly state: Attribute<string> }>(declarations: S) =>

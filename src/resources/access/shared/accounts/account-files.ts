@@ -1,6 +1,7 @@
 /**
- * @module Users and groups on hosts without shadow-utils, such as Alpine. BusyBox has no usermod or groupmod, so the files are
- * edited, by BusyBox's own protocol: `FILE+` is created exclusively as the lock, filled, and renamed.
+ * @module Manages users and groups on hosts without shadow-utils, such as Alpine. BusyBox has no usermod or groupmod,
+ * so the account files are edited directly. Edits follow BusyBox's locking protocol: create `FILE+` exclusively, write
+ * it, and rename it to `FILE`.
  */
 
 import {
@@ -27,13 +28,16 @@ const prologue = lines([cloneFile, raw(accountFilesLibrary)]);
 const edit = (file: string, name: string, value: string | number, program: string): Script =>
   script`c3x_edit ${file} ${name} ${value} ${program}`;
 
-/** It replaces the line that an interrupted run may have left. */
+/**
+ * Returns a script that appends an entry to an account file. It replaces any entry with the same name that an
+ * interrupted run left behind.
+ */
 const add = (file: string, name: string, rest: string): Script =>
   edit(file, name, `${name}:${rest}`, "$1 != name { print } END { print value }");
 
 const drop = (file: string, name: string): Script => edit(file, name, "", "$1 != name");
 
-/** @param field counted from 1 */
+/** Returns a script that sets one field of an entry in an account file. Fields are numbered from 1. */
 const set = (file: string, name: string, field: number, value: string | number): Script =>
   edit(file, name, value, `$1 == name { $${field} = value } { print }`);
 
@@ -53,7 +57,10 @@ const deleteGroup = (name: string): Script => inGroupFiles((file) => drop(file, 
 const addGroup = (name: string, gid: number): Script =>
   lines([add("gshadow", name, "!::"), add("group", name, `x:${gid}:`)]);
 
-/** The lowest number that is neither a uid nor a gid, from where BusyBox's adduser starts. */
+/**
+ * Returns the lowest ID that is not in use as a UID or GID. The search starts at the same number as in BusyBox's
+ * adduser.
+ */
 function freeId({ users, groups }: AccountDatabase, isSystem: boolean): number {
   const taken = new Set([
     ...[...users.values()].map(({ uid }) => uid),
@@ -64,7 +71,10 @@ function freeId({ users, groups }: AccountDatabase, isSystem: boolean): number {
   return id;
 }
 
-/** The line in passwd comes last: with it the user exists. */
+/**
+ * Returns a script that creates a user. The passwd entry is written last, so that the user only exists once everything
+ * else is in place.
+ */
 function addUser(user: NewUser, database: AccountDatabase): Script {
   const {
     name,
@@ -83,7 +93,10 @@ function addUser(user: NewUser, database: AccountDatabase): Script {
   ]);
 }
 
-/** Runs in the directory that holds a home, which is `./$c3x_name` there and which nobody else can exchange. */
+/**
+ * Returns a script that runs `work` in the parent of a home directory, where the home is `./$c3x_name`. It fails if
+ * users other than root can modify the parent.
+ */
 const besideHome = (home: string, parents: boolean, work: Script): Script => script`( set +e
 ${enterParentDirectory(home, false, parents)}
 ${enterEntryFunction}
@@ -91,7 +104,10 @@ ${enterEntryFunction}
 ${work}
 )`;
 
-/** It is filled before it is given away. One that exists is left alone, as by useradd. */
+/**
+ * Returns a script that creates a home directory, and copies /etc/skel into it before changing its owner. Like useradd,
+ * it leaves an existing directory unchanged.
+ */
 const createHome = (home: string, owner: string): Script =>
   script`[ -e ${home} ] || ${besideHome(
     home,
@@ -101,15 +117,19 @@ const createHome = (home: string, owner: string): Script =>
 find . -depth -exec chown -h ${owner} {} +`,
   )}`;
 
-/** A home like `/` or `/var/empty` is not the user's. */
+/**
+ * Returns a script that runs `work` only if the user owns its home directory. This protects shared homes such as `/`
+ * and `/var/empty`.
+ */
 const ifOwnHome = ({ home, uid }: User, work: Script): Script =>
   script`if [ -d ${home} ] && [ ! -L ${home} ] && [ "$(stat -c %u ${home})" = ${uid} ]; then
 ${work}
 fi`;
 
 /**
- * Ends the script unless `mv` can rename the home into the working directory. Otherwise it would copy and delete by name, and the
- * user could replace a directory with a link meanwhile. rename(2) needs the same mount, and on Btrfs the same subvolume.
+ * Returns a script that exits unless `mv` can rename the home directory into the working directory. Otherwise `mv`
+ * would copy and delete files by path, and the user could swap a directory for a symbolic link in the meantime.
+ * rename(2) requires the same mount, and on Btrfs the same subvolume.
  */
 const requireSameFileSystem = (
   home: string,
@@ -118,8 +138,8 @@ const requireSameFileSystem = (
   c3x_refuse ${`is on a different file system than ${home}, and only usermod can copy a home directory safely. Install the package shadow in an earlier step, or move the directory manually while the user cannot log in`}`;
 
 /**
- * Gives the user's files in the home to the new uid. The user can log in meanwhile and put another owner's file in the place of a
- * listed one, so the owner is checked again once the file is held.
+ * Returns a script that transfers the user's files in the home directory to a new UID. The user could replace a listed
+ * file with another owner's file in the meantime, so the owner is checked again once the file is pinned.
  */
 function changeFileOwners({ home, uid }: User, newUid: number): Script {
   const action = script`c3x_act() { find "$@" -prune -user ${uid} -exec chown -h ${newUid} {} +; }`;

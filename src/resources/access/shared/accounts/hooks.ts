@@ -1,6 +1,4 @@
-/**
- * @module The hooks that users and groups share.
- */
+/** @module Provides the hooks that the `user` and `group` kinds share. */
 
 import {
   type AccountDatabase,
@@ -14,7 +12,10 @@ import { accountFiles } from "./account-files.ts";
 import { shadowUtils } from "./shadow-utils.ts";
 import type { AccountTools } from "./tools.ts";
 
-/** The part of an account's diff that {@link planHostChoices} uses. `N` is the names of the settings that the host chooses. */
+/**
+ * The diff methods that are needed to plan the host-assigned values of an account. `N` is the union of those settings'
+ * names.
+ */
 interface AccountDiff<N> {
   get(name: "state"): Plain;
   prior(name: "state"): Plain;
@@ -26,9 +27,10 @@ interface AccountDiff<N> {
 }
 
 /**
- * Plans the values that the host chooses for an account. They are unknown if it may be created, and null if it is deleted.
+ * Plans the values that the host assigns to an account, such as its UID. They are unknown if the account may be
+ * created, and null if it is deleted.
  *
- * @param names the settings that the host chooses unless they are configured
+ * @param names the settings that the host assigns unless they are configured
  */
 export function planHostChoices<N extends string>(diff: NoInfer<AccountDiff<N>>, names: readonly N[]): void {
   const isAbsent = diff.get("state") === "absent";
@@ -43,7 +45,10 @@ type FailureRequest = Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & {
   readonly settings: Parameters<typeof isDesiredAbsent>[0] & { readonly name: string };
 };
 
-/** Returns a `read.onFailure` hook. It reports nothing in a plan, or when the step of an absent account is removed. */
+/**
+ * Returns a `read.onFailure` hook that refuses to change an account that could not be read. The hook reports nothing
+ * during planning, or when a step with `state = "absent"` is removed.
+ */
 export const refuseUnreadableAccount =
   (noun: "user" | "group") =>
   ({ settings, failure, phase }: FailureRequest): readonly Refusal[] =>
@@ -51,6 +56,9 @@ export const refuseUnreadableAccount =
       ? []
       : [readFailureRefusal(`The ${noun} ${settings.name}`, failure)];
 
-/** Returns the tools that change the accounts of a host. */
+/**
+ * Selects the implementation that changes accounts on a host: shadow-utils if it is installed, and direct file edits
+ * otherwise.
+ */
 export const toolsFor = ({ hasShadowUtils }: AccountDatabase): AccountTools =>
   hasShadowUtils ? shadowUtils : accountFiles;

@@ -1,6 +1,4 @@
-/**
- * @module Users and groups with useradd(8) and its relatives.
- */
+/** @module Manages users and groups with useradd(8) and the other shadow-utils programs. */
 import { posix } from "node:path";
 import {
   lines,
@@ -25,13 +23,19 @@ const options = ({ uid, gid, comment, home, shell }: UserFields): readonly strin
   ...option("-s", shell),
 ];
 
-/** The tools create, move, give away and delete a home by its name, and follow links above it. */
+/**
+ * Returns a script that fails if other users can modify the path to a home directory. shadow-utils accesses the home by
+ * path, and follows symbolic links in its parent directories.
+ */
 const checkHome = (home: string): Script => script`( set +e
 ${walkFunctions}
 ${requireTrustedLocation(home, "is in a directory that other users can change, so usermod, useradd and userdel could be redirected to another path. Create, move or delete this home directory manually, and turn off create_home, move_home or remove_home")}
 ) || exit`;
 
-/** `userdel -r`, and `usermod -m` across file systems, also empty every file system that is mounted in the home. */
+/**
+ * Returns a script that fails if a home directory contains a mount point. `userdel -r`, and `usermod -m` across file
+ * systems, would delete the contents of the mounted file system.
+ */
 const requireNoMounts = (
   home: string,
 ): Script => script`( cd -P -- ${home} 2>/dev/null && [ -r /proc/self/mountinfo ] || exit 0
@@ -42,13 +46,17 @@ printf '%s\n' ${`The home directory ${home} cannot be moved or deleted, because 
 exit 1
 ) || exit`;
 
-/** The exit status of usermod(8) if it cannot move the home. It has changed passwd by then. */
+/**
+ * The exit status with which usermod(8) reports that it could not move the home directory. It has already updated
+ * /etc/passwd at that point.
+ */
 const cannotMoveHome = 12;
 
 /**
- * Creates the parent of the new home, as `useradd -m` does, and runs `usermod -m`. If the move fails, the old home is restored in
- * passwd. Otherwise the next apply would find nothing to change, and the data would stay behind.
- * The location is checked again, because a new parent inherits a default ACL whatever the umask is.
+ * Returns a script that creates the parent of the new home directory, as `useradd -m` does, and runs `usermod -m`. If
+ * the move fails, the old path is restored in /etc/passwd, because the next apply would otherwise see no change and
+ * leave the data behind. The location is checked again, because a new parent directory inherits a default ACL
+ * regardless of the umask.
  */
 const moveHome = (name: string, from: string, to: string, usermod: Script): Script =>
   script`[ ! -d ${from} ] || (umask 022 && mkdir -p -- ${posix.dirname(to)}) || exit
@@ -82,12 +90,12 @@ export const shadowUtils: AccountTools = {
     removesHome
       ? lines([checkHome(home), requireNoMounts(home), script`userdel -r -- ${name}`])
       : script`userdel -- ${name}`,
-  // printf is built into dash, ash and bash.
+  // printf is a builtin in dash, ash and bash, so the hash does not appear in the process list.
   setPassword: (name, field) => script`printf '%s:%s\n' ${name} ${field} | chpasswd -e`,
   setLocked: (name, isLocked) => script`usermod ${isLocked ? "-L" : "-U"} -- ${name}`,
-  // A number of days, since a date is read in the host's time zone.
+  // The expiry is passed as a number of days, because chage would interpret a date in the host's time zone.
   setExpiry: (name, day) => script`chage -E ${day ?? -1} -- ${name}`,
-  // Unlike usermod -G, it works for the users of a directory service.
+  // Unlike usermod -G, gpasswd also works for users from a directory service.
   setMember: (group, user, isMember) => script`gpasswd ${isMember ? "-a" : "-d"} ${user} ${group} >/dev/null`,
   addGroup: (name, gid, isSystem) =>
     script`groupadd ${[...flag("-r", isSystem), ...option("-g", gid), "--", name]}`,

@@ -1,5 +1,6 @@
 /**
- * @module What changes users and groups on a host: shadow-utils where it has them, else edits of the files.
+ * @module Defines the interface for changing users and groups. It is implemented with shadow-utils and with direct file
+ * edits.
  */
 
 import {
@@ -12,10 +13,12 @@ import {
   type User,
 } from "../../../framework/index.ts";
 
-/** Fields of an account; undefined ones stay as they are, or get the host's default. */
+/**
+ * The passwd fields to set for a user. An undefined field is left unchanged, or gets the host's default for a new user.
+ */
 export interface UserFields {
   readonly uid?: number | undefined;
-  /** Of the primary group. */
+  /** The ID of the user's primary group. */
   readonly gid?: number | undefined;
   readonly comment?: string | undefined;
   readonly home?: string | undefined;
@@ -28,20 +31,28 @@ export interface NewUser extends UserFields {
   readonly createsHome: boolean;
 }
 
-/** Each returns shell text that runs under `set -e`. */
+/** Builds the shell scripts that change users and groups. All scripts are run under `set -e`. */
 export interface AccountTools {
-  /** Functions that the other scripts need. */
+  /** The definitions of the shell functions that the other scripts call. */
   readonly prologue: Script;
-  /** A shell word: the directory that holds the homes of new users by default. */
+  /** A shell word that expands to the default parent directory of new home directories. */
   readonly homeBase: Script;
-  /** Without a `gid` it gets a group of its own name. Its password is `*`: none, and not locked. */
+  /**
+   * Returns a script that creates an unlocked user without a password (`*`). If `gid` is unset, it also creates a group
+   * with the user's name.
+   */
   addUser(user: NewUser, database: AccountDatabase): Script;
   changeUser(user: User, fields: UserFields, movesHome: boolean): Script;
   deleteUser(user: User, removesHome: boolean, database: AccountDatabase): Script;
-  /** @param field the second field of shadow(5); it gets into no process's arguments */
+  /**
+   * Returns a script that sets the password field of shadow(5). The value never appears in the arguments of a process.
+   */
   setPassword(name: string, field: string): Script;
   setLocked(name: string, isLocked: boolean): Script;
-  /** @param day since 1970-01-01; null: never */
+  /**
+   * Returns a script that sets the account's expiry date, in days since 1970-01-01. Null means that the account never
+   * expires.
+   */
   setExpiry(name: string, day: number | null): Script;
   setMember(group: string, user: string, isMember: boolean): Script;
   addGroup(name: string, gid: number | undefined, isSystem: boolean, database: AccountDatabase): Script;
@@ -49,12 +60,14 @@ export interface AccountTools {
   deleteGroup(name: string): Script;
 }
 
-/** The key under which changes of users and groups take turns on a host: they share its files and locks. */
+/** Returns the lock key that serialises all user and group changes on a host, because they edit the same files. */
 export const accountsLock = (): string => "/etc/passwd";
 
 /**
- * Runs the commands until one fails; no operation without commands.
- * @param mayTakeLong whether they go through a home directory
+ * Returns one operation that runs the commands and stops at the first failure, or no operation if there are no
+ * commands.
+ *
+ * @param mayTakeLong whether the commands traverse a home directory
  */
 export const accountOperations = (
   { prologue }: AccountTools,

@@ -1,5 +1,6 @@
 /**
- * @module Normalises a public key. OpenSSH accepts several spellings of one key, and a revocation must find all of them.
+ * @module Normalises SSH public keys. OpenSSH accepts several encodings of the same key, and revoking a key must match
+ * all of them.
  */
 
 /** Signature algorithms that OpenSSH accepts in place of a key type: `sshkey_read` in sshkey.c. */
@@ -19,7 +20,10 @@ const shortNames = new Map([
 
 const normaliseType = (name: string): string => algorithmTypes.get(name) ?? name;
 
-/** Returns `TYPE BASE64` as ssh-keygen(1) writes it, or undefined unless the text is a whole key of that type. */
+/**
+ * Normalises a public key to `TYPE BASE64`, as ssh-keygen(1) writes it. Returns undefined if the text is not a complete
+ * key of the given type.
+ */
 export function canonicalKey(writtenType: string, text: string): string | undefined {
   const base64 = text.replace(/[\f\v]/g, "");
   const wire = Buffer.from(base64, "base64");
@@ -37,7 +41,10 @@ export function canonicalKey(writtenType: string, text: string): string | undefi
   return `${type} ${Buffer.concat([type, ...normalised].map(encodeField)).toString("base64")}`;
 }
 
-/** A key is a sequence of strings with lengths (RFC 4253, 6.6). Returns undefined for one that was cut off in copying. */
+/**
+ * Splits an encoded key into its length-prefixed fields (RFC 4253, section 6.6). Returns undefined if the key is
+ * truncated.
+ */
 function splitFields(wire: Buffer): readonly string[] | undefined {
   const fields: string[] = [];
   let end = 0;
@@ -57,7 +64,10 @@ function encodeField(field: string): Buffer {
 
 const withoutTerminator = (name: string): string => (name.endsWith("\0") ? name.slice(0, -1) : name);
 
-/** An `mpint` keeps one zero before a byte with the high bit set (RFC 4251, 5). */
+/**
+ * Removes redundant leading zeros from an `mpint`. One zero is kept before a byte whose high bit is set (RFC 4251,
+ * section 5).
+ */
 function withoutLeadingZeros(integer: string): string {
   let start = 0;
   while (integer[start] === "\0" && integer.charCodeAt(start + 1) < 0x80) start++;

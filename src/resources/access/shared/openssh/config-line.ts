@@ -1,16 +1,14 @@
-/**
- * @module Lines of ssh_config(5) and sshd_config(5), and OpenSSH's own verdict on some of them.
- */
+/** @module Parses lines of ssh_config(5) and sshd_config(5), and validates options with the host's OpenSSH programs. */
 
 import { didYouMean, hasLineBreak, type Script, type Show, script } from "../../../framework/index.ts";
 
 export interface Option {
-  /** In lower case: OpenSSH ignores it. */
+  /** The option's keyword in lower case. OpenSSH keywords are case-insensitive. */
   readonly keyword: string;
   readonly value: string;
 }
 
-/** `Keyword value` or `Keyword=value`; undefined for comments and empty lines. */
+/** Parses a line of the form `Keyword value` or `Keyword=value`. Returns undefined for comments and empty lines. */
 export function parseOption(line: string): Option | undefined {
   const [, keyword, value = ""] = /^(\w+)(?:\s*=|\s)(.*)$/s.exec(line.trim()) ?? [];
   return keyword === undefined ? undefined : { keyword: keyword.toLowerCase(), value: value.trim() };
@@ -19,7 +17,10 @@ export function parseOption(line: string): Option | undefined {
 export const startsBlock = (option: Option | undefined): boolean =>
   option?.keyword === "host" || option?.keyword === "match";
 
-/** A value for each line of a setting. HCL's `true` and `false` arrive as text, and mean `yes` and `no`. */
+/**
+ * Splits a setting into one option value per line. HCL's `true` and `false` arrive as strings, and are converted to
+ * `yes` and `no`.
+ */
 export const valuesOf = (text: string): readonly string[] =>
   text
     .split("\n")
@@ -46,13 +47,18 @@ export function badValue(text: string): string | undefined {
 }
 
 /**
- * Lets a program read the text alone, never the file that it goes into: `Match exec` in a user's file would run as root.
- * @param dump reads `/dev/stdin` as its configuration, and prints all options
+ * Returns a script that validates configuration text with ssh or sshd. Only the new text is checked, never the target
+ * file, because a `Match exec` line in a user's file would run as root.
+ *
+ * @param dump a command that reads its configuration from `/dev/stdin` and prints all options
  */
 export const askVerdict = (text: string, dump: Script): Script =>
   script`{ printf '%s\n' ${text} | ${dump} >/dev/null || : | ${dump}; } 2>&1`;
 
-/** @returns what the program objects to, as sentences; undefined where it accepts the text, or is not installed */
+/**
+ * Extracts the configuration errors from the output of ssh or sshd, as sentences. Returns undefined if the program
+ * accepted the text or is not installed.
+ */
 export function parseVerdict(output: string): string | undefined {
   const lines = output.split(/[\r\n]+/);
   const keywords = lines.flatMap((line) => parseOption(line)?.keyword ?? []);

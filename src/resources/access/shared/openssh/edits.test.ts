@@ -1,4 +1,6 @@
-/** The edits of OpenSSH's files, as texts before and after. `A` and `B` stand for keys. */
+/**
+ * Tests edits of OpenSSH files by comparing their text before and after. `A` and `B` are placeholders for public keys.
+ */
 import { expect, test } from "vitest";
 import { joinLines, splitLines, type TextLine } from "../../../framework/text/lines.ts";
 import { editKeys } from "../../authorized_key/edit.ts";
@@ -12,59 +14,104 @@ const linesOf = (text: string) => splitLines(Buffer.from(keyed(text)));
 const textOf = (lines: readonly TextLine[]) => joinLines(lines).toString();
 
 test.each([
-  ["after a last line without its end", "# keys\nB", { key: "A" }, "# keys\nB\nA\n"],
-  ["other white space is no change", "  A \t me\r\n", { key: "A me\n" }, "  A \t me\r\n"],
-  ["an unrestricted twin goes", "restrict A\nA\n", { key: "restrict A" }, "restrict A\n"],
+  ["appends a key after a last line that has no newline", "# keys\nB", { key: "A" }, "# keys\nB\nA\n"],
+  ["ignores differences in white space", "  A \t me\r\n", { key: "A me\n" }, "  A \t me\r\n"],
   [
-    "a key inside an option is none",
+    "removes an unrestricted duplicate of a restricted key",
+    "restrict A\nA\n",
+    { key: "restrict A" },
+    "restrict A\n",
+  ],
+  [
+    "ignores a key that appears inside an option value",
     'command="echo \\" A " B\n',
     { key: "A", state: "absent" },
     'command="echo \\" A " B\n',
   ],
-  ["absent whatever its options are", 'from="a b" A me\n#A\n', { key: "A", state: "absent" }, "#A\n"],
-  ["exclusive keeps only comments", "# keys\nB\nnonsense\n", { key: "A", exclusive: true }, "# keys\nA\n"],
+  [
+    "removes an absent key regardless of its options",
+    'from="a b" A me\n#A\n',
+    { key: "A", state: "absent" },
+    "#A\n",
+  ],
+  [
+    "removes all other lines except comments if exclusive is set",
+    "# keys\nB\nnonsense\n",
+    { key: "A", exclusive: true },
+    "# keys\nA\n",
+  ],
 ] as const)("authorized_keys: %s", (_, before, want, after) => {
   expect(textOf(editKeys(linesOf(before), { ...want, key: keyed(want.key) }))).toBe(keyed(after));
 });
 
-test("a private key is refused, and not repeated", () => {
+test("rejects a private key without quoting it in the message", () => {
   expect(badKeys("-----BEGIN OPENSSH PRIVATE KEY-----\nsecret")).toBe(
     "is a private key. Use the public key from the matching .pub file",
   );
 });
 
 test.each([
-  ["ssh-keyscan's order is no change", "git A\ngit B\n", "# git:22\ngit B\ngit A", "git A\ngit B\n"],
-  ["other names keep the old key", "web,GIT,10.0.0.1 A note\n", "B", "web,10.0.0.1 A note\ngit B\n"],
-  ["revocations and patterns stay", "@revoked git A\ng* A\ngit B\n", "", "@revoked git A\ng* A\n"],
-  ["ssh-keyscan -H, with another salt each time", "git A\n", "|1|c2FsdA==|aGFzaA== A", "git A\n"],
-  ["a comment is no change", "git A note\n", "git A note", "git A note\n"],
-  ["an authority", "git A\n", "@cert-authority A", "@cert-authority git A\n"],
+  ["ignores the order of ssh-keyscan's output", "git A\ngit B\n", "# git:22\ngit B\ngit A", "git A\ngit B\n"],
+  [
+    "keeps the old key for other names on the same line",
+    "web,GIT,10.0.0.1 A note\n",
+    "B",
+    "web,10.0.0.1 A note\ngit B\n",
+  ],
+  [
+    "keeps @revoked lines and wildcard patterns",
+    "@revoked git A\ng* A\ngit B\n",
+    "",
+    "@revoked git A\ng* A\n",
+  ],
+  [
+    "ignores the salted host name in the output of ssh-keyscan -H",
+    "git A\n",
+    "|1|c2FsdA==|aGFzaA== A",
+    "git A\n",
+  ],
+  ["leaves an entry with a comment unchanged", "git A note\n", "git A note", "git A note\n"],
+  [
+    "replaces a host key with a certificate authority",
+    "git A\n",
+    "@cert-authority A",
+    "@cert-authority git A\n",
+  ],
 ])("known_hosts: %s", (_, before, keys, after) => {
   expect(textOf(withKeys(linesOf(before), "git", wantedKeys(keyed(keys)), false))).toBe(keyed(after));
 });
 
 test.each([
-  ["another spelling is no change", "host=git\n\tuser = x\n", ["x"], "host=git\n\tuser = x\n"],
   [
-    "before Host * and its comment",
+    "ignores differences in letter case and separators",
+    "host=git\n\tuser = x\n",
+    ["x"],
+    "host=git\n\tuser = x\n",
+  ],
+  [
+    "inserts a new block before Host * and its comment",
     "# all\nHost *\n User y\n",
     ["x"],
     "Host git\n    User x\n# all\nHost *\n User y\n",
   ],
   [
-    "indented as its block",
+    "indents a new option like the rest of its block",
     "Host git\n\tPort 2\n\n# web\nHost web\n",
     ["x"],
     "Host git\n\tPort 2\n\tUser x\n\n# web\nHost web\n",
   ],
   [
-    "a Match ends the block",
+    "treats a Match line as the end of the block",
     "Host git\n User y\nMatch all\n User z",
     ["x", "w"],
     "Host git\n User x\n User w\nMatch all\n User z",
   ],
-  ["an emptied block goes", "Host git\n User y\nHost git web\n User y\n", [], "Host git web\n User y\n"],
+  [
+    "removes a block that becomes empty",
+    "Host git\n User y\nHost git web\n User y\n",
+    [],
+    "Host git web\n User y\n",
+  ],
 ])("ssh_config: %s", (_, before, values, after) => {
   expect(textOf(withOption(linesOf(before), "git", "User", values))).toBe(after);
 });
@@ -73,6 +120,6 @@ test.each([
   ["User y\nHost git\nUser x", true],
   ["Host *\nUser y\nHost git\nUser x", true],
   ["Host git\nUser x\nHost *\nUser y", false],
-])("ssh_config: %j is overridden: %s", (text, is) =>
+])("ssh_config: detects whether the option in %j is overridden (%s)", (text, is) =>
   expect(isOverridden(linesOf(text), "git", "User")).toBe(is),
 );

@@ -12,12 +12,12 @@ const rsa = encode("ssh-rsa", exponent, modulus);
 
 test.each([
   ["a signature algorithm as its type", `rsa-sha2-512 ${rsa}`],
-  ["a signature algorithm inside", `ssh-rsa ${encode("rsa-sha2-256", exponent, modulus)}`],
-  ["a short type name inside", `ssh-rsa ${encode("rSa", exponent, modulus)}`],
-  ["a terminated type name inside", `ssh-rsa ${encode("ssh-rsa\0", exponent, modulus)}`],
+  ["a signature algorithm as its encoded type", `ssh-rsa ${encode("rsa-sha2-256", exponent, modulus)}`],
+  ["a short name as its encoded type", `ssh-rsa ${encode("rSa", exponent, modulus)}`],
+  ["a NUL-terminated encoded type", `ssh-rsa ${encode("ssh-rsa\0", exponent, modulus)}`],
   ["leading zeros", `ssh-rsa ${encode("ssh-rsa", `\0${exponent}`, `\0\0${modulus}`)}`],
   ["a form feed and a vertical tab", `ssh-rsa ${rsa.slice(0, 8)}\f\v${rsa.slice(8)}`],
-  ["a NUL after it", `ssh-rsa ${rsa}\0rest`],
+  ["a trailing NUL", `ssh-rsa ${rsa}\0rest`],
 ])("recognises a key that sshd accepts with %s", (_, line) => {
   expect(parseKeyLine(`restrict ${line}`)).toEqual({
     before: ["restrict"],
@@ -31,6 +31,6 @@ test("keeps the leading zeros of an Ed25519 key", () => {
   expect(parseKeyLine(key)?.key).toBe(key);
 });
 
-test("refuses a key whose two types differ", () => {
+test("rejects a key whose declared type differs from its encoded type", () => {
   expect(parseKeyLine(`ssh-ed25519 ${rsa}`)).toBeUndefined();
 });

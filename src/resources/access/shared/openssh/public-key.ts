@@ -1,21 +1,27 @@
-/**
- * @module Public keys on lines of text, as `authorized_keys`, `known_hosts` and `.pub` files have them (sshd(8)).
- */
+/** @module Parses and validates the public key lines of `authorized_keys`, `known_hosts` and `.pub` files (sshd(8)). */
 import { fingerprint } from "../../../framework/index.ts";
 import { canonicalKey } from "./canonical-key.ts";
 
 export interface KeyLine {
-  /** The fields before the key: options; or a marker and host names. */
+  /**
+   * The fields that precede the key: the options in `authorized_keys`, or the marker and host names in `known_hosts`.
+   */
   readonly before: readonly string[];
-  /** `TYPE BASE64`, in the spelling of ssh-keygen(1). */
+  /** The key as `TYPE BASE64`, normalised to the form that ssh-keygen(1) writes. */
   readonly key: string;
   readonly comment: string;
 }
 
-/** Fields end at white space outside of double quotes; in those `\"` is a quote. sshd accepts `\f` and `\v` inside a key. */
+/**
+ * Matches one field of a key line. A field ends at white space outside double quotes, and `\"` is an escaped quote.
+ * `\f` and `\v` do not end a field, because sshd accepts them inside a key.
+ */
 const field = /(?:"(?:\\"|[^"])*"?|[^\s"]|[\f\v])+/g;
 
-/** @returns undefined for comments, and for lines without a whole key in their first fields */
+/**
+ * Parses a line that contains a public key. Returns undefined for a comment, or if the first fields contain no complete
+ * key.
+ */
 export function parseKeyLine(wholeLine: string): KeyLine | undefined {
   // sshd reads a line up to its first NUL.
   const line = wholeLine.split("\0", 1)[0]!;
@@ -43,12 +49,15 @@ export const fingerprintOf = ({ key }: Pick<KeyLine, "key">): string =>
   fingerprint(Buffer.from(key.split(" ")[1]!, "base64"));
 
 /**
- * Whether one line has a character that some programs treat as the end of a line or field. For example, Dropbear starts a new key
- * after a carriage return. Tabs are allowed.
+ * Checks whether a line contains a character that some programs treat as the end of a line or field. For example,
+ * Dropbear starts a new key after a carriage return. Tabs are allowed.
  */
 export const hasControlCharacter = (line: string): boolean => /(?!\t)[\p{Cc}\p{Zl}\p{Zp}]/u.test(line);
 
-/** For a setting with public keys. It quotes nothing: the text may be a private key. */
+/**
+ * Validates a setting that contains public keys, and returns the problem, if any. The message never quotes the value,
+ * because it may be a private key.
+ */
 export function badKeys(text: string): string | undefined {
   if (text.includes("PRIVATE KEY")) return "is a private key. Use the public key from the matching .pub file";
   const control = text.split(/\r?\n|\r$/).findIndex(hasControlCharacter);

@@ -1,12 +1,10 @@
-/**
- * @module OpenSSH's files as a query reports them, for the tests of the kinds that edit them.
- */
+/** @module Builds the facts of OpenSSH files, for the tests of the kinds that edit those files. */
 import type { Operation } from "../../../framework/operation.ts";
 import { splitLines } from "../../../framework/text/lines.ts";
 import { textFile } from "../../../framework/text/testing/files.ts";
 import type { SshFile } from "./ssh-file.ts";
 
-/** Returns a well-formed Ed25519 public key that consists of one letter. */
+/** Returns a well-formed Ed25519 public key whose data repeats the given letter. */
 export const testKey = (letter: string): string =>
   `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIA${letter.repeat(42)}`;
 

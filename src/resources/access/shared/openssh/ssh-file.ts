@@ -1,6 +1,6 @@
 /**
- * @module One of OpenSSH's files: in a user's `~/.ssh`, the system's, or at a given path. The user owns the directory and may be
- * hostile, so no link of theirs is followed.
+ * @module Reads and writes an OpenSSH file in a user's `~/.ssh`, in the system-wide location, or at a given path. The
+ * user who owns the directory may be malicious, so that user's symbolic links are never followed.
  */
 
 import {
@@ -39,31 +39,36 @@ import {
 import homeFileLibrary from "./home-file.sh";
 
 export interface SshFile extends TextFile {
-  /** Undefined where the user or its home does not exist. */
+  /** The absolute path of the file, or undefined if the user or the home directory does not exist. */
   readonly path: string | undefined;
-  /** The home of a user who exists, where it is no directory now. */
+  /** The path of the user's home directory. It is only set if the user exists but that path is not a directory. */
   readonly missingHome?: string;
-  /** Numbers of the user in whose `~/.ssh` it is. */
+  /** The UID and GID of the user whose `~/.ssh` directory contains the file. */
   readonly account?: { readonly owner: string; readonly group: string };
   readonly lines: readonly TextLine[];
 }
 
-/** The settings that select a file. An unknown one counts as unset. */
+/** The settings that select an OpenSSH file. Unknown values are treated as unset. */
 export type SshLocation = {
   readonly user?: MaybeUnknown<string> | null;
   readonly path?: MaybeUnknown<string> | null;
 };
 
-/** Returns the file's path, or `~USER/.ssh/NAME`. */
+/** A function that returns the location of a step's file, either as an absolute path or as `~USER/.ssh/NAME`. */
 export type Locate = (settings: SshLocation) => string;
 
-/** @param name in `~/.ssh` @param system the file of an object without `user` and `path` */
+/**
+ * Creates a function that locates an OpenSSH file from a step's `user` and `path` settings.
+ *
+ * @param name the name of the file in `~/.ssh`
+ * @param system the system-wide path to use if neither setting is set
+ */
 export const locator =
   (name: string, system = ""): Locate =>
   ({ user, path }) =>
     definiteValue(path) ?? (typeof user === "string" ? `~${user}/.ssh/${name}` : system);
 
-/** `user` and `path` of a kind that has a file of the system by default. */
+/** Declares the `user` and `path` settings for a kind that edits a system-wide file by default. */
 export const locationSettings = (name: string, system: string) => ({
   user: string({
     optional: true,
@@ -93,10 +98,10 @@ export const inHome = (location: string): readonly string[] | undefined =>
 export const expandHome = (id: string): string =>
   id.replace(/^~([^/]*)/, (_, user: string) => conventionalHome(user));
 
-/** The definitions that {@link askSshFile} needs. */
+/** The definitions of the shell functions that read an OpenSSH file. */
 export const sshFileFunctions: Script = lines([printTextFileFunction, raw(homeFileLibrary)]);
 
-/** Prints the sections for {@link parseSshFile}. */
+/** Returns a script that prints an OpenSSH file as the sections that {@link parseSshFile} reads. */
 export function askSshFile(location: string): Script {
   const parts = inHome(location);
   return parts ? script`c3x_print_home_file ${parts}` : script`c3x_print_text_file ${plainPath(location)} y`;
@@ -142,18 +147,23 @@ export function parseFile(
 }
 
 /**
- * Returns whether an entry is to be present but has no value. This happens only under `drift.ignore = ["state"]`, if an entry that
- * was to be absent has been added on the host. The entry is then externally managed.
+ * Checks whether an entry is externally managed, meaning that it is present but has no configured value. This happens
+ * only with `drift.ignore = ["state"]`, after an entry that was declared absent has been added on the host.
  */
 export const isExternalEntry = (state: MaybeUnknown<string>, value: MaybeUnknown<string> | null): boolean =>
   !value && state !== "absent";
 
-/** The key under which edits take turns on a host: which file `~USER` is, is not known before it is read. */
+/**
+ * Returns the lock key that serialises all edits of OpenSSH files on a host. There is a single key, because the path
+ * behind `~USER` is unknown until the host is read.
+ */
 export const sshFilesLock = (): string => "/~/.ssh";
 
 /**
- * Writes the edited lines, where they differ. A new file in `~/.ssh` is the user's, with mode 0600.
- * @param fileMade whether the file is removed if nothing is left
+ * Returns the operations that write the edited lines, or no operations if the content is unchanged. A new file in
+ * `~/.ssh` is owned by the user and has mode 0600.
+ *
+ * @param createdFile whether Conn3x created the file, in which case it is deleted once it is empty
  */
 export function editSshFile(
   location: string,
@@ -177,7 +187,10 @@ export function editSshFile(
   ];
 }
 
-/** In a home that is root's, as for a chroot, the directory stays root's and readable: sshd reads it as the user. */
+/**
+ * Returns an operation that creates the `.ssh` directory. If root owns the home directory, as in a chroot, `.ssh` stays
+ * owned by root and world-readable, because sshd reads it as the user.
+ */
 const createDirectory = (file: string, owner: string): Operation => ({
   do: "script",
   script: script`${enterParentDirectory(file, false, true)}
@@ -186,7 +199,7 @@ if [ "$c3x_created" -gt 0 ] && [ "$c3x_owner" = ${owner} ]; then chmod 0700 .; f
   own: false,
 });
 
-/** The lines with more at an index, by default at the end. */
+/** Returns the lines with `texts` inserted at `index`, which defaults to the end of the file. */
 export function withLines(
   old: readonly TextLine[],
   texts: readonly string[],
