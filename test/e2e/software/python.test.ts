@@ -40,7 +40,9 @@ wheel shop_lib 1.0; wheel shop_lib 2.0; wheel shop 1.0 'Requires-Dist: shop-lib'
     expect(await fails("python_environment", venv, first)).toContain("Change its owner to plain first");
     await sh("chown plain /opt/venv");
     await sh("su plain -c '/opt/venv/bin/pip -q install --no-index -f /srv/wheels shop-lib==1.0'");
-    expect((await drifted("python_environment", first)).differing).toEqual(["shop-lib is 1.0, was 2.0"]);
+    expect((await drifted("python_environment", first)).differing).toEqual([
+      "the version of shop-lib is 1.0 instead of 2.0",
+    ]);
     const second = await converge("python_environment", venv, first);
     expect(await sh("/opt/venv/bin/python -Bm shop_lib; find /opt/venv ! -user plain")).toBe("2.0");
 

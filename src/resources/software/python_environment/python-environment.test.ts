@@ -17,10 +17,10 @@ const host = (sections: Record<string, string>) => withHostOutput(kind, encodeRe
 
 test.each<[Record<string, string>, string[]]>([
   [working, []],
-  [upgraded, ["typing-extensions is 4.13.0, was 4.12.2"]],
-  [{ environment: "" }, ["typing-extensions is missing, was 4.12.2"]],
+  [upgraded, ["the version of typing-extensions is 4.13.0 instead of 4.12.2"]],
+  [{ environment: "" }, ["typing-extensions 4.12.2 is no longer installed"]],
   [{ ...working, newer: "" }, ["the requirements file has changed"]],
-])("reports for %j the drift %j", (sections, differing) => {
+])("reads the host output %j as the drift %j", (sections, differing) => {
   expect(host(sections).observe(applied)).toMatchObject({ versions: applied.versions, differing });
 });
 
@@ -29,13 +29,13 @@ test.each<[string, Record<string, string>, PlainObject, object[]]>([
   ["creates a missing environment with python3", {}, { versions: null }, [running("python3 -I -m venv")]],
   ["restores the recorded version", upgraded, {}, [running("typing-extensions==4.12.2")]],
   [
-    "uninstalls a dropped package",
+    "uninstalls a package that was removed from the list",
     working,
     { packages: [], versions: null },
     [running("uninstall -y typing-extensions")],
   ],
   [
-    "enables the system's packages",
+    "enables the system site packages",
     working,
     { system_site_packages: true, versions: null },
     [running("--system-site-packages")],

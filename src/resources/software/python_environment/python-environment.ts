@@ -1,11 +1,12 @@
 /**
- * @module `conn3x_python_environment`: a virtual environment with packages.
+ * @module Defines `conn3x_python_environment`, which manages a Python virtual environment and its packages.
  *
- * Faults of Ansible's `pip` and its like that it avoids (test/e2e/software/python.test.ts): "changed" on every run for a range or
- * a name in another spelling; a dropped package stays; an environment whose interpreter is gone counts as fine; root's files
- * in a user's environment, and that user's code run as root.
- *
- * Reported in ansible/ansible#76607.
+ * It avoids these bugs of Ansible's `pip` module and similar tools (ansible/ansible#76607; see
+ * test/e2e/software/python.test.ts):
+ * - A version range or an alternative spelling of a name is reported as changed on every run.
+ * - A package that is removed from the list stays installed.
+ * - An environment whose interpreter is missing counts as up to date.
+ * - Root creates files in a user's environment, and runs that user's code.
  */
 
 import {
@@ -90,11 +91,15 @@ const listDrift = (
   settings: Pick<Stored<EnvironmentSettings>, "owner" | "versions">,
 ): readonly string[] => [
   ...describeOtherOwner(settings.owner, owner),
-  ...(condition === "broken" ? ["the interpreter is gone or of another version"] : []),
+  ...(condition === "broken" ? ["the interpreter is missing or has a different version"] : []),
   ...(hasNewerRequirements ? ["the requirements file has changed"] : []),
   ...knownEntries(settings.versions)
     .filter(([name, version]) => versions.get(name) !== version)
-    .map(([name, version]) => `${name} is ${versions.get(name) ?? "missing"}, was ${version}`),
+    .map(([name, version]) =>
+      versions.has(name)
+        ? `the version of ${name} is ${versions.get(name)} instead of ${version}`
+        : `${name} ${version} is no longer installed`,
+    ),
 ];
 
 const requirementSettings = ["packages", "requirements_file", "triggers"] as const;
