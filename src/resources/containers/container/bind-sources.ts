@@ -19,17 +19,26 @@ import {
 import { engineOperation } from "./engine.ts";
 import type { ContainerSettings } from "./schema.ts";
 
-/** The options of docker-create(1) and podman-create(1) whose value starts with a file that the engine reads or writes. */
+/**
+ * Matches the options of docker-create(1) and podman-create(1) whose value starts with the path of a file that the
+ * engine reads or writes.
+ */
 const fileOption = /^--(?:(?:env|label|hosts)-file|(?:cid|pid|conmon-pid|auth)file|device|init-path)=([^:]*)/;
 
-/** Returns the sources in the value of `--mount`. It is a line of CSV, where a quoted field can contain commas and doubled quotes. */
+/**
+ * Parses the source paths from the value of `--mount`. The value is a line of CSV, so a quoted field can contain commas
+ * and doubled quotes.
+ */
 const mountSources = (mount: string): readonly string[] =>
   [...mount.matchAll(/"((?:[^"]|"")*)"|[^,]+/g)].flatMap(
     ([field, quoted]) =>
       /(?:^|=)(?:source|src|device)=(.*)/is.exec(quoted?.replaceAll('""', '"') ?? field)?.[1] ?? [],
   );
 
-/** Returns the host paths in `volumes` and `options` of a container, and other values that may be in their place. */
+/**
+ * Returns the mount sources and file arguments in a container's `volumes` and `options`. The result includes volume
+ * names as well as host paths.
+ */
 export function containerPaths({
   volumes,
   options,
@@ -52,11 +61,11 @@ export function volumePaths(options: Readonly<Record<string, string | null>> | n
 }
 
 /**
- * Returns the operation that refuses a path which another user can replace. With `allow_replaceable_paths`, it only refuses a path
- * that already leads through a user's link to another owner's files. Without root, the check is skipped, because the login may be
- * unable to search directories that the engine's daemon can.
+ * Returns an operation that fails if another user could replace one of the host paths. With `allow_replaceable_paths`,
+ * it fails only if a path already leads through a user's symbolic link to another owner's files. The check runs only as
+ * root, because another user may lack access to directories that the engine's daemon can read.
  *
- * @param sources paths on the host; names of volumes and other values are ignored
+ * @param sources the mount sources; values that are not absolute paths, such as volume names, are ignored
  */
 export function checkBindSources(
   settings: { readonly name: string; readonly allow_replaceable_paths?: boolean | null },

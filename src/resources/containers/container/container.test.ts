@@ -6,7 +6,7 @@ test.each([
   ["docker.io/library/nginx", "nginx:latest"],
   ["localhost:5000/web", "localhost:5000/web:latest"],
   ["localhost:5000/web:1@sha256:ab", "localhost:5000/web@sha256:ab"],
-])("the image %s is %s", (image, short) => expect(shortImage(image)).toBe(short));
+])("normalises the image %s to %s", (image, short) => expect(shortImage(image)).toBe(short));
 
 test.each([
   ["80", ["80"]],
@@ -16,14 +16,14 @@ test.each([
   ["80-82:80", []],
   ["70000:80", []],
   ["http", []],
-])("the ports %s are %j", (text, ports) => expect(singlePorts(text)).toEqual(ports));
+])("expands the port mapping %s to %j", (text, ports) => expect(singlePorts(text)).toEqual(ports));
 
 test.each([
   ["/srv//a/:/b/:rw", "/srv/a:/b"],
   ["data:/b:z,ro", "data:/b:ro,z"],
-])("the volume %s is %s", (text, plain) => expect(plainVolume(text)).toBe(plain));
+])("normalises the volume %s to %s", (text, plain) => expect(plainVolume(text)).toBe(plain));
 
-test("a quadlet has no secret, and nothing that systemd would expand", () => {
+test("renders a quadlet without secrets and escapes systemd specifiers and variables", () => {
   const settings = {
     name: "web",
     image: "web:1",

@@ -1,10 +1,16 @@
 /**
- * @module `conn3x_container`: a container of Podman or Docker, run by the engine or, as a quadlet, by systemd.
+ * @module Defines `conn3x_container`, which manages a Podman or Docker container. The container is run either directly
+ * by the engine or by systemd as a quadlet.
  *
- * Faults of its peers that it avoids: created anew on every run because of the image's defaults or an option that cannot be
- * read back (containers/ansible-podman-collections#31, #61); not created anew for a changed option (#383) or a removed variable;
- * the old one is removed before the new one turns out not to start; one that exits at once counts as started; anonymous volumes
- * are left behind with the data; secrets in the engine's arguments; a daemon that is down counts as "no container".
+ * It avoids these bugs of similar tools:
+ * - The container is recreated on every run because of image defaults or an option that cannot be read back
+ *   (containers/ansible-podman-collections#31, #61).
+ * - The container is not recreated when an option changes (#383) or a variable is removed.
+ * - The old container is removed even though the new one fails to start.
+ * - A container that exits immediately is reported as started.
+ * - Anonymous volumes and their data are not carried over to the new container.
+ * - Secrets appear in the engine's command-line arguments.
+ * - A stopped daemon is mistaken for a missing container.
  */
 
 import { defineStep, getFileText, type Planned, type SettingReader } from "../../framework/index.ts";

@@ -7,7 +7,7 @@ c3x_choose_engine() {
   c3x_engine=$1
   if [ "$1" ]; then c3x_need "$1"
   elif c3x_has podman && c3x_has dockerd; then
-    # This is a cause line: see diagnostics/failure-cause.ts.
+    # diagnostics/failure-cause.ts parses this line to identify the cause of the failure.
     printf '\036cause=ambiguous-engine\n' >&2
     c3x_fail 'both podman and docker are installed. Set engine to choose one'
   elif c3x_has podman; then c3x_engine=podman

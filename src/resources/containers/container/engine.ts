@@ -1,6 +1,6 @@
 /**
- * @module Podman and Docker through their command lines, which agree in all that is used here: choosing one, and inspecting all
- * objects of a kind with one run of it.
+ * @module Selects a container engine and inspects many objects with a single command. Podman and Docker share this
+ * code, because the commands that it uses are the same in both.
  */
 
 import {
@@ -26,10 +26,13 @@ import {
 } from "../../framework/index.ts";
 import engineLibrary from "./engine.sh";
 
-/** The type is not narrower because the engine in an import id is not validated. */
+/**
+ * The supported container engines. The type is `string` rather than a union because the engine in an import ID is not
+ * validated.
+ */
 const engines: readonly string[] = ["podman", "docker"];
 
-/** The identity of containers, networks and volumes. */
+/** The settings that identify a container, network or volume. */
 export const engineSettings = {
   name: string({
     required: true,
@@ -50,13 +53,13 @@ export const engineSettings = {
   }),
 };
 
-/** The hooks `occupies.id` of containers, networks and volumes. */
+/** The `occupies.id` hooks that containers, networks and volumes share. */
 export const engineObjectId = {
   from: ["name"],
   format: ({ settings }: { readonly settings: { readonly name: string } }) => settings.name,
 } as const;
 
-/** The hooks `import` of containers, networks and volumes. */
+/** The `import` hooks that containers, networks and volumes share. */
 export const engineObjectImport = {
   format: "NAME or ENGINE/NAME",
   parse({ id }: { readonly id: string }) {
@@ -65,7 +68,7 @@ export const engineObjectImport = {
   },
 };
 
-/** An empty `engine`: the one that the host has. */
+/** Identifies the object to inspect. An empty `engine` selects the engine that is installed on the host. */
 export type EngineSubject = { readonly name: string; readonly engine: string };
 
 export const engineSubject = ({ name, engine }: Planned<typeof engineSettings>): EngineSubject => ({
@@ -73,18 +76,23 @@ export const engineSubject = ({ name, engine }: Planned<typeof engineSettings>):
   engine: definiteValue(engine) ?? "",
 });
 
+/**
+ * Validates the keys of a map of variables, labels or options. Returns an error message, or undefined if all keys are
+ * valid.
+ */
 export const badKeys = (map: Readonly<Record<string, string>>): string | undefined =>
   Object.keys(map).every((key) => /^\w[\w./[\]-]*$/.test(key))
     ? undefined
     : "must have keys that contain only letters, digits and the characters `_./[]-`";
 
-/** `KEY=VALUE` for each entry. */
+/** Formats each known entry of a map as `KEY=VALUE`. */
 export const assignments = (map: Plain | undefined): readonly string[] =>
   knownEntries(map).map((entry) => entry.join("="));
 
 export const sameEntries = (a: Plain, b: Plain): boolean =>
   assignments(a).join("\0") === assignments(b).join("\0");
 
+/** Creates an operation that runs a script of container engine commands. */
 export const engineOperation = (purpose: string, text: Script, advice?: string): ScriptOperation => ({
   do: "script",
   own: true,
@@ -93,16 +101,22 @@ export const engineOperation = (purpose: string, text: Script, advice?: string):
   ...(advice && { advice }),
 });
 
-/** What one engine reported, as parsed from its JSON. */
+/** The parsed JSON output of a container engine's `inspect` commands. */
 export interface Inspection {
   readonly engine: string;
-  /** What the first `c3x_inspect` found. Engines also answer to the beginning of an id: only the name counts. */
+  /**
+   * The objects from the first `c3x_inspect` call, keyed by name. Engines also match ID prefixes, so a lookup by name
+   * discards accidental matches.
+   */
   readonly byName: ReadonlyMap<string, object>;
-  /** What the others found. */
+  /** The objects from all later `c3x_inspect` calls, such as the images of the containers. */
   readonly further: readonly object[];
 }
 
-/** Returns a `read.onFailure` hook. A plan cannot tell an unset `engine` from an unknown one, so it only warns about two engines. */
+/**
+ * Returns a `read.onFailure` hook. If both engines are installed, a plan reports only a warning, because it cannot
+ * distinguish an unset `engine` from an unknown one.
+ */
 export const reportEngineFailure =
   (noun: string) => (request: Pick<ReadFailureRequest<unknown>, "failure" | "phase">) =>
     reportReadFailure(noun)(request).map((refusal) =>
@@ -113,13 +127,17 @@ export const reportEngineFailure =
         : refusal,
     );
 
-/** `c3x_inspect` prints this after an engine's JSON, in which control characters are escaped. */
+/**
+ * The character that `c3x_inspect` prints between the engine's JSON and its error output. JSON escapes control
+ * characters, so it never contains this one.
+ */
 const errorsFollow = "\x1e";
 
 /**
- * A question for all subjects, asked once for each engine.
+ * Defines a query that inspects all subjects, grouped by container engine.
  *
- * @param inspect calls `c3x_inspect TYPE NAME…`, once or more; `$c3x_inspected` then has what the engine printed
+ * @param inspect returns a script that calls `c3x_inspect TYPE NAME…` at least once; each call stores the engine's
+ *   output in `$c3x_inspected`
  */
 export function inspections<S extends EngineSubject>(inspect: (subjects: readonly S[]) => Script) {
   const byEngine = (subjects: readonly S[]) => [...groupBy(subjects, ({ engine }) => engine)];
@@ -129,7 +147,11 @@ export function inspections<S extends EngineSubject>(inspect: (subjects: readonl
         byEngine(subjects).map(([engine, group]) => script`c3x_choose_engine ${engine}; ${inspect(group)}`),
         raw(engineLibrary),
       ),
-    /** @returns for each subject what its engine reported @throws ResponseError */
+    /**
+     * Returns the engine's output for each subject.
+     *
+     * @throws ResponseError if an engine failed or printed invalid JSON
+     */
     parse(stdout: Buffer, subjects: readonly S[]): readonly Inspection[] {
       const groups = byEngine(subjects);
       const records = parseRecords(stdout, groups.length);
@@ -152,10 +174,16 @@ export function inspections<S extends EngineSubject>(inspect: (subjects: readonl
 const harmless =
   /no such (?:container|image|network|volume|object)|network (?:\S+ )?not found|image not known|level=warn|^WARN|^Emulate Docker|^$/i;
 
-/** A name such as `db` that nothing has is also tried as the beginning of an id. Podman then reports no other object either. */
+/**
+ * Matches the error for a name such as `db` that belongs to no object but is a prefix of several IDs. After this error,
+ * Podman also omits all other objects from its output.
+ */
 const ambiguous = /more than one result|multiple IDs found|is ambiguous/i;
 
-/** Both engines fail alike for a missing object and for a daemon that is down: only their words tell the two apart. */
+/**
+ * Parses the output of `c3x_inspect`. Both engines exit with the same status for a missing object and for a stopped
+ * daemon, so the error message is used to distinguish the two cases.
+ */
 function parseList(inspected: string, isAlone: boolean): readonly { Name?: string; name?: string }[] {
   const [json = "", errors = ""] = inspected.split(errorsFollow);
   const problem = errors
@@ -171,7 +199,11 @@ function parseList(inspected: string, isAlone: boolean): readonly { Name?: strin
   }
 }
 
-/** The lines that a listing printed. @throws ResponseError when it failed */
+/**
+ * Returns the non-empty output lines of a command that lists objects.
+ *
+ * @throws ResponseError if the command failed
+ */
 export function listed({ status, stdout, stderr }: CommandResponse): readonly string[] {
   if (status !== 0) throw new ResponseError(`could not be inspected: ${stderr.toString("utf8").trim()}`);
   return splitNonEmptyLines(stdout.toString("utf8"));

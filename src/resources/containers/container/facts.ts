@@ -1,5 +1,6 @@
 /**
- * @module Reads all containers of a host with their images, in two runs of the engine, and the files of quadlets.
+ * @module Reads the managed containers of a host, their images and their quadlet files. It runs the engine once for the
+ * containers and once for the images.
  */
 
 import {
@@ -16,7 +17,10 @@ import {
 import { type EngineSubject, engineSubject, type Inspection, inspections, listed } from "./engine.ts";
 import type { ContainerSettings } from "./schema.ts";
 
-/** The parts of `container inspect` and `image inspect` that are used; empty members are null or left out. */
+/**
+ * The relevant `Config` fields of `container inspect` and `image inspect`. The engines omit empty fields or set them to
+ * null.
+ */
 interface Config {
   readonly Cmd?: readonly string[] | null;
   readonly Env?: readonly string[] | null;
@@ -24,8 +28,9 @@ interface Config {
   readonly User?: string;
 }
 
+/** The relevant fields in the output of `container inspect`. */
 export interface Container {
-  /** Id of its image. */
+  /** The ID of the container's image. */
   readonly Image: string;
   readonly State: { readonly Status: string };
   readonly Config: Config & { readonly Image: string };
@@ -58,13 +63,16 @@ export interface Image {
 export interface ContainerFacts {
   readonly engine: string;
   readonly container: Container | undefined;
-  /** Where there is no container: the one that an interrupted replacement has left under {@link previousName}. */
+  /**
+   * The container that an interrupted replacement left under {@link previousName}. It is set only if `container` is
+   * undefined.
+   */
   readonly previous?: Container | undefined;
-  /** Those that are wanted, and those that containers have. */
+  /** The configured images, and the images that the existing containers use. */
   readonly images: readonly Image[];
-  /** Read only where it is to be one. */
+  /** The unit file and the secrets file. They are read only if the step sets `quadlet`. */
   readonly quadlet?: { readonly unit: TextFile; readonly secrets: TextFile };
-  /** Asked only before a change: see {@link prerequisites}. */
+  /** The output lines of {@link prerequisiteQuery}, which runs only before a change. */
   readonly host?: readonly string[];
 }
 
@@ -73,15 +81,19 @@ export type ContainerSubject = EngineSubject & {
   readonly isQuadlet: boolean;
 };
 
-/** The name of a container while it is being replaced. */
+/** Returns the temporary name of the old container during a replacement. */
 export const previousName = (name: string): string => `${name}.conn3x-old`;
 
+/** Returns the paths of a quadlet's unit file and secrets file. */
 export const quadletPaths = (name: string) => ({
   unit: `/etc/containers/systemd/${name}.container`,
   secrets: `/etc/containers/systemd/${name}.secrets.env`,
 });
 
-/** The shell picks the ids of their images out of the containers' JSON. `scratch` is never there, and keeps the list from being empty. */
+/**
+ * Returns a script that inspects the containers, extracts their image IDs from the JSON, and inspects those images. The
+ * image `scratch` never exists, so it serves as a placeholder in an empty argument list.
+ */
 const inspect = (
   subjects: readonly ContainerSubject[],
 ): Script => script`c3x_inspect container ${subjects.flatMap(({ name }) => [name, previousName(name)])}
@@ -124,7 +136,14 @@ export const containerFacts = defineTextQuery<
   }),
 });
 
-/** Lines about what a container needs: `network NAME` for each, `missing PATH`, `generator`, `root`, and `service` where a unit has its name. */
+/**
+ * Queries the host for the prerequisites of a container. The output has these lines:
+ * - `network NAME` for each existing network;
+ * - `missing PATH` for each missing bind source;
+ * - `generator` if Podman's systemd generator is installed;
+ * - `root` if the effective user is root;
+ * - `service` if a systemd unit already has the container's name.
+ */
 export const prerequisites: FollowUpHooks<ContainerSettings, ContainerFacts> = {
   buildProbe({ facts: { engine, quadlet }, settings: { name, networks, volumes }, purpose }) {
     if (purpose === "refresh" || purpose === "verify") return undefined;
@@ -135,7 +154,7 @@ export const prerequisites: FollowUpHooks<ContainerSettings, ContainerFacts> = {
       ...(knownStrings(networks).length > 0
         ? [script`${engine} network ls --format 'network {{.Name}}' || exit`]
         : []),
-      // Only root can be sure: Docker's daemon sees paths that its users do not.
+      // The check is reliable only as root, because Docker's daemon can access paths that its users cannot.
       ...paths.map((path) => script`if [ -O / ] && [ ! -e ${path} ]; then printf 'missing %s\n' ${path}; fi`),
       ...(quadlet ? [raw("if [ -O / ]; then echo root; fi"), systemdFiles(`${name}.service`)] : []),
     ];

@@ -1,6 +1,4 @@
-/**
- * @module The settings of a container as it is.
- */
+/** @module Derives the current values of a container's settings from the engine's `inspect` output. */
 
 import { isDeepStrictEqual } from "node:util";
 import {
@@ -18,10 +16,13 @@ import { type CreationRecord, recordOf } from "./record.ts";
 import { type ContainerSettings, containerSettings, isNetworkMode } from "./schema.ts";
 import { shortImage, singlePorts } from "./spellings.ts";
 
-/** Stands for the value of a variable that the step does not name: it may be a secret. */
+/**
+ * The placeholder for the value of a variable that the step does not declare. The real value is hidden because it may
+ * be a secret.
+ */
 export const notShown = "(not shown)";
 
-/** Returns the values of the settings that the container on the host does not meet. */
+/** Returns the host's values for the settings in which the container differs from the configuration. */
 export function readContainer({
   settings,
   facts,
@@ -37,13 +38,16 @@ export function readContainer({
   };
 }
 
-/** One that is paused or keeps restarting is neither running nor stopped: it differs from whichever is wanted. */
+/**
+ * Checks whether the container counts as running. A paused or restarting container is neither running nor stopped, so
+ * it is always reported as the opposite of the desired state.
+ */
 export function isRunning({ container }: ContainerFacts, { running }: Planned<ContainerSettings>): boolean {
   const status = container?.State.Status;
   return status === "running" || (running === false && (status === "paused" || status === "restarting"));
 }
 
-/** Returns the settings that the container was created from, or none if there is no container. */
+/** Returns the settings that the container was created with, or an empty object if the container does not exist. */
 export function readDefinition(
   facts: ContainerFacts,
   settings: Planned<ContainerSettings>,
@@ -86,7 +90,7 @@ export function readDefinition(
 export const variablesOf = ({ Config }: Container): ReadonlyMap<string, string> =>
   new Map((Config.Env ?? []).map((text) => [text.split("=", 1)[0]!, text.slice(text.indexOf("=") + 1)]));
 
-/** The variables that it was given as `secret_environment`. */
+/** Returns the container's environment variables that were set through `secret_environment`. */
 export function secretsOf(container: Container): Readonly<Record<string, string>> {
   const names = recordOf(container)?.secret_environment ?? [];
   return Object.fromEntries([...variablesOf(container)].filter(([name]) => names.includes(name)));
@@ -94,7 +98,10 @@ export function secretsOf(container: Container): Readonly<Record<string, string>
 
 const bareId = (id: string): string => id.replace(/^sha256:/, "");
 
-/** The images on the host that a name may mean. Podman completes a short one with `localhost/`, or a registry of its own choice. */
+/**
+ * Returns the local images that match an image name. Podman qualifies a short name with `localhost/` or a registry that
+ * it selects, so any registry matches in that case.
+ */
 export function imagesNamed({ images, engine }: ContainerFacts, name: string): readonly Image[] {
   const wanted = shortImage(name);
   const isShort = engine === "podman" && !/^(?:[^/]*[.:][^/]*|localhost)\//.test(name);
@@ -107,7 +114,11 @@ export function imagesNamed({ images, engine }: ContainerFacts, name: string): r
   );
 }
 
-/** The wanted name if that is its image; else the name that it was created by, or its image's id where that name has moved on. */
+/**
+ * Returns the observed value of `image`. This is the configured name if the container uses that image, and otherwise
+ * the name that the container was created with. If the tag now refers to a different image, the result is the ID of the
+ * container's image.
+ */
 function imageOf(
   facts: ContainerFacts,
   { Image: id, Config }: Container,
@@ -120,7 +131,10 @@ function imageOf(
   return candidates.length === 0 ? image : bareId(id).slice(0, 12);
 }
 
-/** Networks can be connected and disconnected at any time; a mode is for life. */
+/**
+ * Returns the observed value of `networks`. Networks can be connected and disconnected at any time, but a network mode
+ * is fixed when the container is created.
+ */
 function networksOf(
   { NetworkSettings, HostConfig }: Container,
   record: CreationRecord,
@@ -133,12 +147,15 @@ function networksOf(
   return connected.length === 0 ? ["none"] : connected;
 }
 
-/** Volumes that the engine made for an image's VOLUME. */
+/** Checks whether a mount is an anonymous volume, which the engine creates for a VOLUME instruction of the image. */
 export const isAnonymous = ({ Name = "" }: Mount): boolean => /^[0-9a-f]{64}$/.test(Name);
 
 const setByEngines = /^(?:PATH|HOME|HOSTNAME|TERM|container|(?:https?|ftp|no)_proxy)=/i;
 
-/** For a container that somebody else created: what it has beyond its image. Options cannot be told from defaults. */
+/**
+ * Infers the creation record of a container that was created outside Conn3x by comparing the container with its image.
+ * `options` stays empty, because options cannot be distinguished from the engine's defaults.
+ */
 function inferredRecord(
   { Config, HostConfig, Mounts }: Container,
   image: NonNullable<Image["Config"]>,
@@ -160,7 +177,7 @@ function inferredRecord(
     volumes: Mounts.filter((mount) => mount.Type !== "tmpfs" && !isAnonymous(mount))
       .map(({ Name, Source, Destination, RW }) => `${Name || Source}:${Destination}${RW ? "" : ":ro"}`)
       .sort(),
-    // These two are what Podman does without root.
+    // These two network modes are the defaults of rootless Podman.
     networks: mode === "pasta" || mode === "slirp4netns" ? [] : [mode],
     labels: knownEntries(Config.Labels).flatMap(([key, value]) => (image.Labels?.[key] === value ? [] : key)),
     environment: (Config.Env ?? [])

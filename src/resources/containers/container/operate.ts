@@ -1,6 +1,4 @@
-/**
- * @module Decides whether a container is created anew, started, stopped, or left alone.
- */
+/** @module Decides whether to recreate, start or stop a container, and builds the operations that do so. */
 
 import { isDeepStrictEqual } from "node:util";
 import {
@@ -31,7 +29,7 @@ import { remove, replace, start, statusLegend, stop } from "./scripts.ts";
 const crlfAdvice =
   'Podman converts CR LF to LF in a variable that is passed as an argument. Use replace(VALUE, "\\r\\n", "\\n"), or move the variable to secret_environment.';
 
-/** Returns the reasons why the host cannot run the container. */
+/** Returns a diagnostic for each reason why the host cannot run the container. */
 export function findObstacles(
   planned: Planned<ContainerSettings>,
   { engine, quadlet, host = [] }: ContainerFacts,
@@ -65,12 +63,12 @@ export function findObstacles(
       knownStrings(planned.networks).filter((name) => !isNetworkMode(name)),
       ["bridge", ...reported("network")],
     ),
-    // Docker would make an empty directory of a missing file.
+    // Docker would create an empty directory in place of a missing bind source.
     ...reportUnknownNames("volumes", "file or directory", reported("missing"), []),
   ];
 }
 
-/** Whether there is a container, and it was created from something else than is wanted. */
+/** Checks whether the container exists and was created with settings that differ from the planned ones. */
 export function isOutdated(planned: Planned<ContainerSettings>, facts: ContainerFacts): boolean {
   const { container, quadlet } = facts;
   if (container === undefined) return false;
@@ -118,7 +116,10 @@ const pull = ({ image }: ContainerSpec, facts: ContainerFacts): readonly Operati
     ? []
     : [engineOperation("pull the image", script`${facts.engine} pull -q ${image}`)];
 
-/** Where somebody else owns the environment, the values that no plan shows are carried over. */
+/**
+ * Returns the operation that creates or replaces the container. If `environment` is externally managed, the values that
+ * plans hide are copied from the old container.
+ */
 function create(spec: ContainerSpec, facts: ContainerFacts): Operation {
   const present = facts.container && variablesOf(facts.container);
   const variables = knownEntries(spec.environment).map(([name, value]) => [
@@ -141,7 +142,8 @@ function operateQuadlet(
   const files = facts.quadlet!;
   const isEdited =
     changing?.changes.some(({ path }) => definition.some((name) => name === topName(path))) ?? true;
-  // Without a planned text, the drift block leaves the file to the host until the step is edited.
+  // `rendered` is null if the drift block ignores the unit file. The host's version is then kept until the step is
+  // edited.
   const text =
     spec.rendered ??
     (isEdited || files.unit.content === undefined ? renderQuadlet(spec) : getFileText(files.unit));

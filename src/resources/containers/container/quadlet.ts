@@ -1,5 +1,6 @@
 /**
- * @module A container that systemd runs, from a file as podman-systemd.unit(5) describes it. Only keys of Podman 4.4 are used.
+ * @module Renders and controls a quadlet, which is a container that systemd runs (podman-systemd.unit(5)). The unit
+ * file uses only keys that Podman 4.4 supports.
  */
 
 import {
@@ -16,13 +17,18 @@ import { type ContainerFacts, quadletPaths } from "./facts.ts";
 import { type ContainerSpec, recordLabel } from "./record.ts";
 import { type ContainerSettings, containerSettings, definition } from "./schema.ts";
 
-/** Everything ends up in ExecStart, where systemd would expand specifiers and variables. */
+/**
+ * Escapes `%` and `$`. Every value ends up in ExecStart, where systemd would expand them as specifiers and variables.
+ */
 const unexpanded = (text: string): string => text.replace(/[%$]/g, "$&$&");
 
-/** JSON's escapes are among those of systemd.syntax(7). */
+/**
+ * Quotes a word for a unit file if necessary. JSON quoting works because systemd.syntax(7) supports all of its escape
+ * sequences.
+ */
 const word = (text: string): string => (/^[\w@+=:,./-]+$/.test(text) ? text : JSON.stringify(text));
 
-/** Returns the text of the unit, which contains no secrets. */
+/** Renders the quadlet's unit file, which contains no secrets. */
 export function renderQuadlet(
   settings: Pick<ContainerSpec, "name" | (typeof definition)[number] | "isUserSet">,
 ): string {
@@ -67,7 +73,11 @@ export function planQuadlet({ diff }: ModifyRequest<ContainerSettings>): void {
   else diff.setNew("rendered", null);
 }
 
-/** @param text of the unit */
+/**
+ * Returns the operations that write the quadlet's secrets file and unit file, if they are out of date.
+ *
+ * @param text the content of the unit file
+ */
 export function writeQuadlet(
   desired: Desired<ContainerSettings>,
   files: NonNullable<ContainerFacts["quadlet"]>,
@@ -83,7 +93,10 @@ export function writeQuadlet(
   ];
 }
 
-/** Fails with the end of its journal unless the same process still runs a second later. */
+/**
+ * Returns a script that restarts the quadlet's service. It fails with the last journal entries unless the same process
+ * is still running one second later.
+ */
 export const restartQuadlet = (name: string): Script => script`c3x_unit=${name}.service
 c3x_pid() { systemctl show --value -p MainPID $c3x_unit; }
 systemctl daemon-reload || exit
@@ -92,7 +105,10 @@ systemctl restart $c3x_unit && c3x_first=$(c3x_pid) && sleep 1 && [ "$c3x_first"
 { echo "$c3x_unit did not stay running. Its last journal entries are:"; journalctl -q -o cat -n 12 -u $c3x_unit; } >&2
 exit 1`;
 
-/** Status 5: there is no such unit. */
+/**
+ * Returns a script that stops the quadlet's service and removes its container. Exit status 5 of systemctl means that
+ * the unit does not exist, and is ignored.
+ */
 export const stopQuadlet = (
   name: string,
 ): Script => script`{ systemctl stop ${name}.service || [ $? = 5 ]; } && podman rm -f --ignore ${name} >/dev/null || exit

@@ -1,9 +1,10 @@
 /**
- * @module The label in which a container carries what it was created from.
+ * @module Stores the settings that a container was created with in one of its labels.
  *
- * Engines mix their defaults, the image's and `containers.conf` into what they report, differently in each version; guessing
- * which is which makes other tools create containers anew on every run. These settings cannot change during a container's life,
- * so a record made at its creation stays true. Values of variables are not in it.
+ * The output of `inspect` mixes the settings with defaults from the engine, the image and `containers.conf`, and the
+ * mix varies between versions. Other tools try to separate them, and recreate containers on every run when they guess
+ * wrong. The recorded settings cannot change during the lifetime of a container, so the label stays accurate. It does
+ * not contain the values of environment variables.
  */
 
 import { type Desired, knownEntries, knownStrings } from "../../framework/index.ts";
@@ -24,16 +25,25 @@ const lists = [
   "secret_environment",
 ] as const;
 
-/** The settings that a container was created with, each as a list: a map as its keys, `user` as one element or none. */
+/**
+ * The settings that a container was created with, each as a list. A map is represented by its keys, and `user` by at
+ * most one element.
+ */
 export type CreationRecord = Readonly<Record<(typeof lists)[number], readonly string[]>>;
 
-/** Tells `user = ""` from an unset `user`. The label differs between them, and a changed label would restart a quadlet. */
+/**
+ * Distinguishes `user = ""` from an unset `user`. The two produce different labels, and a changed label would restart a
+ * quadlet.
+ */
 export type UserExplicitness = { readonly isUserSet: boolean };
 
 /** The settings of a container that is being created. */
 export type ContainerSpec = Desired<ContainerSettings> & UserExplicitness;
 
-/** Returns `KEY=VALUE` for `--label`. The value is encoded because Podman 4 splits values at commas and quotes. */
+/**
+ * Formats the creation record as `KEY=VALUE` for `--label`. The value is encoded because Podman 4 splits values at
+ * commas and quotes.
+ */
 export function recordLabel(spec: Pick<ContainerSpec, (typeof lists)[number] | "isUserSet">): string {
   const words = (name: (typeof lists)[number]): readonly string[] => {
     if (name === "user") return spec.isUserSet ? [spec.user] : [];
@@ -43,7 +53,7 @@ export function recordLabel(spec: Pick<ContainerSpec, (typeof lists)[number] | "
   return `${label}=${Buffer.from(JSON.stringify(Object.fromEntries(record))).toString("base64url")}`;
 }
 
-/** @returns undefined for a container that somebody else created */
+/** Parses the creation record in a container's label. Returns undefined if the container was created outside Conn3x. */
 export function recordOf({ Config }: Container): CreationRecord | undefined {
   try {
     const record = JSON.parse(Buffer.from(Config.Labels?.[label] ?? "", "base64url").toString("utf8"));

@@ -1,6 +1,6 @@
 /**
- * @module What networks and volumes have in common: no engine can change one, so it is removed and created again, and only
- * where that costs nothing.
+ * @module Implements the hooks that networks and volumes share. No engine can update these objects in place, so a
+ * change removes and recreates the object, provided that it is unused and contains no data.
  */
 
 import {
@@ -40,7 +40,7 @@ import {
   sameEntries,
 } from "./engine.ts";
 
-/** Engines and Compose add entries of their own. */
+/** Declares a map setting that ignores additional entries on the host, because engines and Compose add their own. */
 const someEntries = (description: string) =>
   stringMap({
     optional: true,
@@ -51,7 +51,11 @@ const someEntries = (description: string) =>
     check: badKeys,
   });
 
-/** @param example of `options` */
+/**
+ * Declares the `options` and `labels` settings of a network or volume.
+ *
+ * @param example a sample value for the description of `options`
+ */
 export const driverSettings = (example: string) => ({
   options: someEntries(`Driver-specific options, such as \`${example}\`.`),
   labels: someEntries("The labels to set on the object."),
@@ -66,11 +70,14 @@ export interface RecreatedFacts<S> {
   readonly engine: string;
   /** The observed settings, or undefined if the object does not exist. */
   readonly settings: InspectedValues<S> | undefined;
-  /** The reasons not to remove the object. They are only queried if a change would remove it. */
+  /** The reasons why the object cannot be removed. They are queried only if a change requires its removal. */
   readonly objections?: readonly string[];
 }
 
-/** The differences between networks and volumes. `I` is the output of `inspect` for one object. */
+/**
+ * The parts of a kind definition that differ between networks and volumes. `I` is the output of `inspect` for one
+ * object.
+ */
 interface RecreatedKind<S, I> {
   readonly noun: "network" | "volume";
   readonly settings: S;
@@ -79,11 +86,14 @@ interface RecreatedKind<S, I> {
   readonly flags: (
     request: { readonly desired: Desired<NoInfer<S>> } & IsSetAccessor<NoInfer<S>>,
   ) => readonly string[];
-  /** Returns a script that prints a line for each reason to keep the object, other than containers that use it. */
+  /**
+   * Returns a script that prints one line for each reason why the object cannot be removed. Containers that use the
+   * object are checked separately.
+   */
   readonly objections?: (engine: string, name: string) => Script;
 }
 
-/** Returns the members of the definition that networks and volumes share. */
+/** Returns the members of a kind definition that networks and volumes share. */
 export function recreatedHooks<S extends SettingDeclarations, I>(kind: RecreatedKind<S, I>) {
   type Facts = RecreatedFacts<S>;
   type AnyPhase = (Planned<S> | Desired<S>) & Planned<CommonSettings>;
@@ -185,7 +195,7 @@ function buildQuery<S, I>(
   );
   return {
     subject: engineSubject,
-    // Options of a mount may hold a password.
+    // Mount options may contain a password.
     hidesResponse: true,
     buildScript,
     parse: (stdout, subjects) =>

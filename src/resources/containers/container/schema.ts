@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_container`.
- */
+/** @module Declares and validates the settings of `conn3x_container`. */
 
 import {
   allOf,
@@ -22,7 +20,7 @@ import {
 import { badKeys, engineSettings, sameEntries } from "./engine.ts";
 import { badImage, badPort, badVolume, plainVolume, singlePorts } from "./spellings.ts";
 
-/** Whether a value does not fit into a file for `--env-file`. */
+/** Checks whether a value contains a line break, which a file for `--env-file` cannot represent. */
 export const hasLineEnd = (value: string): boolean => /[\r\n]/.test(value);
 
 /**
@@ -70,7 +68,7 @@ export const definition = [
   "options",
 ] as const;
 
-/** Options that would work against a setting. */
+/** Matches the engine options that would conflict with a dedicated setting. */
 const reserved = /^--(name|env|publish|volume|net|network|label|user|restart|rm|detach)(?:=|$)/;
 
 function badOption(option: string): string | undefined {
@@ -81,7 +79,9 @@ function badOption(option: string): string | undefined {
     : undefined;
 }
 
-/** The type is not narrower because an engine may report other policies. */
+/**
+ * The supported restart policies. The type is `string` rather than a union because an engine may report other policies.
+ */
 const restartPolicies: readonly string[] = ["no", "on-failure", "always", "unless-stopped"];
 
 const list = { optional: true, observed: true, inheritsHostValue: true, default: [] } as const;
@@ -280,6 +280,6 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
     : [];
 }
 
-/** Values of `--network` that name no network. */
+/** Checks whether a value of `--network` is a network mode, such as `host`, rather than the name of a network. */
 export const isNetworkMode = (name: string): boolean =>
   /^(?:host|none|pasta|slirp4netns|container:.*)$/.test(name);

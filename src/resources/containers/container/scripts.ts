@@ -1,6 +1,4 @@
-/**
- * @module Scripts that create, start, stop and remove a container.
- */
+/** @module Builds the scripts that create, start, stop and remove a container. */
 import { lines, raw, type Script, script } from "../../framework/index.ts";
 import { assignments } from "./engine.ts";
 import { type Container, type ContainerFacts, previousName } from "./facts.ts";
@@ -12,24 +10,34 @@ import { withVariables } from "./variables.ts";
 const isActive = (container: Container | undefined): boolean =>
   /^(?:running|paused|restarting)$/.test(container?.State.Status ?? "");
 
-/** Podman stops none that is paused. */
+/** Returns a command prefix that unpauses a paused container, because Podman cannot stop a container in that state. */
 const unpause = ({ engine, container }: ContainerFacts, name: string): Script =>
   container?.State.Status === "paused" ? script`${engine} unpause ${name} >/dev/null && ` : raw("");
 
+/** Returns a script that stops the container if it is running, paused or restarting. */
 export const stop = (facts: ContainerFacts, name: string): Script =>
   isActive(facts.container)
     ? script`${unpause(facts, name)}${facts.engine} stop ${name} >/dev/null`
     : raw(":");
 
-/** It gets its time to shut down, which `docker rm -f` alone does not give. Its volumes stay. */
+/**
+ * Returns a script that removes the container and keeps its volumes. It stops the container first, because
+ * `docker rm -f` does not allow a graceful shutdown.
+ */
 export const remove = (facts: ContainerFacts, name: string): Script =>
   script`${stop(facts, name)} && ${facts.engine} rm -f ${name} >/dev/null`;
 
-/** The output is not shown where a setting is sensitive, so the status has to say how far it came. */
+/**
+ * Explains the exit statuses of the start and replace scripts. Their output is hidden if a setting is sensitive, so the
+ * status has to identify the stage that failed.
+ */
 export const statusLegend =
   "Exit status 3 means that the engine rejected the settings. Status 4 means that the container failed to start, for example because a port is in use or the program is missing. Status 5 means that the container exited within one second.";
 
-/** Fails with the end of its log unless it still runs a second later, and has not been restarted meanwhile. */
+/**
+ * Returns a script that starts the container. It fails with the last log lines if the container exits or restarts
+ * within one second.
+ */
 const startAndWatch = (engine: string, name: string): Script => script`(
   ${engine} start ${name} >/dev/null || exit 4
   sleep 1
@@ -40,12 +48,16 @@ const startAndWatch = (engine: string, name: string): Script => script`(
   } >&2
 )`;
 
+/** Returns a script that starts the container, or unpauses it if it is paused. */
 export const start = (facts: ContainerFacts, name: string): Script =>
   facts.container?.State.Status === "paused"
     ? script`${unpause(facts, name)}:`
     : script`${stop(facts, name)} && ${startAndWatch(facts.engine, name)}`;
 
-/** The new container is complete before the old one stops, and the old one is kept until the new one runs. */
+/**
+ * Returns a script that creates the container, and replaces the existing one if necessary. The old container is stopped
+ * only after the new one has been created, and is removed only after the new one has started.
+ */
 export function replace(spec: ContainerSpec, facts: ContainerFacts): Script {
   const { engine, container } = facts;
   const { name } = spec;
@@ -55,7 +67,7 @@ export function replace(spec: ContainerSpec, facts: ContainerFacts): Script {
       script`${engine} rename ${old} ${name} || exit`,
       replace(spec, { ...facts, container: facts.previous }),
     ]);
-  // One at a time: Podman 4.3 removes none of several if one is missing.
+  // Containers are removed one at a time, because Podman 4.3 removes nothing if one of several names does not exist.
   const discard = (one: string) => script`${engine} rm -f ${one} >/dev/null 2>&1`;
   const started = spec.running ? startAndWatch(engine, name) : raw(":");
   const setAside = container ? script`${stop(facts, name)} && ${engine} rename ${name} ${old}` : raw(":");
@@ -71,7 +83,7 @@ exit $c3x_status`;
 }
 
 function create(spec: ContainerSpec, { engine, container }: ContainerFacts, name: string): Script {
-  // Docker before 25 takes one network at creation.
+  // Docker versions before 25 accept only one network when a container is created.
   const [network, ...further] = spec.networks;
   const flags = [
     `--name=${name}`,
@@ -91,7 +103,10 @@ ${lines(further.map((other) => script`${engine} network connect ${other} ${name}
 )`;
 }
 
-/** The old container's anonymous volumes, where nothing else is mounted now: a database keeps its data in one. */
+/**
+ * Returns the old container's anonymous volumes, except at paths that the new settings mount explicitly. They must be
+ * carried over because databases often keep their data in one.
+ */
 function inheritedVolumes(
   { volumes, options }: ContainerSpec,
   container: Container | undefined,

@@ -1,5 +1,6 @@
 /**
- * @module The forms of images, ports and volumes in docker-run(1) and podman-run(1), and which of them mean the same.
+ * @module Validates and normalises the syntax of images, ports and volumes, as defined in docker-run(1) and
+ * podman-run(1).
  */
 
 import { hasLineBreak, normalizeSlashes, type Show } from "../../framework/index.ts";
@@ -9,7 +10,7 @@ export const badImage = (image: string, show: Show): string | undefined =>
     ? undefined
     : `must have the form [REGISTRY/]NAME[:TAG][@sha256:DIGEST] with a lowercase name${show(`, not "${image}"`)}`;
 
-/** Without Docker Hub's prefixes, and with either a digest or a tag. */
+/** Normalises an image reference. The result has no Docker Hub prefix, and has either a digest or a tag. */
 export function shortImage(image: string): string {
   const name = image.replace(/^(?:(?:index\.)?docker\.io\/)?(?:library\/)?/, "").replace(/:[^/@]*@/, "@");
   return /:[^/]*$/.test(name) ? name : `${name}:latest`;
@@ -18,7 +19,10 @@ export function shortImage(image: string): string {
 const portPattern =
   /^(?:(?:(\[[0-9a-fA-F:]+\]|[\d.]+):)?(\d+(?:-\d+)?|):)?(\d+(?:-\d+)?)(?:\/(tcp|udp|sctp))?$/;
 
-/** Each port that is published, as `[ADDRESS:][HOST:]CONTAINER[/PROTOCOL]` without defaults; none for what is invalid. */
+/**
+ * Expands a port mapping into one `[ADDRESS:][HOST:]CONTAINER[/PROTOCOL]` string per port, with default values omitted.
+ * Returns an empty list if the mapping is invalid.
+ */
 export function singlePorts(text: string): readonly string[] {
   const [, address = "0.0.0.0", outer = "", inner = "0", protocol = "tcp"] = portPattern.exec(text) ?? [];
   const [from, to] = [outer === "" ? undefined : portRange(outer), portRange(inner)];
@@ -43,6 +47,7 @@ export const badVolume = (text: string, show: Show): string | undefined =>
     ? undefined
     : `must contain mounts such as VOLUME:/path or /host/path:/path:ro${show(`, not "${text}"`)}. A host path must be absolute and cannot start with ~`;
 
+/** Normalises a mount by removing redundant slashes and the default option `rw`, and by sorting the other options. */
 export function plainVolume(text: string): string {
   const [source = "", target = "", options = ""] = text.split(":");
   const flags = options

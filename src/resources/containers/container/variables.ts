@@ -1,6 +1,7 @@
 /**
- * @module Passes environment variables to a new container. `--env-file` holds one line per variable, so a multi-line value needs
- * another way: an argument, or for a secret the environment of the engine's own process.
+ * @module Passes environment variables to a new container. `--env-file` allows only one line per variable, so a
+ * multi-line value is passed as an argument instead. A multi-line secret is passed through the environment of the
+ * engine's process.
  */
 
 import { knownEntries, lines, type Script, script } from "../../framework/index.ts";

@@ -6,7 +6,7 @@ import { containerNetworkKind as kind } from "./container-network.ts";
 
 const network = (values = {}) => testObject(kind, { name: "backend", ...values });
 
-// The members are those in the examples of docker-network-inspect(1) and podman-network-inspect(1).
+// The fields follow the examples in docker-network-inspect(1) and podman-network-inspect(1).
 const inspected = {
   docker: {
     Name: "backend",
@@ -43,7 +43,7 @@ const commands = (operations: readonly Operation[]) =>
       : one.do,
   );
 
-test.each(Object.entries(inspected))("reads a network of %s", (engine, one) => {
+test.each(Object.entries(inspected))("parses the inspect output of %s", (engine, one) => {
   const observed = kind.observe(host(engine, one).facts, network({ subnets: ["10.2.0.0/24"] }));
   expect(observed).toMatchObject({
     engine,
@@ -61,11 +61,11 @@ test.each([
     { subnets: ["10.1.0.0/24", "fd00::/64"], internal: true },
     "docker network create --subnet=10.1.0.0/24 --subnet=fd00::/64 --ipv6 --internal backend",
   ],
-])("creates %j", (values, command) => {
+])("creates a network with the settings %j", (values, command) => {
   expect(commands(kind.operate(network(values), host("docker")))).toEqual([command]);
 });
 
-test("creates the network again only if a setting differs", () => {
+test("recreates the network only if a setting differs", () => {
   const found = host("podman", inspected.podman);
   expect(kind.operate(network({ internal: true }), found, network())).toEqual([]);
   expect(commands(kind.operate(network(), found, network()))).toEqual([
@@ -74,11 +74,11 @@ test("creates the network again only if a setting differs", () => {
   ]);
 });
 
-test("externally managed settings keep the host's values", () => {
+test("keeps the host's values for externally managed settings", () => {
   expect(kind.inheritsHostValue).toEqual(["driver", "subnets", "gateways", "internal", "options", "labels"]);
 });
 
-test("a plan only warns about a host with both engines", () => {
+test("warns during a plan and refuses to apply if both engines are installed", () => {
   const found = { state: "unreadable", why: "has two engines", cause: "ambiguous-engine" } as const;
   expect(kind.planCheck!(network(), found)).toMatchObject([{ severity: "warning" }]);
   expect(commands(kind.operate(network(), found))).toEqual(["refuse"]);

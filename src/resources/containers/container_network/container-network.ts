@@ -1,10 +1,9 @@
 /**
- * @module `conn3x_container_network`: a network of Podman or Docker.
+ * @module Defines `conn3x_container_network`, which manages a Podman or Docker network.
  *
- * Faults of its peers that it avoids: a change removes the network by force, and its containers or their addresses with it;
- * a subnet or options that the engine chose count as a difference on every run.
- *
- * Reported in containers/ansible-podman-collections#483, #1006.
+ * It avoids these bugs of similar tools (containers/ansible-podman-collections#483, #1006):
+ * - A change forcibly removes the network, which also removes its containers or their addresses.
+ * - A subnet or option that the engine chose is reported as a change on every run.
  */
 
 import { isIP, isIPv4, isIPv6 } from "node:net";
@@ -89,7 +88,7 @@ interface DockerNetwork {
   readonly Labels: Readonly<Record<string, string>> | null;
 }
 
-/** What `podman network inspect` prints, from Podman 4 on. */
+/** The relevant fields in the output of `podman network inspect`, as of Podman 4. */
 interface PodmanNetwork {
   readonly driver: string;
   readonly internal: boolean;
@@ -162,7 +161,7 @@ const parsePodmanNetwork = ({
   internal,
   subnets: subnets.map(({ subnet }) => subnet),
   gateways: subnets.flatMap(({ gateway }) => gateway ?? []),
-  // Podman keeps these under other names than it takes them by.
+  // Podman reports these options under different names than it accepts on the command line.
   options: {
     parent: device,
     "com.docker.network.bridge.name": device,

@@ -6,7 +6,7 @@ import { containerVolumeKind as kind } from "./container-volume.ts";
 
 const volume = (values = {}) => testObject(kind, { name: "uploads", ...values });
 
-// The members are those in the example of docker-volume-inspect(1).
+// The fields follow the example in docker-volume-inspect(1).
 const existing =
   '[{"Name":"uploads","Driver":"local","Options":null,"Labels":{"backup":"daily","other":"x"}}]\x1e';
 
@@ -26,7 +26,7 @@ test("reads only the labels that the step names", () => {
   expect(labels).toEqual({ backup: "daily" });
 });
 
-test("tells a missing volume from a daemon that is down", () => {
+test("distinguishes a missing volume from a stopped daemon", () => {
   const { facts } = parse("[]\x1eError response from daemon: get uploads: no such volume");
   expect(kind.exists!(facts, volume(), undefined)).toBe(false);
   expect(() => parse("[]\x1eCannot connect to the Docker daemon at unix:///var/run/docker.sock.")).toThrow(
@@ -36,10 +36,10 @@ test("tells a missing volume from a daemon that is down", () => {
 
 test.each([
   ["creates a missing volume", "[]\x1e", {}, ["create the volume"]],
-  ["leaves a volume that is up to date", existing, { labels: { backup: "daily" } }, []],
-  ["leaves externally managed labels", existing, { drift: { ignore: ["labels"] } }, []],
+  ["does not change a volume that is up to date", existing, { labels: { backup: "daily" } }, []],
+  ["ignores externally managed labels", existing, { drift: { ignore: ["labels"] } }, []],
   [
-    "creates an empty volume again",
+    "recreates an empty volume when a label changes",
     existing,
     { labels: { backup: "weekly" } },
     ["remove the volume", "create the volume"],
@@ -54,7 +54,7 @@ test.each([
   expect(summarize(kind.operate(volume(values), parse(inspected), volume()))).toEqual(expected);
 });
 
-test("does not remove a volume with data to change it", () => {
+test("refuses to recreate a volume that contains data", () => {
   const [{ facts }, desired] = [parse(existing), volume({ labels: { backup: "weekly" } })];
   expect(kind.followUp!.buildProbe(facts, desired, "act")).toBeDefined();
   const response = { status: 0, stdout: Buffer.from("it may contain data\n"), stderr: Buffer.alloc(0) };
@@ -62,7 +62,7 @@ test("does not remove a volume with data to change it", () => {
   expect(summarize(kind.operate(desired, found, volume()))).toEqual(["in-place-update-unsupported"]);
 });
 
-test("is only removed on request", () => {
+test("removes the volume only if on_remove is delete", () => {
   expect(kind.keepsByDefault).toBe(true);
   expect(summarize(kind.remove(volume({ on_remove: "delete" }), parse(existing)))).toEqual([
     "remove the volume",

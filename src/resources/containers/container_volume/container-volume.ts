@@ -1,10 +1,9 @@
 /**
- * @module `conn3x_container_volume`: a named volume of Podman or Docker.
+ * @module Defines `conn3x_container_volume`, which manages a named Podman or Docker volume.
  *
- * Faults of its peers that it avoids: a changed label creates the volume anew, and its data is gone; changed options are
- * silently ignored.
- *
- * Reported in ansible/ansible#33534, #50663.
+ * It avoids these bugs of similar tools (ansible/ansible#33534, #50663):
+ * - Changing a label recreates the volume and destroys its data.
+ * - Changed options are silently ignored.
  */
 
 import { defineStep, onRemoveKeepByDefault, script, string } from "../../framework/index.ts";
@@ -45,7 +44,7 @@ export const containerVolumeKind = defineStep({
       labels,
     }),
     flags: ({ desired: { driver } }) => (driver === null ? [] : [`--driver=${driver}`]),
-    // What cannot be seen to be empty, as with another driver, counts as data.
+    // A volume that cannot be listed, for example because it uses another driver, is assumed to contain data.
     objections: (
       engine,
       name,

@@ -1,4 +1,4 @@
-/** The group has the form of a file in /var/lib/dpkg/alternatives. */
+/** The sample group uses the format of the files in /var/lib/dpkg/alternatives. */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
@@ -27,7 +27,7 @@ test.each<[PlainObject, readonly unknown[]]>([
   [{ path: "/usr/bin/vim" }, [running(": && update-alternatives --set editor /usr/bin/vim")]],
   [{ path: "/bin/ed", link: "/usr/bin/editor" }, [running("--install /usr/bin/editor editor /bin/ed 50")]],
   [{ path: "/bin/ed" }, [{ do: "refuse", code: "unknown-alternative" }]],
-])("applies %j", (settings, operations) => {
+])("returns the expected operations for %j", (settings, operations) => {
   expect(kind.operate(...read({ name, ...settings }))).toMatchObject(operations);
 });
 

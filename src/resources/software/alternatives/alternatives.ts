@@ -1,11 +1,14 @@
 /**
- * @module `conn3x_alternatives`: a manual choice among alternatives, update-alternatives(1).
+ * @module Defines `conn3x_alternatives`, which manually selects an alternative with update-alternatives(1).
  *
- * Faults of its peers that it avoids (test/e2e/software/dpkg.test.ts): a new priority is ignored; registering again drops the
- * package's followers; a program that wins by priority alone counts as selected, until a package brings a better one; a
- * misspelt path is registered; a generic link that somebody redirected goes unnoticed.
- *
- * Reported in ansible-collections/community.general#6756, #3366.
+ * It avoids these bugs of similar tools (ansible-collections/community.general#6756, #3366; see
+ * test/e2e/software/dpkg.test.ts):
+ * - A changed priority is ignored.
+ * - Registering an alternative again drops the follower links that its package installed.
+ * - A program that is active only because of its priority counts as selected, until a package installs one with a
+ *   higher priority.
+ * - A misspelt path is registered.
+ * - A generic link that was redirected manually is not detected.
  */
 
 import { posix } from "node:path";
@@ -106,7 +109,11 @@ function checkCandidate({
   ];
 }
 
-/** @param links those that the tool may write or remove */
+/**
+ * Creates an operation that runs `body` after checking the parent directories of the links.
+ *
+ * @param links the links that update-alternatives may write or remove
+ */
 const run = (purpose: string, links: readonly string[], body: Script): Operation => ({
   do: "script",
   script: lines([requireTrustedParents(links), body]),
@@ -153,12 +160,14 @@ function selectAlternative({
   if (install === undefined && group?.isManual && selected === path) return [];
   const link = desired.link ?? group!.link;
   const links = [link, ...followerLinks(desired)];
-  // The tool would only warn about a file in place of a new link, and would rename a moved link over it.
+  // update-alternatives only warns if a file is in the place of a new link, and overwrites the file if an existing link
+  // is moved there.
   const select = script`for link in ${links}; do
   if [ -e "$link" ] && ! [ -L "$link" ]; then printf '%s\n' "$link is not a symbolic link and will not be replaced. Remove or divert it first." >&2; exit 1; fi
 done
 ${install === undefined ? script`:` : script`update-alternatives --install ${install}`} && update-alternatives --set ${name} ${path}`;
-  // Root runs the selected program under the group's name. Of a directory, such as a JDK's home, every file counts.
+  // Root may run the selected program through the generic link, so the targets must be trusted. If a target is a
+  // directory, such as a JDK's home, every file in it is checked.
   const targets = [path, ...knownEntries(desired.followers).map(([, target]) => target)];
   const body = lines([requireTrustedTrees(targets), select]);
   return [run(`select ${path} for ${name}`, links, body)];
@@ -173,7 +182,8 @@ function restoreAutomaticMode({
   if (facts.group === undefined) return [];
   const unregisters =
     wasRegistered && prior.link !== null && path !== null && facts.group.candidates.has(path);
-  // One operation: a group in automatic mode counts as gone, so nobody would do the rest after a kill.
+  // Both commands run in one operation. A group in automatic mode counts as deleted, so a second operation would not be
+  // retried after an interruption.
   const unregister = unregisters ? script` && update-alternatives --remove ${name} ${path}` : script``;
   return [
     run(

@@ -1,6 +1,6 @@
 /**
- * @module Groups of alternatives, from the administrative files that dpkg's and Red Hat's tools keep in the same form: what the
- * two print differs, and would take a process for each name.
+ * @module Reads alternatives groups from their administrative files, which have the same format on Debian and Red Hat.
+ * The command-line tools are not used, because their output differs and they need one process per group.
  */
 
 import {
@@ -20,11 +20,14 @@ import showGroupLibrary from "./show-group.sh";
 export interface AlternativesFacts {
   readonly hasTool: boolean;
   readonly group: Group | undefined;
-  /** Where the name leads; undefined if one of its two links is missing or leads elsewhere. */
+  /**
+   * The path of the selected program. It is undefined if the generic link or the link in /etc/alternatives is missing
+   * or has been redirected.
+   */
   readonly selected: string | undefined;
-  /** Whether the path that was asked about is a candidate. */
+  /** Whether the configured path is a registered alternative in the group. */
   readonly isRegistered: boolean;
-  /** All names of the host, if it lacks this one. */
+  /** The names of all groups on the host. They are read only if the configured group does not exist. */
   readonly names: readonly string[];
 }
 

@@ -1,24 +1,24 @@
-/**
- * @module A group of alternatives, and the form of its administrative file.
- */
+/** @module Parses the administrative file of an alternatives group. */
+/** A program that is registered in an alternatives group. */
 export interface Candidate {
   readonly priority: number;
-  /** Targets by link. */
+  /** The targets of the follower links, keyed by link path. */
   readonly followers: Readonly<Record<string, string>>;
 }
 
 export interface Group {
   readonly isManual: boolean;
   readonly link: string;
-  /** By link. */
+  /** The names of the follower links, keyed by link path. */
   readonly followerNames: ReadonlyMap<string, string>;
-  /** By path. */
+  /** The registered alternatives, keyed by program path. */
   readonly candidates: ReadonlyMap<string, Candidate>;
 }
 
 /**
- * Mode and link; name and link of each follower; an empty line; then for each candidate its path, its priority (Red Hat:
- * `@FAMILY@PRIORITY SERVICE`) and a line for each follower, empty where it has none.
+ * Parses the lines of an administrative file. The file starts with the mode and the generic link, followed by the name
+ * and link of each follower and an empty line. Each candidate then has a path, a priority (`@FAMILY@PRIORITY SERVICE`
+ * on Red Hat) and one line per follower. That line is empty if the candidate does not provide the follower.
  */
 export function parseGroup([mode, link = "", ...rest]: readonly string[]): Group {
   const followerNames = new Map<string, string>();

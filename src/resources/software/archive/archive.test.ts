@@ -31,16 +31,16 @@ test("reports the fingerprint, and a newer archive on the host as drift", () => 
 const checksum = `sha256:${"a".repeat(64)}`;
 
 test.each<[string, PlainObject, PlainObject, number]>([
-  ["leaves an unchanged archive alone", {}, {}, 0],
-  ["unpacks another URL", {}, { url: "https://example.org/app.tgz" }, 1],
+  ["does not extract an unchanged archive again", {}, {}, 0],
+  ["extracts again when the URL changes", {}, { url: "https://example.org/app.tgz" }, 1],
   [
-    "ignores another mirror with the same checksum",
+    "ignores a new URL if the checksum is the same",
     { checksum },
     { checksum, url: "https://example.org/app.tgz" },
     0,
   ],
   ["ignores the order of patterns", { exclude: ["a", "b"] }, { exclude: ["b", "a"] }, 0],
-  ["unpacks again with another strip", {}, { strip: 1 }, 1],
+  ["extracts again when strip changes", {}, { strip: 1 }, 1],
 ])("%s", (_, before, after, count) => {
   expect(apply(after, recordedFingerprint(before))).toHaveLength(count);
 });

@@ -1,10 +1,14 @@
 /**
- * @module `conn3x_archive`: the files of a tar or zip archive in a directory.
+ * @module Defines `conn3x_archive`, which extracts a tar or zip archive into a directory.
  *
- * Faults of Ansible's `unarchive` and its like that it avoids (test/e2e/software/archive.test.ts): "changed" on every run with an
- * owner or a zip file (ansible#57303, #22254); no owner for directories that the archive only implies (#35426); the mode of the
- * destination replaced (#21397); no `strip` for zip; a download on every run; files of the old version left behind; writes
- * outside the destination.
+ * It avoids these bugs of Ansible's `unarchive` and similar tools (see test/e2e/software/archive.test.ts):
+ * - Every run reports a change if an owner is set or the archive is a zip file (ansible#57303, #22254).
+ * - The owner is not set on directories that have no entry in the archive (#35426).
+ * - The mode of the destination directory is overwritten (#21397).
+ * - `strip` does not work for zip files.
+ * - The archive is downloaded on every run.
+ * - Files of the previous version are left behind.
+ * - An archive can write outside the destination.
  */
 
 import { createHash } from "node:crypto";
@@ -129,7 +133,10 @@ const fingerprintInputs = [...contentSettings, "source_sha256"] as const;
 
 type FingerprintInputs = Pick<Desired<ArchiveSettings>, (typeof fingerprintInputs)[number]>;
 
-/** Hashes the settings that decide what is unpacked. An archive is identified by its checksum, or by its location if it has none. */
+/**
+ * Hashes the settings that determine the extracted files. An archive is identified by its checksum, or by its location
+ * if it has no checksum.
+ */
 function computeFingerprint(settings: FingerprintInputs): string {
   const digests = new Set([settings.source_sha256, digestOf(settings.checksum)].filter(Boolean));
   const parts = [
@@ -158,7 +165,7 @@ function planArchive({ diff, localFiles }: ModifyRequest<ArchiveSettings>): void
   else diff.setNewComputed("source_sha256");
 
   if (fingerprintInputs.every((name) => diff.isKnown(name))) {
-    // Object.fromEntries loses the types of the entries, and all of them are known here.
+    // The cast is needed because Object.fromEntries loses the types of the entries. All values are known at this point.
     const inputs = Object.fromEntries(
       fingerprintInputs.map((name) => [name, diff.get(name)]),
     ) as FingerprintInputs;

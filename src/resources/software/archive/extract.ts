@@ -1,7 +1,8 @@
 /**
- * @module Extracts an archive that nobody has vouched for, inside a private directory: from `./archive` to `./tree`.
+ * @module Builds the script that extracts an untrusted archive from `./archive` to `./tree` inside a private directory.
  *
- * What tar and unzip do with hostile names differs between implementations and versions, so the listing is checked first.
+ * Implementations and versions of tar and unzip handle malicious file names differently, so the listing is checked
+ * before extraction.
  */
 
 import { type Desired, lines, raw, type Script, script } from "../../framework/index.ts";
@@ -38,10 +39,13 @@ find tree ! -type d ${others} -exec rm -f {} + || exit
 find tree -mindepth 1 -depth -type d ${others} -exec rmdir {} + 2>/dev/null`;
 }
 
-/** Ends the script if a symbolic link in `./tree` may lead out of it. */
+/** A script that exits with an error if a symbolic link in `./tree` may point outside that directory. */
 export const refuseExternalLinks: Script = raw(refuseExternalLinksScript);
 
-/** Leaves in `./tree` what the settings select, or ends the script. After `programCheckFunctions`. */
+/**
+ * Returns a script that extracts the archive to `./tree` and applies `strip`, `include` and `exclude`. The script exits
+ * on failure, and requires `programCheckFunctions`.
+ */
 export function extract(desired: Desired<ArchiveSettings>): Script {
   const include = desired.include ?? [];
   return lines([

@@ -1,6 +1,7 @@
 /**
- * @module The scripts that install and remove the files of an archive. It is extracted in a private directory inside the
- * destination and moved into place by renames: a bad archive changes nothing, and a running program can be replaced.
+ * @module Builds the scripts that install and remove the files of an archive. The archive is extracted into a private
+ * directory inside the destination, and the files are then renamed into place. An invalid archive therefore changes
+ * nothing, and a running program can be replaced.
  */
 
 import { randomBytes } from "node:crypto";
@@ -28,18 +29,19 @@ import mergeLibrary from "./merge.sh";
 import type { ArchiveSettings } from "./schema.ts";
 import stagingLibrary from "./staging.sh";
 
-/** Where an archive from the controller waits to be unpacked. */
+/** Returns the host path to which an archive from the controller is uploaded before extraction. */
 export const uploadPath = (manifest: string): string => `${manifest}.upload`;
 
-/** Sets `manifest` and `prefix`, and defines the functions for staging directories. */
+/** Returns a script that sets `manifest` and `prefix`, and defines the functions for staging directories. */
 const staging = (
   manifest: string,
 ): Script => script`manifest=${manifest} prefix=${`.conn3x-unpack-${posix.basename(manifest)}-`}
 ${raw(stagingLibrary)}`;
 
 /**
- * awk, over the old manifest, what is in the destination, and the new entries. Writes the next manifest and the old entries
- * that have to go; fails where a directory and something else would replace each other, unless that is the old archive's.
+ * An awk program that compares the old manifest, the files in the destination and the entries of the new archive. It
+ * writes the next manifest and the list of obsolete entries. It fails if a directory would replace a file or vice
+ * versa, unless the old archive created the existing entry.
  */
 const reconcile = `${awkEntry}
 input == "old" { old[path] = $0; ours[path] = part[1] == "new"; wasDirectory[path] = part[2] ~ /^4/; next }
@@ -68,7 +70,7 @@ ${squattedTest}
 c3x_squatted_reason=${squattedReason("owner")}
 ${raw(mergeLibrary)}`;
 
-/** Brings the archive to `./archive`, verified. */
+/** Returns a script that downloads or copies the archive to `./archive` and verifies it. */
 function obtain(desired: Desired<ArchiveSettings>, manifest: string): Script {
   const file = raw("archive");
   const { url, checksum, host_source: path } = desired;
@@ -87,7 +89,10 @@ ${copy}`;
 ${verifyChecksum(checksum, file)}`;
 }
 
-/** Directories that an earlier archive has made get a new owner, too; each from inside, and only from the former owner. */
+/**
+ * A script that applies a new owner to the directories that an earlier archive created. It changes each directory from
+ * inside, and only if the directory still has its recorded owner.
+ */
 const ownDirectories = script`awk ${`${awkEntry} part[1] == "new" && part[2] ~ /^4/ && part[3] ":" part[4] != wanted { print part[3] " " path }`} wanted="$wanted" "$staged/previous" |
   while IFS= read -r line; do
     if cd -P -- "\${line#* }" 2>/dev/null && [ "$PWD" = "\${line#* }" ] && [ "$(c3x_stat %u .)" = "\${line%% *}" ]; then
@@ -97,8 +102,9 @@ const ownDirectories = script`awk ${`${awkEntry} part[1] == "new" && part[2] ~ /
   done`;
 
 /**
- * Takes excluded files off the list of obsolete entries if their size or time has changed. Another step or an application has
- * written them, which is the usual reason for a new `exclude` pattern.
+ * Returns a script that removes excluded files from the list of obsolete entries if their size or modification time has
+ * changed. Such files were written by another step or an application, which is the usual reason for a new `exclude`
+ * pattern.
  */
 const keepChangedExclusions = (patterns: readonly string[]): Script =>
   patterns.length === 0
@@ -114,6 +120,10 @@ const keepChangedExclusions = (patterns: readonly string[]): Script =>
     printf '%s\n' "$line"
   done <obsolete >removable && mv -f removable obsolete || exit`;
 
+/**
+ * Returns a script that fetches and extracts the archive, removes obsolete files, and records the manifest and the
+ * fingerprint.
+ */
 export function installArchive(
   desired: Desired<ArchiveSettings>,
   manifest: string,
@@ -167,7 +177,10 @@ echo ${fingerprint} >"$manifest.done"
 )`;
 }
 
-/** Removes what the archive has added, and the directory if it was created for it and is empty then. */
+/**
+ * Returns a script that removes the files that the archive added. It also removes the destination directory if the step
+ * created it and it is now empty.
+ */
 export const uninstallArchive = (
   path: string,
   manifest: string,

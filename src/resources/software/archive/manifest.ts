@@ -1,10 +1,10 @@
 /**
- * @module The manifest of an unpacked archive, and its comparison with the files. It is kept outside the directory, where the
- * files' owner cannot edit it.
+ * @module Reads the manifest of an extracted archive and compares it with the files on the host. The manifest is stored
+ * outside the destination, so that the owner of the files cannot edit it.
  *
- * A line for each entry: `ORIGIN:MODE:UID:GID:SIZE:TIME /absolute/path`. The origin is `new`, or `old` for what was there before
- * and is never removed; the mode is stat(1)'s `%f`, which starts with 4 for a directory. A file `….done` beside it has the
- * fingerprint once all entries are in place.
+ * Each line has the form `ORIGIN:MODE:UID:GID:SIZE:TIME /absolute/path`. The origin is `new` for an entry that the
+ * archive added, and `old` for one that already existed and is never removed. The mode is the `%f` field of stat(1),
+ * which starts with 4 for a directory. Once all entries are in place, the fingerprint is written to `MANIFEST.done`.
  */
 
 import { createHash } from "node:crypto";
@@ -29,13 +29,13 @@ import factsLibrary from "./facts.sh";
 import type { ArchiveSettings } from "./schema.ts";
 
 export interface ArchiveFacts {
-  /** Path of the manifest, whether it exists or not. */
+  /** The path of the manifest, which may not exist yet. */
   readonly manifest: string;
-  /** Undefined: nothing is unpacked. */
+  /** The fingerprint of the last extraction, or undefined if the archive has not been extracted. */
   readonly fingerprint: string | undefined;
-  /** Absolute paths. */
+  /** The absolute paths of the files that have changed or were removed since the extraction. */
   readonly differing: readonly string[];
-  /** The id with a path that has no symbolic links; undefined if the directory does not exist. */
+  /** The ID of the archive with symbolic links in its path resolved, or undefined if the directory does not exist. */
   readonly realId?: string | undefined;
 }
 
@@ -47,16 +47,22 @@ export const archiveId = ({ path, name }: Pick<Planned<ArchiveSettings>, "path" 
 
 export const statFormat = "%f:%u:%g:%s:%Y %n";
 
-/** `c3x_stat_listed MANIFEST…` prints those of the entries that exist, as they are now. It opens none of them. */
+/**
+ * Defines `c3x_stat_listed MANIFEST…`, which prints the current metadata of the listed entries that still exist. It
+ * does not open any of them.
+ */
 export const statListed: Script = script`export LC_ALL=C
 c3x_stat_listed() {
   sed 's/^[^ ]* //; s/[^A-Za-z0-9/._-]/\\&/g' "$@" | xargs stat -c ${statFormat} 2>/dev/null
 }`;
 
-/** awk: the path and the fields of a line of a manifest or of stat. */
+/** An awk rule that splits a manifest line or a line of stat output into `path` and the fields in `part`. */
 export const awkEntry = '{ path = substr($0, index($0, " ") + 1); split($1, part, ":") }';
 
-/** A directory only has to exist: its time changes with its content, and other steps may set its mode. */
+/**
+ * An awk program that prints the manifest entries that differ on the host. A directory only has to exist, because its
+ * modification time changes with its content and other steps may set its mode.
+ */
 const compare = `${awkEntry}
 !listed { now[path] = $1; next }
 part[2] ~ /^4/ ? now[path] !~ /^4/ : now[path] != substr($1, 5) { name = FILENAME; sub(/.*\\//, "", name); print name " " path }`;
@@ -102,8 +108,9 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<Archi
 };
 
 /**
- * `c3x_remove_listed` reads lines of a manifest and removes the `new` entries below the working directory, each from inside its
- * own directory, so that no link is followed. Directories go only if they are empty.
+ * Defines `c3x_remove_listed`, which reads manifest lines and removes the `new` entries below the working directory.
+ * Each entry is removed from inside its parent directory, so that no symbolic link is followed. Directories are removed
+ * only if they are empty.
  */
 export const removeListed: Script = script`c3x_remove_listed() {
   c3x_root=$PWD/ awk ${`${awkEntry}

@@ -1,5 +1,5 @@
-# Ends the script if a symbolic link in ./tree may lead out of it. A ".." after a name counts as such, since the name may be
-# another link. Needs programs.sh.
+# Exits with an error if a symbolic link in ./tree may point outside that directory. A target with ".." after a name is
+# also rejected, because that name may be another link. Needs programs.sh.
 
 find tree -type l | while IFS= read -r link; do
   target=$(readlink "$link") || exit

@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_archive`.
- */
+/** @module Declares the settings of `conn3x_archive`. */
 
 import {
   absolutePath,
@@ -18,9 +16,10 @@ import {
 } from "../../framework/index.ts";
 import { checkUrl, fetchSettings } from "../download/fetch.ts";
 
+/** The mutually exclusive settings that specify the location of the archive. */
 export const sources = ["url", "source", "host_source"] as const;
 
-/** The settings that decide what is unpacked. */
+/** The settings that determine which files are extracted and who owns them. */
 export const contentSettings = [
   ...sources,
   "checksum",
@@ -33,7 +32,10 @@ export const contentSettings = [
   "group",
 ] as const;
 
-/** They count through `fingerprint`: another mirror of the same archive changes nothing. */
+/**
+ * The common flags of the content settings. These settings affect the host only through `fingerprint`, so switching to
+ * a mirror of the same archive is not a change.
+ */
 const content = { optional: true, hostEffect: false, inheritsHostValue: true } as const;
 
 const patterns = each(

@@ -1,9 +1,11 @@
-# Unpacks ./archive into ./tree, or ends the script. The format is recognised by its first bytes. tar and unzip treat hostile
-# names differently in each implementation and version, so the listing is checked first. Needs programs.sh.
+# Extracts ./archive into ./tree, and exits on failure. The format is detected from the first bytes. Implementations
+# and versions of tar and unzip handle malicious file names differently, so the listing is checked first. Needs
+# programs.sh.
 
 # c3x_check_listing
-# Checks the names in ./names against the long listing of the same entries in ./long. Prints the reason and fails if an entry is
-# unsafe. Some tools print a line break in a name as it is, which shows as an extra line in one of the two files.
+# Checks the names in ./names against the long listing of the same entries in ./long. Prints the reason and fails if an
+# entry is unsafe. Some tools do not escape line breaks in names, which results in an extra line in one of the two
+# files.
 c3x_check_listing() {
   awk 'function refuse(why) { print "the archive was rejected: " why; refused = 1; exit 1 }
 {

@@ -1,4 +1,4 @@
-/** The paragraphs have the format 822 of debconf.conf(5), and the commands are those of debconf-devel(7). */
+/** The sample data uses the 822 format of debconf.conf(5), and the commands are defined in debconf-devel(7). */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
@@ -33,11 +33,11 @@ test.each<[PlainObject, readonly unknown[]]>([
   [{ question: "shop/new", value: "x" }, [running("debconf-set-selections")]],
   [{ question: "shop/secret", value: "x" }, [{ do: "refuse", code: "debconf-password-required" }]],
   [{ question: "shop/name", password: "x" }, [{ do: "refuse", code: "debconf-password-unexpected" }]],
-])("applies %j", (settings, operations) => {
+])("returns the expected operations for %j", (settings, operations) => {
   expect(kind.operate(...read(settings))).toMatchObject(operations);
 });
 
-test("resets a question on deletion if debconf knows it", () => {
+test("resets a question on deletion only if it exists in the debconf database", () => {
   expect(kind.remove(...read({ question: "shop/name" }))).toMatchObject([running("RESET $question")]);
   expect(kind.remove(...read({ question: "shop/new" }))).toEqual([]);
 });

@@ -1,9 +1,12 @@
 /**
- * @module `conn3x_debconf`: the answer to a question of a Debian package; debconf-devel(7), "THE DEBCONF PROTOCOL".
+ * @module Defines `conn3x_debconf`, which sets the value of a Debian package's debconf question. See "THE DEBCONF
+ * PROTOCOL" in debconf-devel(7).
  *
- * Faults of its peers that it avoids (test/e2e/software/dpkg.test.ts): a password is "changed" on every run (ansible#47676), and
- * so is a multiselect in another order; a misspelt question or choice is accepted silently; the answer never takes effect;
- * `debconf-set-selections` stores an answer as the template's default, too, where a reset finds it again.
+ * It avoids these bugs of similar tools (see test/e2e/software/dpkg.test.ts):
+ * - A password is reported as changed on every run (ansible#47676), as is a multiselect value in a different order.
+ * - A misspelt question or choice is silently accepted.
+ * - The new value never takes effect.
+ * - `debconf-set-selections` also stores the value as the template's default, so a reset does not remove it.
  */
 
 import {
@@ -128,7 +131,10 @@ function checkQuestionType({
   return [];
 }
 
-/** These are only warnings, because packages also register questions that none of their templates names. */
+/**
+ * Warns about a question or choice that is not in the package's templates. This is not an error, because packages can
+ * also register questions that their templates do not list.
+ */
 function warnOfMisspellings(
   planned: Planned<DebconfSettings>,
   { question, templates }: DebconfFacts,
@@ -177,7 +183,10 @@ ${body}`,
   work: "packages",
 });
 
-/** With `CAPB escape`, escaped spaces keep runs of them as they are. */
+/**
+ * Returns a script that sets the question's value and marks it as seen. Whitespace is escaped (`CAPB escape`) so that
+ * debconf preserves consecutive spaces.
+ */
 const setAnswer = (answer: string): Script =>
   script`c3x_debconf 'CAPB escape' "FSET $question seen true" "SET $question "${answer.replace(/[\\\s]/g, "\\$&")}`;
 
@@ -204,7 +213,10 @@ c3x_try c3x_register || exit`;
   return [run(`set the debconf question ${desired.question}`, desired, body)];
 }
 
-/** After a failure the old answer is put back, so that the next apply tries again. */
+/**
+ * Returns a script that runs dpkg-reconfigure if the package is installed. After a failure it restores the old value,
+ * so that the next apply tries again.
+ */
 const reconfigure = (old: string, type: string): Script => script`c3x_is_installed || exit 0
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 c3x_debconf "GET $question" && wanted=$c3x_out || exit

@@ -1,6 +1,6 @@
 /**
- * @module Questions of debconf, read from its files (debconf.conf(5), format 822): its tools start Perl and lock the database.
- * Passwords never leave the host.
+ * @module Reads debconf questions directly from the database files (the 822 format of debconf.conf(5)), because the
+ * debconf tools start Perl and lock the database. Passwords never leave the host.
  */
 
 import {
@@ -17,7 +17,7 @@ import type { DebconfSettings } from "./schema.ts";
 
 export interface DebconfFacts {
   readonly hasDebconf: boolean;
-  /** Undefined if debconf does not know the question. */
+  /** The current state of the question, or undefined if it is not in the debconf database. */
   readonly question:
     | {
         readonly value: string;
@@ -26,7 +26,10 @@ export interface DebconfFacts {
         readonly isPassword: boolean;
       }
     | undefined;
-  /** The templates of the package by name, for a plan; empty if it is not installed. */
+  /**
+   * The package's templates, keyed by name. They are read only during a plan, and the map is empty if the package is
+   * not installed.
+   */
   readonly templates?: ReadonlyMap<string, Paragraph>;
 }
 
@@ -79,6 +82,7 @@ fi`,
 export const owningPackage = (settings: Planned<DebconfSettings>): string =>
   definiteValue(settings.package) ?? settings.question.split("/", 1)[0]!;
 
+/** Reads the package's templates during a plan, so that misspelt questions and choices can be reported. */
 export const packageTemplates: FollowUpHooks<DebconfSettings, DebconfFacts> = {
   buildProbe: ({ settings, facts, purpose }) =>
     facts.hasDebconf && isPlanRead(purpose)

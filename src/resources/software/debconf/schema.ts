@@ -1,9 +1,10 @@
-/**
- * @module Settings of `conn3x_debconf`.
- */
+/** @module Declares the settings of `conn3x_debconf`. */
 import { bool, hasLineBreak, matching, oneOf, onRemove, string } from "../../framework/index.ts";
 
-/** debconf trims answers, and its database reads a backslash and an n as a line break. */
+/**
+ * Rejects values that debconf cannot store. debconf trims whitespace, and its database interprets the sequence `\n` as
+ * a line break.
+ */
 const checkAnswer = (answer: string): string | undefined =>
   hasLineBreak(answer) || /\\n|^\s|\s$/.test(answer)
     ? String.raw`must be a single line without leading or trailing whitespace and without the sequence \n, because debconf cannot store such a value`

@@ -28,7 +28,7 @@ test.each<[PlainObject, readonly unknown[]]>([
   [{ path: "/etc/motd", rename: false }, [running("else how=--no-rename")]],
   [{ path: "/etc/issue", to: "/etc/issue.orig" }, [running("mv -- /etc/issue.distrib /etc/issue.orig")]],
   [{ path: "/bin/sh" }, [{ do: "refuse", code: "file-diverted-by-package" }]],
-])("applies %j", (settings, operations) => {
+])("returns the expected operations for %j", (settings, operations) => {
   expect(kind.operate(...read(settings))).toMatchObject(operations);
 });
 

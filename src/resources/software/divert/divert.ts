@@ -1,11 +1,12 @@
 /**
- * @module `conn3x_divert`: a local diversion, dpkg-divert(1).
+ * @module Defines `conn3x_divert`, which manages a local diversion with dpkg-divert(1).
  *
- * Faults of commands and modules around `dpkg-divert` that it avoids (test/e2e/software/dpkg.test.ts): a new target is refused, or
- * strands the original; a package's own diversion is taken over; a diversion that somebody removed cannot be added again because
- * both files exist; a removal overwrites the replacement.
- *
- * Reported in home-assistant/supervised-installer#158.
+ * It avoids these bugs of other `dpkg-divert` wrappers (home-assistant/supervised-installer#158; see
+ * test/e2e/software/dpkg.test.ts):
+ * - Changing the target fails, or leaves the original file at the old target.
+ * - A diversion that belongs to a package is overridden.
+ * - A manually removed diversion cannot be added again because both files exist.
+ * - Removing the diversion overwrites the replacement file.
  */
 
 import {
@@ -64,15 +65,18 @@ const divertSettings = {
 
 interface DivertFacts {
   readonly hasDpkg: boolean;
-  /** Both undefined without a diversion. */
+  /** The target of the diversion, or undefined if the path is not diverted. */
   readonly to: string | undefined;
-  /** The package that it belongs to, or {@link local}. */
+  /**
+   * The package that owns the diversion, or {@link localHolder} for a local diversion. It is undefined if the path is
+   * not diverted.
+   */
   readonly holder: string | undefined;
 }
 
 const local = ":";
 
-/** dpkg's database has three lines for each diversion: path, target, holder. */
+/** Reads dpkg's diversion database, which has three lines per diversion: the path, the target and the holder. */
 const divertFacts: FactQuery<DivertFacts, string, Planned<DivertSettings>> = {
   subject: ({ path }) => normalizeSlashes(path),
   buildScript: () =>
@@ -186,7 +190,10 @@ c3x_divert $how --divert ${to} --add`;
   return [run(`divert ${path}`, path, change)];
 }
 
-/** dpkg-divert cannot change a diversion. The replacement at the path stays where it is throughout. */
+/**
+ * Returns a script that moves a diversion to a new target. dpkg-divert cannot update a diversion, so it is removed and
+ * added again. The replacement file at the original path is never moved.
+ */
 const retarget = (
   old: string,
   to: string,

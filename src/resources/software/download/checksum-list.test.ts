@@ -19,7 +19,7 @@ test.for([
   ["mini.iso", "bb  gtk/mini.iso\naa  mini.iso", "aa"],
   ["1.10", "bb  1.1\naa  1.10", "aa"],
   ["tool", "aa  tool.sig\n<html>tool", ""],
-])("%s in %j", ([path, list, digest]) => {
+])("looks up the checksum of %s in the list %j", ([path, list, digest]) => {
   const { text } =
     script`printf %s ${list!} | { ${lookUp(`https://example.com/${path}`, raw("&0"))}; printf %s "$c3x_digest"; }`;
   expect(execFileSync("sh", ["-c", text], { encoding: "utf8" })).toBe(digest);

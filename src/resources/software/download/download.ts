@@ -1,11 +1,13 @@
 /**
- * @module `conn3x_download`: a file that the host fetches from a URL.
+ * @module Defines `conn3x_download`, which manages a file that the host downloads from a URL.
  *
- * Faults of `get_url`, `remote_file` and their like that it avoids (test/e2e/software/download.test.ts): a new URL is ignored
- * because the file exists; every run downloads again; a truncated transfer or an error page replaces a good file; a damaged
- * file goes unnoticed without a checksum; credentials follow a redirect to another server.
- *
- * Reported in ansible/ansible#45491, #64016.
+ * It avoids these bugs of `get_url`, `remote_file` and similar tools (ansible/ansible#45491, #64016; see
+ * test/e2e/software/download.test.ts):
+ * - A new URL is ignored because the file already exists.
+ * - The file is downloaded on every run.
+ * - A truncated transfer or an error page replaces a valid file.
+ * - A corrupted file is not detected unless a checksum is set.
+ * - Credentials are forwarded to another server after a redirect.
  */
 
 import {
@@ -110,7 +112,8 @@ function applyDownload({
   if (squatted) return [squatted];
   const adjust = adjustMetadata(path, desired, facts);
   if (adjust.length === 0 || !facts.shared) return adjust;
-  // Where others can swap the file meanwhile, only a new file gets an owner and a mode.
+  // Other users could swap the file in this directory, so the owner and mode are set on a new copy instead of the
+  // existing file.
   if (facts.hidden) return [download];
   const copy = script`${printPinnedFile(path, false, "")} >${newFile} || exit`;
   return [

@@ -1,6 +1,6 @@
 /**
- * @module Fetching a URL on a host with curl(1) or wget(1), and verifying what arrived: settings and script, for every kind that
- * downloads.
+ * @module Provides the settings and scripts with which a host downloads a URL with curl(1) or wget(1) and verifies the
+ * content. All kinds that download files share them.
  */
 
 import { unescape as percentDecode } from "node:querystring";
@@ -27,7 +27,11 @@ import {
 import { timeout } from "../shared/settings.ts";
 import fetchLibrary from "./fetch.sh";
 
-/** @param instead where credentials belong */
+/**
+ * Validates a download URL. Returns an error message, or undefined if the URL is valid.
+ *
+ * @param credentialsAdvice the advice to show if the URL contains credentials
+ */
 export const checkUrl = (
   url: string,
   show: Show,
@@ -39,7 +43,7 @@ export const checkUrl = (
     "a URL that starts with https://, http:// or ftp:// and contains no whitespace",
   )(url, show);
 
-/** By the number of hexadecimal digits. */
+/** The checksum algorithms, keyed by the number of hexadecimal digits in their digests. */
 const algorithms: Readonly<Record<number, string>> = {
   32: "md5",
   40: "sha1",
@@ -48,7 +52,10 @@ const algorithms: Readonly<Record<number, string>> = {
   128: "sha512",
 };
 
-/** The digits of `ALGORITHM:HEX` or `HEX`, in lower case; undefined for anything else. */
+/**
+ * Returns the lowercase digest of a checksum in the form `ALGORITHM:HEX` or `HEX`, or undefined if the checksum is
+ * unset or invalid.
+ */
 export function digestOf(checksum: string | null | undefined): string | undefined {
   if (!checksum) return undefined;
   const [, named, digits = ""] = /^(?:(\w+):)?([0-9a-f]+)$/.exec(checksum.toLowerCase()) ?? [];
@@ -63,7 +70,10 @@ export const checkChecksum = (checksum: string): string | undefined =>
 
 const defaultAttempts = 3;
 
-/** How something is fetched is no change of the host: only what arrives is. */
+/**
+ * The common flags of the transfer settings. They control only how a file is downloaded, so changing them does not
+ * change the host.
+ */
 const transfer = { optional: true, hostEffect: false } as const;
 
 export const fetchSettings = {
@@ -128,7 +138,10 @@ export const fetchSettings = {
 /** The URL to fetch, and the settings of the transfer. A missing setting counts as unset. */
 type FetchRequest = { readonly url: string } & Partial<Settings<typeof fetchSettings>>;
 
-/** Output is not shown where a setting is sensitive: the status then has to say what happened. */
+/**
+ * Returns advice that explains the exit statuses of a download if `authorization` is set. That setting is sensitive, so
+ * the script's output is hidden.
+ */
 export const fetchAdvice = (authorization: string | null): { readonly advice?: string } =>
   authorization !== null
     ? {
@@ -137,13 +150,17 @@ export const fetchAdvice = (authorization: string | null): { readonly advice?: s
       }
     : {};
 
-/** curl's exit status for a CA file that it cannot use. With `authorization`, the output is hidden, so the status has to explain it. */
+/**
+ * The exit status of curl for an unusable CA file. The trust check uses the same status, so that {@link fetchAdvice}
+ * can explain it when the output is hidden.
+ */
 const unusableAuthorities = 77;
 
 /**
- * Fetches `settings.url` and verifies it, or ends the script. After `programCheckFunctions`.
+ * Returns a script that downloads and verifies `settings.url`. The script exits on failure, and requires
+ * `programCheckFunctions`.
  *
- * @param file a shell word: the path to write to
+ * @param file the destination path, as a shell word
  */
 export function fetchTo(settings: FetchRequest, file: Script): Script {
   const {
@@ -166,7 +183,10 @@ export function fetchTo(settings: FetchRequest, file: Script): Script {
   ]);
 }
 
-/** Ends the script unless the file has the checksum, if there is one. */
+/**
+ * Returns a script that exits with an error if the file does not match the checksum. The script is empty if `checksum`
+ * is null.
+ */
 export function verifyChecksum(checksum: string | null, file: Script): Script {
   const digest = digestOf(checksum);
   return digest === undefined ? raw("") : lines([script`c3x_digest=${digest}`, verify(file)]);
@@ -184,7 +204,10 @@ fi`;
 
 const originOf = (url: string): string => url.split("/", 3).join("/");
 
-/** URL and headers reach curl as a configuration on its standard input, where `ps` does not show them. */
+/**
+ * Returns a script that downloads one URL. curl reads the URL and headers from its standard input, so that they do not
+ * appear in `ps`.
+ */
 function get(settings: FetchRequest, url: string, file: Script): Script {
   const { authorization = null } = settings;
   const all = [
@@ -208,9 +231,10 @@ ${raw(fetchLibrary)}`;
 }
 
 /**
- * awk: finds the checksum of a URL in a list. Lines are those of sha256sum(1): `HEX  NAME`, `HEX *NAME`, with `--tag`
- * `SHA256 (NAME) = HEX`; or of openssl-dgst(1): `SHA256(NAME)= HEX`. A first line without a name stands for any file. If a file
- * name occurs in several directories, the line that matches the longest suffix of the URL's path wins.
+ * An awk program that finds the checksum for a URL in a checksum file. It accepts the formats of sha256sum(1)
+ * (`HEX  NAME`, `HEX *NAME` and `SHA256 (NAME) = HEX`) and openssl-dgst(1) (`SHA256(NAME)= HEX`). A first line without
+ * a name matches any file. If a file name occurs in several directories, the line that matches the longest suffix of
+ * the URL's path is used.
  */
 const bestLine = String.raw`BEGIN { depth = split(ENVIRON["c3x_path"], wanted, "/") }
 { sub(/[ \t\r]+$/, ""); digest = $1; name = $0; sub(/^[ \t]*[^ \t]+[ \t]*\*?/, "", name) }
@@ -226,9 +250,10 @@ NR == 1 && (name == "" || name == "-") { found = digest }
 END { print tolower(found) }`;
 
 /**
- * Sets `c3x_digest`: empty if the list has no line for the URL.
+ * Returns a script that sets `c3x_digest` to the URL's checksum in a checksum file, or to an empty string if the file
+ * has no matching line.
  *
- * @param list a shell word: the path of the list
+ * @param list the path of the checksum file, as a shell word
  */
 export const lookUp = (url: string, list: Script): Script =>
   script`c3x_digest=$(c3x_path=${percentDecode(url.replace(/[?#].*/, "")).replaceAll("\0", "")} awk ${bestLine} <${list})`;

@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_download`.
- */
+/** @module Declares the settings of `conn3x_download`. */
 import {
   absolutePath,
   backup,

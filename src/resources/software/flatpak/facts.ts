@@ -1,6 +1,4 @@
-/**
- * @module What Flatpak has installed, and its remotes: flatpak-list(1), flatpak-remote(5).
- */
+/** @module Reads the installed Flatpak refs and the configured remotes. See flatpak-list(1) and flatpak-remote(5). */
 
 import {
   buildSectionsScript,
@@ -14,7 +12,7 @@ import listInstalledScript from "./list-installed.sh";
 import type { FlatpakSettings } from "./schema.ts";
 
 export interface InstalledRef {
-  /** `ID/ARCHITECTURE/BRANCH` */
+  /** The full ref, in the form `ID/ARCHITECTURE/BRANCH`. */
   readonly ref: string;
   readonly remote: string;
   readonly commit: string;
@@ -22,7 +20,7 @@ export interface InstalledRef {
 
 export interface FlatpakFacts {
   readonly hasFlatpak: boolean;
-  /** Every installed branch that the name stands for. */
+  /** All installed branches that match the configured name. */
   readonly installed: readonly InstalledRef[];
   readonly remotes: readonly string[];
 }

@@ -38,7 +38,7 @@ test.each<[PlainObject, readonly unknown[]]>([
     [running("--from second https://example.com/a"), running(`--reinstall second ${ref}`)],
   ],
   [{ name, remote: "second" }, [{ do: "refuse", code: "unknown-flatpak-remote" }]],
-])("applies %j", (settings, operations) => {
+])("returns the expected operations for %j", (settings, operations) => {
   expect(kind.operate(...read(settings))).toMatchObject(operations);
 });
 

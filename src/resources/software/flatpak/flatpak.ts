@@ -1,10 +1,12 @@
 /**
- * @module `conn3x_flatpak`: an application or runtime of Flatpak.
+ * @module Defines `conn3x_flatpak`, which manages a Flatpak application or runtime.
  *
- * Faults of its peers that it avoids (test/e2e/software/flatpak.test.ts): an id counts as installed because it is a part of
- * another one; a runtime or a name with a branch is "changed" on every run; another remote is ignored; no way to pin a version.
- *
- * Reported in ansible-collections/community.general#6288, #8909.
+ * It avoids these bugs of similar tools (ansible-collections/community.general#6288, #8909; see
+ * test/e2e/software/flatpak.test.ts):
+ * - An ID counts as installed because it is a substring of another ID.
+ * - A runtime, or a name with a branch, is reported as changed on every run.
+ * - A change of remote is ignored.
+ * - A version cannot be pinned.
  */
 
 import {
@@ -107,7 +109,7 @@ function listCommands(
   if (desired.state === "absent") return installed.map(({ ref }) => ["uninstall", ...quietly, ref]);
   const { remote, remote_url: url, commit } = desired;
   const [found] = installed;
-  // With a slash the name is exact: without one, flatpak installs whatever is similar.
+  // A slash forces an exact match. Without it, flatpak would install an application with a similar name.
   const ref = found?.ref ?? desired.name.replace(/^[^/]*$/, "$&//");
   const installs = found === undefined || (remote !== null && remote !== found.remote);
   return [
@@ -123,7 +125,10 @@ function listCommands(
   ];
 }
 
-/** The file names the repository, and the key that everything installed from it is verified with. */
+/**
+ * Returns a script that rejects a local `.flatpakrepo` file that other users can modify. The file specifies the
+ * repository and the key that verifies its software.
+ */
 const requireTrustedRemote = (url: string): Script =>
   lines(
     url.startsWith("/")

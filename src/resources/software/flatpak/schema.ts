@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_flatpak`.
- */
+/** @module Declares the settings of `conn3x_flatpak`. */
 import {
   matching,
   onRemoveKeepByDefault,

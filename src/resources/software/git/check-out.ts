@@ -1,6 +1,6 @@
 /**
- * @module The script that brings a checkout to a commit. A first clone is the same as an update, after `git init`: resolve the
- * reference, fetch it, verify it, and only then touch the working tree.
+ * @module Builds the script that checks out a commit. It resolves the reference, fetches and verifies the commit, and
+ * only then changes the working tree. The first clone runs `git init` and then works like an update.
  */
 
 import { type Desired, lines, raw, type Script, script } from "../../framework/index.ts";
@@ -13,7 +13,7 @@ import { type GitSettings, isCommit, isPgpKey } from "./schema.ts";
 import switchTreeScript from "./switch-tree.sh";
 import updateSubmodulesScript from "./update-submodules.sh";
 
-/** Runs inside the directory, as its owner. */
+/** Returns the checkout script. It must run inside the checkout's directory, as the owner of that directory. */
 export function checkOut(desired: Desired<GitSettings>): Script {
   const keys = desired.signed_by ?? [];
   const policy = desired.local_changes ?? "refuse";
@@ -41,10 +41,16 @@ const refuseEdits = script`if [ -z "$force" ]; then
   [ -z "$edits" ] || c3x_fail "$edits" 'These files were edited on the host. Set local_changes to "discard" or "keep".'
 fi`;
 
-/** Commits that no other reference keeps. Looked for before the fetch, after which those of a rewritten branch look the same. */
+/**
+ * A script that finds the commits that no other reference contains. It must run before the fetch, because afterwards
+ * the old commits of a force-pushed branch would also appear to be local.
+ */
 const findLocalCommits = script`local_commits=$(git rev-list --ignore-missing HEAD \${branch:+"refs/heads/$branch"} --not --remotes --tags --glob='refs/conn3x/*' --exclude="$branch" --branches --) || exit`;
 
-/** With a key ring and a list of signers that hold nothing else: git-verify-commit(1), ssh-keygen(1) "ALLOWED SIGNERS". */
+/**
+ * Returns a script that verifies the signature of the tag or commit. It uses a temporary key ring and allowed signers
+ * file that contain only the given keys. See git-verify-commit(1) and "ALLOWED SIGNERS" in ssh-keygen(1).
+ */
 function verify(keys: readonly string[]): Script {
   const signers = keys.filter((key) => !isPgpKey(key)).map((key) => `* ${key.trim()}\n`);
   const pgp = keys.filter(isPgpKey);

@@ -1,6 +1,6 @@
 /**
- * @module Facts about checkouts, read as their owners, and the references of their repositories: git-status(1), "Porcelain Format
- * Version 2", and git-ls-remote(1).
+ * @module Reads the status of checkouts, running git as each checkout's owner, and lists the references of their remote
+ * repositories. See "Porcelain Format Version 2" in git-status(1), and git-ls-remote(1).
  */
 
 import {
@@ -39,11 +39,14 @@ import trustLibrary from "./trust.sh";
 
 export interface GitFacts extends ResolvedDirectory {
   readonly hasGit: boolean;
-  /** Whether something that is no checkout is at the path. */
+  /** Whether the path is a file, or a non-empty directory that is not a checkout. */
   readonly isOccupied: boolean;
-  /** Undefined where nothing is checked out. */
+  /** The state of the checkout, or undefined if no commit is checked out. */
   readonly checkout?: Checkout;
-  /** Commits by the full names of the repository's references, where it was asked and has answered. */
+  /**
+   * The commits of the remote repository, keyed by full reference name. It is set only if the repository was queried
+   * successfully.
+   */
   readonly remote?: ReadonlyMap<string, string>;
 }
 
@@ -53,12 +56,12 @@ export interface Checkout {
   readonly url: string;
   readonly commit: string;
   readonly branch: string | null;
-  /** Of the directory, where the object has an `owner`. */
+  /** The owner of the directory. It is read only if the step sets `owner`. */
   readonly owner?: string | undefined;
-  /** Set if any user could have created the directory in advance. */
+  /** The ownership of the directory. It is set only if any user could have created the directory in advance. */
   readonly squatter?: EntryOwnership | undefined;
   readonly editedFiles: readonly string[];
-  /** Submodules that are missing, edited, or at another commit. */
+  /** The submodules that are missing, modified, or at a different commit. */
   readonly staleSubmodules: readonly string[];
 }
 
@@ -83,9 +86,10 @@ export GIT_SSH_COMMAND=${ssh}`
 }
 
 /**
- * Sets `c3x_upload` to the option, if any, with which `git fetch` and `git ls-remote` can read `url`. Some versions, Debian 12's
- * among them, refuse to fetch from a repository on the host that belongs to another user, even to root, who is trusted here.
- * `c3x_require_trusted_url` must have passed: otherwise the path could be a link to any repository of root.
+ * Returns a script that sets `c3x_upload` to the option, if any, that `git fetch` and `git ls-remote` need to read
+ * `url`. Some versions of git, including Debian 12's, refuse to fetch from a local repository that belongs to another
+ * user, even if that user is root. `c3x_require_trusted_url` must succeed first, because the path could otherwise be a
+ * link to any repository that root owns.
  */
 export function trustRootsRepository(url: string): Script {
   const path = /^(?:file:\/\/)?(\/.*)/.exec(url)?.[1];
@@ -103,7 +107,10 @@ printf '# url %s\n' "$(git config remote.origin.url)"
 [ ! -f .gitmodules ] || git submodule status --recursive
 echo '# end'`;
 
-/** A user's checkout can make git run anything: neither that nor a child that keeps the pipe open may hold up the host. */
+/**
+ * Defines `c3x_checkout`, which reads one checkout. A user's checkout can make git run arbitrary programs, so a timeout
+ * prevents them, or a child process that keeps the pipe open, from blocking the query.
+ */
 const functions = script`${reportLocation}
 ${asOwner}
 ${reportOwner}
@@ -136,7 +143,7 @@ export const gitFacts: FactQuery<GitFacts, GitSubject, Planned<GitSettings>> = {
       functions,
     ),
   parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(foundOf),
-  // A remote that somebody has set by hand may have a password.
+  // A manually configured remote URL may contain a password.
   hidesResponse: true,
 };
 
@@ -176,10 +183,13 @@ function parseCheckout(printed: readonly string[]): Checkout | undefined {
   };
 }
 
-/** Seconds for a repository to list its references. */
+/** The timeout for listing the references of a remote repository, in seconds. */
 const listTimeout = 60;
 
-/** A refresh asks for the followed branch. A plan asks for all names, to check `ref`; an earlier step may yet have to grant access. */
+/**
+ * Queries the references of the remote repository. A refresh reads only the tracked branch. A plan lists all branches
+ * and tags to validate `ref`, and ignores failures because an earlier step may still have to grant access.
+ */
 export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
   buildProbe({ facts: { hasGit, checkout }, settings, purpose }) {
     const url = definiteValue(settings.url);

@@ -1,5 +1,6 @@
-# Fetches $source and makes sure that $commit is present and contains $local_commits. The planned commit may no longer be the tip.
-# If the server does not provide a commit by its name, all history is fetched. Needs programs.sh.
+# Fetches $source and makes sure that $commit is present and contains $local_commits. The planned commit may no longer
+# be the tip. If the server does not allow fetching a commit by its hash, the full history is fetched. Needs
+# programs.sh.
 
 # c3x_fetch ARGUMENT...
 # Runs git fetch quietly and without submodules.

@@ -23,7 +23,7 @@ const checkout = (...entries: string[]) =>
 test.each<[string, string[], PlainObject, string[]]>([
   ["no drift in a clean checkout", [], {}, []],
   ["an edited file", [edit], {}, ["app.py"]],
-  ["no edits that are kept", [edit], { local_changes: "keep" }, []],
+  ["no drift for edits if local_changes is keep", [edit], { local_changes: "keep" }, []],
   ["a missing submodule", [missingSubmodule], {}, ["vendor"]],
   ["no submodules if they are disabled", [missingSubmodule], { submodules: false }, []],
 ])("reports %s", (_, entries, settings, modified) => {
@@ -38,7 +38,12 @@ test.each<[string, string[], PlainObject, string[]]>([
 test.each<[string, string[], PlainObject, object[]]>([
   ["leaves an up-to-date checkout alone", [], {}, []],
   ["checks out the planned commit", [], { commit: "b".repeat(40) }, [running(`commit=${"b".repeat(40)}`)]],
-  ["discards edits on request", [edit], { local_changes: "discard" }, [running("discard=--force")]],
+  [
+    "discards edits if local_changes is discard",
+    [edit],
+    { local_changes: "discard" },
+    [running("discard=--force")],
+  ],
   ["leaves externally managed content alone", [edit], { commit: null, branch: null, modified: null }, []],
 ])("%s", (_, entries, settings, operations) => {
   const host = checkout(...entries);

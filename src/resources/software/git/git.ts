@@ -1,10 +1,13 @@
 /**
- * @module `conn3x_git`: a checkout of a Git repository.
+ * @module Defines `conn3x_git`, which manages a checkout of a Git repository.
  *
- * Faults of Ansible's `git` and its like that it avoids (test/e2e/software/git.test.ts): `depth` fails with a tag or a commit
- * (ansible#21316, #9754); an annotated tag is "changed" on every run; local commits are lost silently (#83367); "dubious
- * ownership", or a user's hooks run as root; the signature is verified after the files are in place; another commit is deployed
- * than the one that was reviewed.
+ * It avoids these bugs of Ansible's `git` module and similar tools (see test/e2e/software/git.test.ts):
+ * - `depth` fails with a tag or a commit (ansible#21316, #9754).
+ * - An annotated tag is reported as changed on every run.
+ * - Local commits are silently lost (#83367).
+ * - Git fails with "dubious ownership", or a user's hooks run as root.
+ * - The signature is verified only after the files are in place.
+ * - The deployed commit differs from the one that was reviewed.
  */
 
 import {
@@ -203,7 +206,10 @@ function checkRef(ref: string | undefined, { remote }: GitFacts): readonly Diagn
   ];
 }
 
-/** A warning: an edit on one host must not keep a whole fleet from being planned. */
+/**
+ * Warns about locally edited files. This is not an error, because an edit on one host must not block the plan for all
+ * other hosts.
+ */
 function warnAboutEdits(planned: Planned<GitSettings>, { checkout }: GitFacts): readonly Diagnostic[] {
   const files = checkout?.editedFiles ?? [];
   if (files.length === 0 || (planned.local_changes ?? "refuse") !== "refuse") return [];
@@ -222,7 +228,7 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
   const squatted = refuseUntrustedEntry(path, checkout?.squatter, definiteValue(desired.owner));
   if (squatted !== undefined) return [squatted];
   const staysOnTarget = checkout?.url === desired.url && !isEdited(request, ["ref"]);
-  // With drift mode "warn" the commit is left as it is found.
+  // With drift mode "warn", the host's current commit is kept.
   const target =
     staysOnTarget && desired.modified === null
       ? { ...desired, commit: checkout!.commit, branch: checkout!.branch }

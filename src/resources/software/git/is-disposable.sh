@@ -1,6 +1,6 @@
-# Succeeds if the checkout in the working directory has nothing that its remotes lack. It covers every repository below it:
-# submodules at any depth, repositories created in tracked directories, and submodules that only remain in .git/modules. Needs
-# trust.sh.
+# Succeeds if the checkout in the working directory contains no data that is missing from its remotes. It checks every
+# nested repository: submodules at any depth, repositories created in tracked directories, and submodules that only
+# remain in .git/modules. Needs trust.sh.
 
 # c3x_has_no_local_history GIT_DIR
 # Succeeds if the repository has no linked worktree, and no commit or stash that its remotes lack. A tag may have been created on

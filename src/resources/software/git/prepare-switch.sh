@@ -12,7 +12,7 @@ c3x_require_trusted_replaced() (
   IFS='
 '
   for path in $2; do
-    # shellcheck disable=SC2015 # The loop goes on with this item only if all conditions hold.
+    # shellcheck disable=SC2015 # The path is skipped unless all conditions hold.
     [ -d "./$path" ] && ! [ -L "./$path" ] && [ "$(git cat-file -t "$1:$path" 2>/dev/null)" = blob ] || continue
     c3x_require_trusted_tree "./$path" || exit
   done

@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_git`.
- */
+/** @module Declares the settings of `conn3x_git`. */
 
 import {
   absolutePath,
@@ -20,7 +18,7 @@ import {
 import { directoryOwner } from "../shared/as-owner.ts";
 import { timeout } from "../shared/settings.ts";
 
-/** A full object name, SHA-1 or SHA-256. */
+/** Checks whether a value is a full SHA-1 or SHA-256 commit hash. */
 export const isCommit = (ref: unknown): ref is string =>
   typeof ref === "string" && /^([0-9a-f]{40}|[0-9a-f]{64})$/.test(ref);
 

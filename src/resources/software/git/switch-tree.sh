@@ -1,8 +1,9 @@
 # Checks out $commit, on $branch if that is set. Needs prepare-switch.sh.
 #
-# If there are no edits to keep, a marker with the commit records that any difference after a kill or a full disk may be
-# overwritten. The marker stays only if tracked files were touched, and a checkout that git refuses touches none. By default git
-# would overwrite an ignored file, such as .env, that the new commit tracks.
+# If there are no edits to keep, the commit is first written to a marker file. If the checkout is then killed or the
+# disk fills up, the marker allows the next run to overwrite the partly updated files. The marker remains only if
+# tracked files were changed, which is not the case when git refuses the checkout. --no-overwrite-ignore is needed
+# because git would otherwise overwrite an ignored file, such as .env, that the new commit tracks.
 
 c3x_prepare_switch "$commit" "$force" "$interrupted"
 created="" old_url="" previous=$(git rev-parse -q --verify HEAD)

@@ -1,6 +1,6 @@
-# Checks that no other user controls the files from which git takes commands, or a repository on the host that it reads. The
-# locations are those of gitrepository-layout(5) and git-config(1). Needs trusted-tree.sh, and each check fails in the same way as
-# those.
+# Checks that no other user can modify the files that make git run commands, or a local repository that git reads.
+# gitrepository-layout(5) and git-config(1) define these locations. Needs trusted-tree.sh, and reports failures in the
+# same way as the checks in that file.
 
 # c3x_require_trusted_repository PATH
 # Checks a Git directory, a gitfile or a bundle, and the directories that it refers to. Git follows at most five levels of

@@ -1,8 +1,8 @@
-# Moves the submodules of the checkout in the working directory to their recorded commits. Needs prepare-switch.sh and fetch-
-# commit.sh, and the variables $discard, $depth and $previous, the commit that the checkout had before.
+# Moves the submodules of the checkout in the working directory to their recorded commits. Needs prepare-switch.sh,
+# fetch-commit.sh and the variables $discard, $depth and $previous (the previous commit of the checkout).
 #
-# "git submodule update" only clones here. In an existing submodule it would overwrite ignored files and abandon local commits,
-# and with --recursive it would use URLs and directories before they can be checked.
+# "git submodule update" is used only to clone new submodules. In an existing submodule it would overwrite ignored
+# files and abandon local commits, and with --recursive it would use URLs and directories before they can be checked.
 
 # c3x_keep_commits GIT_DIR PATH
 # Ends the script if moving the submodule at PATH to $commit would lose a local commit, unless $discard is set.

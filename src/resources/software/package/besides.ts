@@ -1,5 +1,6 @@
 /**
- * @module The effects of a change on packages that its step does not name, and which of them are allowed.
+ * @module Describes how a package change affects packages that the step does not name, and checks whether those side
+ * effects are allowed.
  */
 
 import {
@@ -63,8 +64,8 @@ export const removable = (planned: Permissions, named: ReadonlySet<string>): rea
 ];
 
 /**
- * Returns the packages that an apply may remove. If the plan showed the removals, only those and the ones that other steps name
- * are allowed.
+ * Returns the packages that an apply may remove. If the plan listed removals, the result is limited to those packages
+ * and the packages that other steps remove explicitly.
  */
 export const allowedRemovals = (
   planned: Permissions,
@@ -72,10 +73,16 @@ export const allowedRemovals = (
 ): readonly string[] =>
   shown === undefined ? removable(planned, named) : [...new Set([...shown, ...named])];
 
+/** Checks whether a package name matches any of the wildcard patterns. */
 export const matches = (patterns: readonly string[], name: string): boolean =>
   patterns.some((pattern) => wildcardRegExp(pattern).test(name));
 
-/** @param others whether something else is to change on the host, so that this may turn out otherwise */
+/**
+ * Reports removals that are not allowed, changes to held packages, and a failed simulation.
+ *
+ * @param hasOtherChanges whether the plan has other changes for the host; they may affect the outcome, so errors become
+ *   warnings
+ */
 export function checkSideEffects(
   planned: Planned<PackageSettings>,
   simulation: Simulation | undefined,

@@ -1,6 +1,6 @@
 /**
- * @module Facts about packages on a host: one question about all of them, and a closer look at those that are
- * missing and at what a change would do besides.
+ * @module Reads the state of packages on a host. One query covers all packages. A follow-up query reads details about
+ * missing packages and simulates the pending change.
  */
 
 import {
@@ -35,13 +35,16 @@ import { zypper } from "./zypper/zypper.ts";
 
 export interface PackageFacts extends Inventory {
   readonly manager: PackageManager;
-  /** What the needed change would install or remove besides; absent where that was not asked. */
+  /** The simulated side effects of the pending change. It is unset if no simulation was run. */
   readonly simulation?: Simulation;
 }
 
 export const managers: readonly PackageManager[] = [apt, dnfLike("dnf"), dnfLike("yum"), zypper, apk, pacman];
 
-/** Runs what belongs to the host's manager, after a line with its name. */
+/**
+ * Returns a script that detects the host's package manager, prints its name, and runs the script for that package
+ * manager.
+ */
 const withManager = (scripts: ReadonlyMap<string, Script>): Script => script`${detectPackageManager}
 c3x_manager
 ${buildCaseStatement(raw("$c3x_manager"), scripts)}`;
@@ -84,7 +87,10 @@ function unknownManager(word: string): ReadResult<PackageFacts> {
 
 const simulationPart = /^simulation\n[\s\S]*?^simulated\n/m;
 
-/** After the simulation of the change, if there is one. */
+/**
+ * Returns the details query, which runs after the simulation. It skips the available versions if a successful
+ * simulation has already proved that the packages exist.
+ */
 function askMore(
   manager: PackageManager,
   names: readonly string[],
@@ -103,7 +109,10 @@ fi`;
 const isAllOf = (purpose: ReadPurpose, { asksReasons }: PackageManager): boolean =>
   isPlanRead(purpose) || (purpose === "act" && asksReasons === true);
 
-/** A plan that changes nothing asks for none of it. */
+/**
+ * Queries providers and available versions, and simulates the pending change. It does not run if all packages are up to
+ * date during a refresh.
+ */
 export const missingPackages: FollowUpHooks<PackageSettings, PackageFacts> = {
   buildProbe({ settings, facts, purpose }) {
     const { manager, packages } = facts;

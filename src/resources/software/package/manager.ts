@@ -1,147 +1,201 @@
 /**
- * @module The interface of package managers, and helpers that several of them share. Each has a folder next to this file.
+ * @module Defines the interface that each package manager implements, and helpers that the implementations share. Each
+ * implementation is in a subfolder.
  */
 import { quote, raw, type Script, script } from "../../framework/index.ts";
 
-/** What is known of one package by the name that was asked for. */
+/** The state of one package on the host. */
 export interface PackageState {
-  /** `configured`: removed, its configuration files are left. `broken`: an installation did not come to its end. */
+  /**
+   * The installation status. `configured` means that the package was removed but its configuration files remain.
+   * `broken` means that its installation did not finish.
+   */
   readonly state: "installed" | "absent" | "configured" | "broken";
-  /** Null unless it is there. */
+  /** The installed version, or null if the package is not installed. */
   readonly version: string | null;
   readonly held: boolean;
   /**
-   * Whether it counts as installed for the sake of others only, so that the manager takes it away when they go. Absent where
-   * that was not looked at.
+   * Whether the package is marked as automatically installed, so that it can be removed once no other package depends
+   * on it. It is unset if the mark was not queried.
    */
   readonly automatic?: boolean;
-  /** The name without its architecture, where that finds the same package. Absent: there is none, or that is not known. */
+  /** The name without its architecture suffix. It is set only if both names are known to refer to the same package. */
   readonly realName?: string;
-  /** Installed packages that stand in for a name that no installed package has. */
+  /** The installed packages that provide this name, if no package with the name itself is installed. */
   readonly providers: readonly string[];
-  /** Versions that could be installed, where that was asked; empty when there is no package of the name. */
+  /**
+   * The versions that can be installed. The list is empty if the package does not exist, and unset if availability is
+   * unknown.
+   */
   readonly available?: readonly string[];
 }
 
 export const absent: PackageState = { state: "absent", version: null, held: false, providers: [] };
 
-/** A name without the architecture that may stand after it: `libc6` of `libc6:i386`. */
+/** Removes the architecture suffix from a package name, so that `libc6:i386` becomes `libc6`. */
 export const plainName = (name: string): string => name.split(":", 1)[0]!;
 
-/** What a manager reports of some packages and of itself. */
+/** The state of the queried packages and of the package database. */
 export interface Inventory {
-  /** Whether something was interrupted before, and has to be brought to its end first. */
+  /** Whether an earlier installation was interrupted and must be completed before any other change. */
   readonly interrupted: boolean;
   readonly packages: ReadonlyMap<string, PackageState>;
 }
 
-/** What is to be installed: a name, or one version of it. */
+/** A package to install or remove, optionally with a specific version. */
 export interface Wanted {
   readonly name: string;
   readonly version?: string;
 }
 
-/** What one step does, in one transaction. */
+/** The installation or removal that one step performs in a single transaction. */
 export interface Change {
   readonly verb: "install" | "remove" | "purge";
-  /** Never empty; without versions where they are to go. */
+  /** The affected packages. The list is never empty, and has no versions for a removal. */
   readonly packages: readonly Wanted[];
-  /** Whether a hold of one of them gives way. Others' never do. */
+  /** Whether the change may override holds on the listed packages. Holds on other packages are never overridden. */
   readonly overHold: boolean;
 }
 
+/** Options for waiting for the package manager's lock. */
 export interface Patience {
-  /** Seconds to wait for another process that works on packages. */
+  /** The number of seconds to wait for another process to release the lock. */
   readonly lockTimeout: number;
 }
 
 /**
- * Shell text about one change. `$c3x_plans` is not empty while planning. `c3x_try COMMAND…` of `with-lock.ts` is there, and {@link PackageManager.functions}; each
- * part is the body of a function.
+ * The scripts that simulate and perform one package change. Each script is the body of a shell function, and can call
+ * `c3x_try COMMAND…` (see `with-lock.ts`) and {@link PackageManager.functions}. `$c3x_plans` is non-empty during a
+ * plan.
  */
 export interface Transaction {
-  /** Status 0 when each name is a package's, else the first that is not on stderr. Unset: the other scripts do. */
+  /**
+   * Succeeds if all packages exist, and otherwise prints the first unknown name to stderr. If this is unset, the other
+   * scripts report unknown names.
+   */
   readonly known?: Script;
   /**
-   * Tries what {@link act} would do, and writes nothing on the host. A line for each package, with tabs between:
-   * `install NAME VERSION`, `change NAME OLD NEW` (with `-` for an
-   * unknown old version), `remove NAME VERSION`, `clean NAME VERSION` for one that nothing needs any more
-   * and that the manager never leaves, and `held NAME` for one that would have to give
-   * way although it is held.
+   * Simulates {@link apply} without writing to the host. It prints one of these tab-separated lines per package:
+   * - `install NAME VERSION`;
+   * - `change NAME OLD NEW`, where OLD is `-` if the old version is unknown;
+   * - `remove NAME VERSION`;
+   * - `clean NAME VERSION` for an unused dependency that the package manager always removes;
+   * - `held NAME` for a held package that would have to change.
    */
   readonly simulate: Script;
-  /** Does it. `$c3x_removes` is not empty where something that the change does not name goes as well. */
+  /** Performs the change. `$c3x_removes` is non-empty if the change also removes packages that it does not name. */
   readonly act: Script;
-  /** Set where the manager checks this change by itself. A simulation that succeeds then also shows that the names are known. */
+  /**
+   * A faster variant that is set if the package manager can check the change by itself. In that case, a successful
+   * simulation also proves that the packages exist.
+   */
   readonly guarded?: Guarded;
 }
 
-/** Saves the runs of `known` and `simulate`, each of which reads all lists of packages. */
+/**
+ * A command that relies on the package manager's own safety checks. It avoids running `checkNames` and `simulate`, each
+ * of which reads all package lists.
+ */
 export interface Guarded {
-  /** Does the change only where each name is a package's, nothing is removed, and nothing changes that is held. */
+  /** Performs the change only if all packages exist, no package is removed, and no held package changes. */
   readonly act: Script;
-  /** Pattern of `case` for its output where it has refused for a name or a removal, and done nothing. */
+  /**
+   * A shell `case` pattern that matches the output if the package manager made no change because of an unknown name or
+   * a required removal.
+   */
   readonly refused: Script;
 }
 
+/** The scripts and parsers that support one package manager, such as apt or dnf. */
 export interface PackageManager {
-  /** The word that `detect` (facts.ts) prints for it on a host. */
+  /** The name that `detectPackageManager` prints on a host that uses this package manager. */
   readonly name: string;
+  /** Returns a script that prints the installation state of the packages. */
   readonly ask: (names: readonly string[]) => Script;
-  /** Whether only `askMore` finds which packages count as automatic. Default: `ask` does. */
+  /**
+   * Whether only `queryDetails` reports which packages are automatically installed. By default, `queryInstalled`
+   * reports this.
+   */
   readonly asksReasons?: true;
-  /** @throws ResponseError */
+  /**
+   * Parses the output of `queryInstalled`.
+   *
+   * @throws ResponseError if the output is incomplete or malformed
+   */
   readonly parse: (answer: string, names: readonly string[]) => Inventory;
-  /** A closer look: what stands in for names that are not there and, with `available`, what could be installed. */
+  /**
+   * Returns a script that lists the providers of packages that are not installed. If `available` is true, it also lists
+   * the versions that can be installed.
+   */
   readonly askMore: (names: readonly string[], available: boolean) => Script;
-  /** @throws ResponseError */
+  /**
+   * Adds the output of `queryDetails` to the inventory.
+   *
+   * @throws ResponseError if the output is incomplete or malformed
+   */
   readonly parseMore: (answer: string, inventory: Inventory) => Inventory;
-  /** Prints the name of every package in the lists that the host has, one a line; after {@link functions}. Unset: it cannot. */
+  /**
+   * Prints the name of every package in the host's package lists, one per line. It requires {@link functions}, and is
+   * unset if the package manager has no such command.
+   */
   readonly allNames?: Script;
-  /** Patterns of `case` for `STATUS OUTPUT` of its tool: see {@link Lock}. */
+  /** The patterns that classify the result of a package manager command. */
   readonly lock: Lock;
-  /** Definitions that its other scripts use. */
+  /** The shell functions that the other scripts of this package manager call. */
   readonly functions: Script;
-  /** Brings what was interrupted to its end. Undefined: its database takes a package whole or not at all. */
+  /**
+   * Completes an interrupted installation. It is unset if the package database never contains partly installed
+   * packages.
+   */
   readonly repair?: Script;
   readonly lists: Lists;
   readonly transaction: (change: Change) => Transaction;
   readonly hold: (names: readonly string[]) => Script;
   readonly unhold: (names: readonly string[]) => Script;
-  /** Makes packages count as wanted for themselves, so that they stay when what needs them goes. */
+  /**
+   * Returns a script that marks packages as manually installed, so that they remain when the packages that depend on
+   * them are removed.
+   */
   readonly keep: (names: readonly string[]) => Script;
 }
 
-/** How a tool says what became of it: patterns of `case` for `STATUS OUTPUT` of a run. */
+/** Shell `case` patterns that classify the result of a command. They are matched against the string `STATUS OUTPUT`. */
 export interface Lock {
-  /** Pattern of `case` for a run that found the lock held. */
+  /** Matches a command that failed because another process holds the lock. */
   readonly locked: Script;
-  /** Pattern of `case` for a run that succeeded. Default: status 0. */
+  /** Matches a command that succeeded. The default matches exit status 0. */
   readonly fine?: Script;
-  /** A filter that keeps the lines of the output about a failure; where nothing is left, all of it is shown. */
+  /**
+   * A shell filter that selects the error messages from the output. If it selects nothing, the full output is shown.
+   */
   readonly reporting?: Script;
 }
 
-/** The lists of packages that a host has. */
+/** Describes how to update a package manager's package lists and how to check their age. */
 export interface Lists {
-  /** A file that is as old as the last complete refresh. */
+  /** The path of a file whose modification time is the time of the last complete update. */
   readonly stamp: string;
-  /** Patterns of paths that name the sources: lists that are older than one of them count for nothing. */
+  /**
+   * Glob patterns for the files that define the package sources. The lists are outdated if one of these files is newer.
+   */
   readonly sources: Script;
   /**
-   * The body of a function that fetches all lists. Status 0: complete. What went wrong, and what there is to say besides,
-   * goes to stderr.
+   * The body of a shell function that updates all package lists. It returns 0 only if every list was fetched, and
+   * prints errors and warnings to stderr.
    */
   readonly refresh: Script;
-  /** Patterns of `case` for complaints of a change that newer lists may cure, besides that of an unknown name. */
+  /**
+   * Shell `case` patterns for errors that updating the lists may resolve. An unknown package name is always treated as
+   * such an error.
+   */
   readonly curable: Script;
 }
 
 /**
- * One shell word: `NAME` or `NAME=VERSION`. A pattern is replaced on the host by the first version that fits; where none does
- * it stays, for the manager to report.
+ * Returns `NAME` or `NAME=VERSION` as one shell word. A version pattern is resolved on the host to the first matching
+ * version. If no version matches, the pattern is passed on so that the package manager reports the error.
  *
- * @param versions prints those that can be installed, the newest first
+ * @param versions a script that prints the available versions, newest first
  */
 export function withVersion(name: string, version: string | undefined, versions: Script): Script {
   if (version === undefined) return script`${name}`;

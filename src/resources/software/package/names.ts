@@ -1,6 +1,4 @@
-/**
- * @module The packages of an object, and the form of names and versions.
- */
+/** @module Provides helpers that read the package names and the desired state from a step's settings. */
 
 import { knownStrings, type Planned } from "../../framework/index.ts";
 import type { PackageSettings } from "./schema.ts";
@@ -12,7 +10,7 @@ export const namesOf = ({
 }: Pick<Planned<PackageSettings>, "name" | "names">): readonly string[] =>
   typeof name === "string" ? [name] : [...new Set(knownStrings(names))].sort();
 
-/** Returns whether the step removes its packages. */
+/** Checks whether the step removes its packages. */
 export const isRemoval = ({ state }: { readonly state: Planned<PackageSettings>["state"] | null }): boolean =>
   state === "absent" || state === "purged";
 

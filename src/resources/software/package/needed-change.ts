@@ -1,6 +1,4 @@
-/**
- * @module The change of packages that a host needs, and what holds it up.
- */
+/** @module Determines the package change that a host needs, and the holds that block it. */
 
 import { isSameSet, type Planned, type Stored } from "../../framework/index.ts";
 import type { Change, Inventory } from "./manager.ts";
@@ -9,7 +7,10 @@ import { isInState, toInstall } from "./observe.ts";
 import type { PackageSettings } from "./schema.ts";
 import type { Simulation } from "./transaction.ts";
 
-/** Returns the change, or undefined if the packages are up to date. Removing a virtual package never removes its providers. */
+/**
+ * Returns the installation or removal that the host needs, or undefined if the packages are up to date. Removing a
+ * virtual package never removes its providers.
+ */
 export function neededChange(planned: Planned<PackageSettings>, facts: Inventory): Change | undefined {
   const removes = isRemoval(planned);
   const names = removes
@@ -25,8 +26,9 @@ export function neededChange(planned: Planned<PackageSettings>, facts: Inventory
 }
 
 /**
- * The simulation, if it covered exactly the needed change. It is asked for together with the facts, so it may include a name that
- * these show to be a virtual or unknown package, for which the manager simulated something else.
+ * Returns the simulation if it covered exactly the required change, and undefined otherwise. The simulation runs in the
+ * same request as the details query. It may therefore include a name that turns out to be a virtual or unknown package,
+ * in which case its result does not apply.
  */
 export function simulationOf(
   planned: Planned<PackageSettings>,
@@ -39,10 +41,10 @@ export function simulationOf(
 }
 
 /**
- * Names that a change would have to change although somebody else holds them: the configuration neither says `hold` nor has
- * set it before.
+ * Returns the packages in a change that were held outside Conn3x. A hold counts as external if the configuration does
+ * not set `hold` and did not set it in the last apply.
  *
- * @param prior the stored object, with `hold` only where the configuration had set it
+ * @param prior the stored object, in which `hold` is null unless the configuration had set it
  */
 export function heldByOthers(
   planned: Planned<PackageSettings>,
@@ -54,6 +56,7 @@ export function heldByOthers(
   return change.packages.map(({ name }) => name).filter((name) => facts.packages.get(name)!.held);
 }
 
+/** Returns the error detail for packages that were held outside Conn3x. */
 export const heldText = (names: readonly string[], planned: Planned<PackageSettings>): string => {
   const what = `${names.join(", ")} ${names.length === 1 ? "has" : "have"} a hold that Conn3x did not set`;
   return isRemoval(planned)

@@ -1,13 +1,11 @@
-/**
- * @module The observed packages, in the form of the settings.
- */
+/** @module Converts the state of packages on the host into values of the step's settings. */
 import type { PartialValues, Planned, Stored } from "../../framework/index.ts";
 import type { Inventory, PackageState } from "./manager.ts";
 import { isRemoval, namesOf } from "./names.ts";
 import type { InstallState, PackageSettings } from "./schema.ts";
 import { fitsVersion } from "./schema.ts";
 
-/** Returns whether a package is in the desired state, regardless of its version. */
+/** Checks whether a package is in the desired state, regardless of its version. */
 export function isInState(state: Planned<PackageSettings>["state"], one: PackageState): boolean {
   switch (state) {
     case "absent":
@@ -19,7 +17,10 @@ export function isInState(state: Planned<PackageSettings>["state"], one: Package
   }
 }
 
-/** Returns the host's values. Drift shows in `state` for a single package, and as a missing element of `names` for several. */
+/**
+ * Returns the observed values of the settings. Drift appears in `state` for a single package, and as a missing element
+ * of `names` for several packages.
+ */
 export function observePackages(
   settings: Stored<PackageSettings>,
   { packages }: Inventory,
@@ -44,7 +45,10 @@ export function observePackages(
   };
 }
 
-/** Returns null for a removal, and the stored value if the package manager did not report the mark. */
+/**
+ * Returns the observed value of `automatic`. It is null for a removal, and keeps its stored value if the package
+ * manager did not report the mark.
+ */
 function observeAutomatic(
   states: readonly PackageState[],
   settings: Stored<PackageSettings>,
@@ -64,7 +68,7 @@ const installStates: Readonly<Record<PackageState["state"], InstallState>> = {
 const observeVersion = (wanted: string | null, version: string | null): string | null =>
   wanted !== null && version !== null && fitsVersion(wanted, version) ? wanted : version;
 
-/** Returns the names of the packages that are missing or have another version. */
+/** Returns the names of the packages that are missing or have a different version than the configured one. */
 export function toInstall(planned: Planned<PackageSettings>, { packages }: Inventory): readonly string[] {
   return namesOf(planned).filter((name) => {
     const one = packages.get(name)!;

@@ -1,6 +1,4 @@
-/**
- * @module The operations that install and remove packages.
- */
+/** @module Builds the operations that install, remove and hold packages. */
 
 import type {
   DeleteRequest,
@@ -20,10 +18,13 @@ import { heldByOthers, heldText, neededChange, toKeep } from "./needed-change.ts
 import type { PackageSettings } from "./schema.ts";
 import { carryOut, withTool } from "./transaction.ts";
 
-/** Seconds: how old lists of packages may be, and how long another process is waited for. */
+/** The defaults of `cache_valid_time` and `lock_timeout`, in seconds. */
 const standard = { age: 3600, lockTimeout: 300 };
 
-/** Seconds for one operation. A maintainer script that waits for somebody must not hang a run for ever. */
+/**
+ * The timeout of one operation, in seconds. It prevents a maintainer script that waits for input from blocking a run
+ * indefinitely.
+ */
 const longest = 3600;
 
 const nothingNamed: PlannedRemovals = { named: new Set() };
@@ -137,7 +138,7 @@ const operation = (purpose: string, script: Script) => ({
   work: "packages",
 });
 
-/** The settings that stand for the deletion of a step's packages. */
+/** The setting values that are applied to uninstall a step's packages when the step is deleted. */
 export const deletedSettings = { state: "absent", version: null, hold: null, automatic: null } as const;
 
 export const deletePackages = ({

@@ -82,28 +82,28 @@ describe("operate", () => {
     [{ automatic: false, version: "2.0" }, "automatic", ["install p"]],
     [{ hold: true, version: "2.0" }, "held", ["install p", "hold p"]],
     [{ hold: true }, "absent", ["install p", "hold p"]],
-  ])("%j where it is %s", (settings, state, expected) => {
+  ])("returns the expected operations for %j if the package is %s", (settings, state, expected) => {
     expect(purposes({ name: "p", ...settings }, found({ p: states[state] }))).toEqual(expected);
   });
 
-  test("several at once, only those that are missing", () => {
+  test("installs only the missing packages, in one transaction", () => {
     const there = found({ a: states.absent, b: states.installed, c: states.absent });
     expect(purposes({ names: ["c", "a", "b"] }, there)).toEqual(["install a, c"]);
   });
 
-  test("what was interrupted is finished first, where there is anything to do", () => {
+  test("completes an interrupted installation first, but only if a change is needed", () => {
     const there = found({ p: states.absent }, true);
     expect(purposes({ name: "p" }, there)).toEqual(["finish an interrupted installation", "install p"]);
     expect(purposes({ name: "p" }, found({ p: states.installed }, true))).toEqual([]);
   });
 
-  test("a version is exact, and may be older", () => {
+  test("installs the exact version and allows a downgrade", () => {
     const operations = packageKind.operate(want({ name: "p", version: "1.0" }), found({ p: states.absent }));
     const { script } = operations.at(-1) as ScriptOperation;
     expect(script.text).toContain('c3x_apt "$@" --allow-downgrades install -- p=1.0\n');
   });
 
-  test("nothing is done with a manager that is not known", () => {
+  test("refuses to apply if the package manager is not supported", () => {
     const why = "cannot be managed: …";
     expect(packageKind.operate(want({ name: "p" }), { state: "unreadable", why })).toMatchObject([
       { do: "refuse" },
@@ -111,7 +111,7 @@ describe("operate", () => {
   });
 });
 
-describe("a closer look", () => {
+describe("follow-up query", () => {
   const { buildProbe: ask } = packageKind.followUp!;
   const asks = (settings: PlainObject, state: StateName, look: ReadPurpose): readonly string[] => {
     const question = ask(facts({ p: states[state] }), want({ name: "p", ...settings }), look);
@@ -124,7 +124,7 @@ describe("a closer look", () => {
   const all = ["providers", "available", "simulation"];
   const providers = ["providers", "available"];
   test.each<[PlainObject, StateName, ReadPurpose, readonly string[]]>([
-    // A plan that changes nothing reads, and asks no more where all is there.
+    // A refresh never simulates, and needs no follow-up query if all packages are installed.
     [{}, "installed", "refresh", []],
     [{}, "absent", "refresh", providers],
     [{ state: "absent" }, "installed", "refresh", []],
@@ -135,17 +135,20 @@ describe("a closer look", () => {
     [{ state: "absent" }, "absent", "plan_check", []],
     [{ state: "absent" }, "installed", "act", []],
     [{}, "absent", "in_place", providers],
-  ])("%j where it is %s, to %s", (settings, state, look, parts) => {
-    expect(asks(settings, state, look)).toEqual(parts);
-  });
+  ])(
+    "selects the queries for %j if the package is %s and the purpose is %s",
+    (settings, state, look, parts) => {
+      expect(asks(settings, state, look)).toEqual(parts);
+    },
+  );
 });
 
-describe("what would happen besides", () => {
+describe("side effects", () => {
   const effects = [
     { does: "remove", name: "x-use1", version: "1" },
     { does: "remove", name: "x-use2", version: "1" },
   ] as const;
-  test("is not taken from what was tried for another change", () => {
+  test("ignores a simulation that covered a different change", () => {
     const simulation = { of: ["p", "q"], effects };
     const there = { ...facts({ p: states.installed, q: states.provided }), simulation };
     const object = want({ names: ["p", "q"], version: null, state: "present" });
@@ -168,7 +171,7 @@ describe("what would happen besides", () => {
     [{ allow_removal: ["x-use1"], removed_later: ["x-use2"] }, [], undefined],
     [{ removed_later: new Unknown() }, ["x-use2"], '["x-use1"]'],
     [{ allow_removal: ["*"] }, [], undefined],
-  ])("%j, and others take away %j: refused for %s", (settings, named, list) => {
+  ])("with %j and other steps removing %j, rejects the removal of %s", (settings, named, list) => {
     for (const others of [true, false]) {
       const problems = checked(settings, named, others);
       expect(problems.map(({ severity }) => severity)).toEqual(
@@ -183,20 +186,20 @@ describe("facts", () => {
   const parse = (answer: string, ...names: readonly string[]) =>
     packageKind.facts.parse(Buffer.from(answer), [names]);
 
-  test("of several objects in one question", () => {
+  test("reads the packages of several steps in one query", () => {
     const answer = "apt\namd64\nwhole\na\tall\tinstall\tinstalled\t1.0\nstatus 1\n";
     const reported = packageKind.facts.parse(Buffer.from(answer), [["a"], ["a", "b"]]);
     expect(reported).toMatchObject([{ state: "present" }, { state: "present" }]);
     expect([...(reported[1] as { facts: PackageFacts }).facts.packages.keys()]).toEqual(["a", "b"]);
     expect(packageKind.facts.buildScript([["a"], ["a", "b"]]).text).toContain("-- a b 2>/dev/null");
   });
-  test("a manager that cannot be used is no absence", () => {
+  test("reports an unsupported package manager as unreadable rather than absent", () => {
     expect(parse("emerge\n", "a")).toMatchObject([
       { state: "unreadable", why: expect.stringContaining("emerge") },
     ]);
     expect(parse("none\n", "a")).toMatchObject([{ state: "unreadable" }]);
   });
-  test("no answer is none", () => {
+  test("rejects an empty response", () => {
     expect(() => parse("", "a")).toThrow(ResponseError);
   });
 });
@@ -215,11 +218,11 @@ describe("observe", () => {
     [{ state: "absent" }, "installed", { state: "present" }],
     [{ state: "purged" }, "configured", { state: "absent" }],
     [{ hold: true }, "held", { hold: true }],
-  ])("%j where it is %s", (settings, state, expected) => {
+  ])("returns the observed values for %j if the package is %s", (settings, state, expected) => {
     expect(observe({ name: "p", ...settings }, { p: states[state] })).toMatchObject(expected);
   });
 
-  test("of several, those that are as wanted, in the order they were written", () => {
+  test("keeps only the names that are in the desired state, in their configured order", () => {
     const packages = { a: states.installed, b: states.absent, c: states.installed };
     expect(observe({ names: ["c", "b", "a"] }, packages)).toMatchObject({ names: ["c", "a"], state: null });
     expect(observe({ names: ["c", "b", "a"], state: "absent" }, packages)).toMatchObject({ names: ["b"] });
@@ -233,13 +236,13 @@ describe("plan_check", () => {
   const some = { ...states.absent, available: ["2.0", "1.0"] };
 
   test.each<[string, PlainObject, PackageState, readonly string[]]>([
-    ["lists that are fetched first may have it", {}, none, ["warning"]],
-    ["lists that are not fetched will not have it", { update_cache: false }, none, ["error"]],
-    ["it is there", {}, some, []],
-    ["this version is there", { version: "1.0" }, some, []],
-    ["this version is not", { version: "3.0", update_cache: false }, some, ["error"]],
-    ["what others may provide is apt's to know", {}, states.absent, []],
-    ["it is not to be there", { state: "absent" }, none, []],
+    ["warns about an unknown package if the lists will be updated", {}, none, ["warning"]],
+    ["rejects an unknown package if the lists will not be updated", { update_cache: false }, none, ["error"]],
+    ["accepts an available package", {}, some, []],
+    ["accepts an available version", { version: "1.0" }, some, []],
+    ["rejects an unavailable version", { version: "3.0", update_cache: false }, some, ["error"]],
+    ["accepts a name that may be a virtual package", {}, states.absent, []],
+    ["accepts the removal of an unknown package", { state: "absent" }, none, []],
   ])("%s", (_, settings, state, severities) => {
     expect(check(settings, state)?.map(({ severity }) => severity)).toEqual(severities);
   });
@@ -248,23 +251,23 @@ describe("plan_check", () => {
 describe("check", () => {
   const { name, names, version } = packageKind.schema.attributes;
   test.each(["curl", "g++", "libc6:i386", "linux-image-6.1.0-13-amd64", "python3.11", "Judy"])(
-    "%s is a name",
+    "accepts the package name %s",
     (text) => {
       expect(name?.check?.(text, showValues)).toBeUndefined();
     },
   );
   test.each(["", "curl-", "curl=1.0", "cu*", "-y", "a b", "curl;reboot", "libpython3.?"])(
-    "%j is none",
+    "rejects the package name %j",
     (text) => {
       expect(name?.check?.(text, showValues)).toEqual(expect.any(String));
       expect(names?.check?.([text] as never, showValues)).toEqual(expect.any(String));
     },
   );
-  test("a version is one word", () => {
+  test("rejects a version that contains a space", () => {
     expect(version?.check?.("1:2.3~rc1+b1-4", showValues)).toBeUndefined();
     expect(version?.check?.("1.0 -y", showValues)).toEqual(expect.any(String));
   });
-  test("names in another order are the same", () => {
+  test("ignores the order and duplicates in names", () => {
     expect(names?.equivalent?.(["a", "b"] as never, ["b", "a", "a"] as never)).toBe(true);
     expect(names?.equivalent?.(["a"] as never, ["b"] as never)).toBe(false);
   });
@@ -272,14 +275,14 @@ describe("check", () => {
     ["Missing package name", {}],
     ["Version requires a single package", { names: ["a"], version: "1" }],
     ["Cannot set the version of an absent package", { name: "a", version: "1", state: "absent" }],
-  ])("%s", (summary, settings) => {
+  ])("reports the error: %s", (summary, settings) => {
     expect(packageKind.check?.(want(settings))).toMatchObject([{ summary }]);
   });
   test.each<PlainObject>([
     { name: new Unknown(), names: new Unknown(), version: new Unknown(), state: "present" },
     { name: "a", names: new Unknown(), version: "1", state: "present" },
     { name: "a", version: new Unknown(), state: "absent" },
-  ])("%j may turn out to be right", (settings) => {
+  ])("accepts %j because the unknown values may be valid", (settings) => {
     expect(packageKind.check?.(want(settings))).toEqual([]);
   });
 });

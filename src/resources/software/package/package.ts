@@ -1,9 +1,12 @@
 /**
- * @module `conn3x_package`: packages that are present or absent.
+ * @module Defines `conn3x_package`, which installs and removes packages.
  *
- * Faults of its peers that it avoids: a held lock fails the run (ansible/ansible#51663); an interrupted dpkg blocks every later
- * one; a virtual package is never seen as installed (#57416); an installation removes what nobody named (#63231); a removed
- * package with its configuration counts as installed (saltstack/salt#51576).
+ * It avoids these bugs of similar tools:
+ * - The run fails if another process holds the package manager's lock (ansible/ansible#51663).
+ * - An interrupted dpkg run blocks all later runs.
+ * - A virtual package is never detected as installed (#57416).
+ * - An installation removes packages that the configuration does not name (#63231).
+ * - A removed package whose configuration files remain counts as installed (saltstack/salt#51576).
  */
 
 import {
@@ -67,7 +70,8 @@ export const packageKind = defineStep({
               },
             ]
           : [],
-      // The list that is read lacks the packages that are not in the desired state, which for a removal are the installed ones.
+      // The observed list omits the packages that are not in the desired state. For a removal, these are the installed
+      // packages.
       names({ expected: { state, names }, found }) {
         if (
           (state !== "absent" && state !== "purged") ||
@@ -101,7 +105,7 @@ export const packageKind = defineStep({
   execution: { batch: packageBatch },
 });
 
-/** An unset version or hold may change when packages are installed or removed. */
+/** Plans `automatic`, and marks an unset `version` or `hold` as unknown if packages will be installed or removed. */
 function planComputedValues({ diff }: ModifyRequest<PackageSettings>): void {
   if (!diff.isIgnored("state")) {
     const state = diff.get("state");

@@ -1,22 +1,25 @@
 /**
- * @module What RPM reports of installed packages, for every manager on top of it: rpm(8), "Query options" and
- * "--queryformat".
+ * @module Queries the RPM database on behalf of dnf, yum and zypper. See "Query options" and "--queryformat" in rpm(8).
  */
 import { ResponseError, type Script, script } from "../../framework/index.ts";
 import { absent, type Inventory, type PackageState, plainName } from "./manager.ts";
 
-/** As RPM writes a name with an architecture: `glibc.i686` for `glibc:i686`. */
+/** Converts a name with an architecture to RPM's syntax, so that `glibc:i686` becomes `glibc.i686`. */
 export const rpmName = (name: string): string => name.replace(":", ".");
 
-/** One process; a name that is not installed is reported in words, without a tab. */
+/**
+ * Returns a script that queries all packages with one rpm process. For a package that is not installed, rpm prints a
+ * message without tabs.
+ */
 export const askRpm = (names: readonly string[]): Script => script`echo rpm
 rpm -q --qf '%{NAME}\t%{ARCH}\t%{EPOCHNUM}\t%{VERSION}-%{RELEASE}\n' -- ${names.map(rpmName)} 2>/dev/null
 echo end`;
 
 /**
- * @param answer what {@link askRpm} printed
- * @param marks how a package of that name is marked
- * @throws ResponseError
+ * Parses the output of {@link queryRpm} into the state of each package.
+ *
+ * @param marks returns whether the named package is held or automatically installed
+ * @throws ResponseError if the output is incomplete
  */
 export function parseRpm(
   answer: string,
@@ -32,7 +35,7 @@ export function parseRpm(
   return new Map(
     names.map((asked) => {
       const [name, architecture] = asked.split(":");
-      // Of several versions (kernels) the last is the newest.
+      // If several versions are installed, as with kernels, the last one is the newest.
       const row = rows.findLast((one) => one[0] === name && [one[1], undefined].includes(architecture));
       if (row === undefined) return [asked, absent];
       const [, , epoch, version] = row;
@@ -52,11 +55,14 @@ export function parseRpm(
   );
 }
 
-/** Installed packages that provide the names: `PACKAGE<tab>WHAT` for everything that each of them provides. */
+/**
+ * Returns a script that finds the installed providers of the names. It prints `PACKAGE<tab>CAPABILITY` for every
+ * capability of each provider.
+ */
 export const askProviders = (names: readonly string[]): Script => script`echo providers
 rpm -q --whatprovides --qf '[%{=NAME}\t%{PROVIDENAME}\n]' -- ${names} 2>/dev/null`;
 
-/** A version that could be installed. */
+/** A package version that is available in a repository. */
 export interface Offer {
   readonly name: string;
   readonly architecture: string;
@@ -64,9 +70,12 @@ export interface Offer {
 }
 
 /**
- * @param answer what {@link askProviders} printed, then `available` with what the manager lists, if it was asked, and `end`
- * @param offersOf reads that list
- * @throws ResponseError
+ * Adds the providers and the available versions to the inventory.
+ *
+ * @param output the output of {@link queryProviders}, followed by the line `available`, the package manager's listing
+ *   if it was requested, and the line `end`
+ * @param parseListing parses the package manager's listing
+ * @throws ResponseError if the output is incomplete
  */
 export function parseOffers(
   answer: string,
@@ -89,7 +98,11 @@ export function parseOffers(
   return { ...inventory, packages: new Map(packages) };
 }
 
-/** @param text what {@link askProviders} printed after its first line */
+/**
+ * Returns the installed packages that provide a name.
+ *
+ * @param text the output of {@link queryProviders} without its first line
+ */
 function providersOf(text: string, name: string): readonly string[] {
   const rows = text.split("\n").map((line) => line.split("\t"));
   return [...new Set(rows.filter(([, what]) => what === name).map(([provider]) => provider!))];

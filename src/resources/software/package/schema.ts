@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_package`.
- */
+/** @module Declares the settings of `conn3x_package`. */
 import {
   bool,
   type DeclaredAttribute,
@@ -14,8 +12,9 @@ import {
 } from "../../framework/index.ts";
 
 /**
- * Letters, digits and what Debian, RPM, Alpine and Arch have beside them, with an architecture after a colon. A tool
- * would take a `-` at the end for "remove", and an asterisk for a pattern.
+ * Validates a package name. It accepts the characters that Debian, RPM, Alpine and Arch allow, and an optional
+ * architecture after a colon. Package managers would interpret a trailing `-` as a removal, and an asterisk as a
+ * pattern.
  */
 function badName(name: string, show: Show): string | undefined {
   if (/[=<>]/.test(name))
@@ -30,7 +29,7 @@ function badName(name: string, show: Show): string | undefined {
     : `must be the exact name of a package${show(`, not "${name}"`)}`;
 }
 
-/** Whether a version is the wanted one; an asterisk at the end of that stands for anything. */
+/** Checks whether a version matches the configured version, in which a trailing asterisk matches any suffix. */
 export const fitsVersion = (wanted: string, version: string): boolean =>
   wanted.endsWith("*") ? version.startsWith(wanted.slice(0, -1)) : wanted === version;
 
@@ -44,7 +43,10 @@ const badPattern = (names: readonly string[], show: Show): string | undefined =>
     : `must contain package names or patterns with the wildcards * and ?${show(`, not "${bad}"`)}`;
 };
 
-/** A configuration cannot set `broken`. A read reports it for an unfinished installation, which then always counts as drift. */
+/**
+ * The values of the `state` setting. `broken` cannot be configured. It is reported for an unfinished installation,
+ * which therefore always counts as drift.
+ */
 export type InstallState = "present" | "absent" | "purged" | "broken";
 
 const state: DeclaredAttribute<
@@ -124,7 +126,7 @@ export const packageSettings = {
     permissionOnly: true,
     description:
       "The names of packages that later steps in the circuit remove, and that this step may therefore remove as a side effect. The compiler sets this value.",
-    // What it was when the step was applied means nothing to the next change.
+    // The value from the last apply is irrelevant to the next change, so a difference is never reported.
     equivalent: () => true,
   }),
   update_cache: bool({

@@ -1,6 +1,4 @@
-/**
- * @module One transaction of the package manager for steps that only install.
- */
+/** @module Merges adjacent steps that only install packages into one package manager transaction. */
 import type { BatchHooks, Config, Stored } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
 import { isRemoval, namesOf } from "./names.ts";
@@ -19,7 +17,8 @@ export const packageBatch: BatchHooks<PackageSettings, PackageFacts> = {
     const all = steps.flatMap(({ found }) => (found.state === "present" ? [found.facts] : []));
     const packages = new Map(all.flatMap((facts) => [...facts.packages]));
     const desired = { ...steps[0]!.want, name: null, names: [...packages.keys()] };
-    // Nothing may be removed: the plan showed what each step removes by itself, not what they do together.
+    // No removals are allowed, because the plan showed the removals of each step separately and not those of the merged
+    // transaction.
     const removals = { named: new Set<string>(), shown: [] };
     return changePackages(desired, { ...all[0]!, packages }, undefined, removals);
   },
@@ -28,7 +27,10 @@ export const packageBatch: BatchHooks<PackageSettings, PackageFacts> = {
 const onlyInstalls = (config: Config<PackageSettings>): boolean =>
   !isRemoval(config) && typeof config.version !== "string" && config.hold !== true && !config.allow_removal;
 
-/** By the names that such packages have (`epel-release`, `pgdg-redhat-repo`): later steps are to install from what they add. */
+/**
+ * Guesses from the names whether a step installs a package that adds a repository, such as `epel-release` or
+ * `pgdg-redhat-repo`. Later steps may need that repository, so they cannot join the same transaction.
+ */
 const addsSources = (settings: Stored<PackageSettings>): boolean =>
   namesOf(settings).some((name) => /(^|-)(release|repos?|keyring|apt-config)\d*(-|$)/.test(name));
 

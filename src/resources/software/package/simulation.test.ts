@@ -1,8 +1,10 @@
 /**
- * What a change does besides, as each manager tells it. apt, dnf, zypper and pacman: captured from the real tools (apt 2.6.1,
- * dnf 4.14.0, zypper 1.14.42, pacman 6.0.2) on root directories with the same packages: x-lib 1.0 with x-use1 and more that
- * need it; x-new, which needs x-lib 2.0; x-rival, which conflicts with x-use1. yum 3 and apk: written by hand, after
- * yum(8) and apk-tools' messages.
+ * Tests how the side effects of a change are parsed from the output of each package manager.
+ *
+ * The fixtures were captured from apt 2.6.1, dnf 4.14.0, zypper 1.14.42 and pacman 6.0.2, in root directories with the
+ * same packages. x-lib 1.0 is installed, and x-use1 and the other x-use packages depend on it. x-new requires x-lib
+ * 2.0, and x-rival conflicts with x-use1. The output of yum 3 and apk is handwritten, based on yum(8) and the messages
+ * of apk-tools.
  */
 import { spawnSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -22,7 +24,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-/** A tool that stands in for the real one: it prints what that did, and notes whether it was to do something. */
+/** Installs a shell script in the test's PATH as a fake for the named program. */
 function fake(name: string, body: string): void {
   writeFileSync(join(root, name), `#!/bin/sh\n${body}\n`);
   chmodSync(join(root, name), 0o755);
@@ -140,28 +142,33 @@ const expected: readonly (readonly [string, Change, readonly string[]])[] = [
 ];
 
 describe.each(shells)("in %s", (...shell) => {
-  test.each(expected)("%s: %j does besides", (name, what, effects) => {
-    tools[name]!();
-    const manager = managers.find((one) => one.name === name)!;
-    const asked = run(askSimulation(manager, what).text, shell);
-    expect(asked.stderr).toBe("");
-    expect(listSideEffects(parseSimulation(asked.stdout), [])?.text.toSorted()).toEqual(effects.toSorted());
-    const going = effects.filter((text) => text.startsWith("removes") && !text.includes("no longer needed"));
-    const carry = (removable: readonly string[]) =>
-      run(carryOut(manager, what, { removable, listsAge: undefined }, { lockTimeout: 0 }).text, shell);
-    if (going.length > 0) {
-      const refused = carry([]);
-      expect(refused.status).toBe(86);
-      for (const text of going) expect(refused.stderr).toContain(text.split(" ")[1]);
-      expect(() => readFileSync(join(root, "acted"))).toThrow();
-    }
-    const allowed = carry(["x-use*"]);
-    expect({ status: allowed.status, stderr: allowed.stderr }).toEqual({ status: 0, stderr: "" });
-    expect(readFileSync(join(root, "acted"), "utf8")).toContain(what.packages[0]!.name);
-  });
+  test.each(expected)(
+    "%s reports the side effects of %j and refuses removals that are not allowed",
+    (name, what, effects) => {
+      tools[name]!();
+      const manager = managers.find((one) => one.name === name)!;
+      const asked = run(askSimulation(manager, what).text, shell);
+      expect(asked.stderr).toBe("");
+      expect(listSideEffects(parseSimulation(asked.stdout), [])?.text.toSorted()).toEqual(effects.toSorted());
+      const going = effects.filter(
+        (text) => text.startsWith("removes") && !text.includes("no longer needed"),
+      );
+      const carry = (removable: readonly string[]) =>
+        run(carryOut(manager, what, { removable, listsAge: undefined }, { lockTimeout: 0 }).text, shell);
+      if (going.length > 0) {
+        const refused = carry([]);
+        expect(refused.status).toBe(86);
+        for (const text of going) expect(refused.stderr).toContain(text.split(" ")[1]);
+        expect(() => readFileSync(join(root, "acted"))).toThrow();
+      }
+      const allowed = carry(["x-use*"]);
+      expect({ status: allowed.status, stderr: allowed.stderr }).toEqual({ status: 0, stderr: "" });
+      expect(readFileSync(join(root, "acted"), "utf8")).toContain(what.packages[0]!.name);
+    },
+  );
 });
 
-test("what the plan did not show does not go, unless another instance takes it away", () => {
+test("allows only the removals that the plan showed or that another step requests", () => {
   const object = { allow_removal: ["x-*"], removed_later: ["y"] };
   const named = new Set(["z"]);
   expect(allowedRemovals(object, { named })).toEqual(["x-*", "y", "z"]);
@@ -175,6 +182,6 @@ test.each([
   ["x?", "x1", true],
   ["*", "anything:i386", true],
   ["x", "x1", false],
-])("%s stands for %s: %s", (pattern, name, expected) => {
+])("matches the pattern %s against %s: %s", (pattern, name, expected) => {
   expect(matches([pattern], name)).toBe(expected);
 });

@@ -1,8 +1,9 @@
 /**
- * @module One change of packages as a script: what it would do besides is found out first, by a simulation, and it is
- * refused where more would go than may.
+ * @module Builds the script for one package change. The script first simulates the change, and refuses it if it would
+ * remove packages without permission.
  *
- * The same simulation answers a plan. An apply leaves it out where the manager itself refuses to remove anything.
+ * A plan uses the same simulation to show side effects. An apply skips it if the package manager can refuse removals by
+ * itself.
  */
 
 import { lines, ResponseError, raw, type Script, script } from "../../framework/index.ts";
@@ -10,30 +11,33 @@ import type { Change, Guarded, PackageManager, Patience } from "./manager.ts";
 import sideEffectsLibrary from "./side-effects.sh";
 import { onlyRoot, tryWithLock } from "./with-lock.ts";
 
-/** What happens to a package that a change does not name. */
+/** The effect of a change on a package that the change does not name. */
 export type Effect =
   | { readonly does: "install" | "remove" | "clean"; readonly name: string; readonly version: string }
   | { readonly does: "change"; readonly name: string; readonly from: string; readonly to: string }
   | { readonly does: "held"; readonly name: string };
 
-/** What a change does besides what it names, or why the manager says that it cannot be done. */
+/** The result of simulating a change: either its side effects, or the package manager's reason why it is impossible. */
 export type Simulation = {
-  /** The names of the change. */
+  /** The names of the packages in the simulated change. */
   readonly of: readonly string[];
-  /** Where it is impossible: packages whose names resemble those. */
+  /** Available packages with similar names. They are listed only if the change is impossible. */
   readonly similar?: readonly string[];
 } & ({ readonly effects: readonly Effect[] } | { readonly impossible: string });
 
 /** The exit status with which `side-effects.sh` refuses a change. Newer package lists are not tried after it. */
 const refused = 86;
 
-/** Text of a `case` pattern that matches exactly this name; with `*` and `?` it is a pattern itself. */
+/** Converts a package name or wildcard pattern to a shell `case` pattern. Unsafe characters are replaced with `?`. */
 const pattern = (name: string): string => name.replace(/[^A-Za-z0-9+._:*?-]/g, "?");
 
-/** Definitions for simulating: `c3x_others` prints the effects on other packages. */
+/**
+ * Returns the shell functions for a simulation. `c3x_simulate` runs it, and `c3x_others` selects the effects on
+ * packages that the change does not name.
+ */
 function simulating(manager: PackageManager, change: Change): Script {
   const names = change.packages.map(({ name }) => name);
-  // What is to be installed and would go is no less a loss for being named.
+  // If an installation would remove one of its own packages, that removal still counts as a side effect.
   const own = change.verb === "install" ? raw("install | change | held") : raw("*");
   return script`${manager.functions}
 c3x_simulate() {
@@ -54,7 +58,10 @@ c3x_others() {
 }`;
 }
 
-/** Of tens of thousands of names, only those leave the host that are about as long as a wanted one, and start or end like it. */
+/**
+ * Returns a script that lists candidates for a spelling suggestion. A host has tens of thousands of package names, so
+ * the script prints only those with a similar length and the same beginning or ending as a requested name.
+ */
 const listSimilar = ({ allNames }: PackageManager, { verb, packages }: Change): Script =>
   allNames === undefined || verb !== "install"
     ? raw(":")
@@ -68,7 +75,10 @@ BEGIN { split(names, wanted, " ") }
   }
 }'`;
 
-/** A question: what the change would do besides. Writes nothing, and waits for nobody. Sets `c3x_possible` to `y` or nothing. */
+/**
+ * Returns a script that simulates a change and prints its side effects. It neither writes to the host nor waits for the
+ * lock. It sets `c3x_possible` to `y` if the simulation succeeds, and to an empty string otherwise.
+ */
 export const askSimulation = (manager: PackageManager, change: Change): Script => script`echo simulation
 printf 'of\t%s\n' ${change.packages.map(({ name }) => name)}
 (
@@ -81,8 +91,9 @@ printf '%s\n' "$c3x_list" | c3x_others
 echo simulated`;
 
 /**
- * @param answer that has what {@link askSimulation} printed
- * @throws ResponseError when it has not
+ * Parses the result of {@link querySimulation} from the output of a follow-up query.
+ *
+ * @throws ResponseError if the output contains no simulation result
  */
 export function parseSimulation(answer: string): Simulation {
   const reported = /^simulation\n([\s\S]*?)^simulated$/m.exec(answer)?.[1];
@@ -113,14 +124,21 @@ function effectOf([does, name = "", one = "", two = ""]: readonly string[]): rea
   }
 }
 
+/** The options that control side effects and list updates during a package change. */
 export interface Allowance {
-  /** Names and patterns of what may go besides. */
+  /** The names and patterns of the packages that may be removed as a side effect. */
   readonly removable: readonly string[];
-  /** Seconds for which lists count as current; undefined: they are never fetched. */
+  /**
+   * The number of seconds for which the package lists count as current. If this is undefined, the lists are never
+   * updated.
+   */
   readonly listsAge: number | undefined;
 }
 
-/** Does it, and refuses before anything is done where it would take away or change what it must not. */
+/**
+ * Returns the script that performs a package change. It fails before changing any package if the change would remove a
+ * package without permission or modify a held package.
+ */
 export function carryOut(
   manager: PackageManager,
   change: Change,
@@ -149,15 +167,21 @@ c3x_attempt() {
   ]);
 }
 
-/** Returns from the function around it, unless the manager refuses: the simulation then finds out why, and whether it may. */
+/**
+ * Returns a script that tries the guarded command and returns from the enclosing shell function. If the package manager
+ * refuses the change, execution continues so that the simulation can find the cause and check whether the change is
+ * allowed.
+ */
 const tryGuarded = ({ act, refused }: Guarded): Script => script`c3x_first=$({ ${act}; } 2>&1) && return
   c3x_status=$?
   case $c3x_first in ${refused}) ;; *) printf '%s\n' "$c3x_first" >&2; return "$c3x_status" ;; esac`;
 
 /**
- * Lists that are old are fetched first; where something turns out to be unknown, or not there any more, once more.
+ * Returns a script that updates outdated package lists and then attempts the change. If a package is unknown or cannot
+ * be downloaded, the script updates the lists again and retries once.
  *
- * Lists that could not be fetched wholly do not count as fetched, and do not end it: another source may have what is wanted.
+ * A partial update does not count as an update. It is not an error either, because another source may provide the
+ * package.
  */
 const withLists = ({ lists }: PackageManager, age: number): Script => script`c3x_refresh() {
 ${lists.refresh}
@@ -187,6 +211,9 @@ esac
 printf '%s\n' "$c3x_output" >&2
 exit "$c3x_status"`;
 
-/** Another script with the manager's tool: nothing is installed or removed. */
+/**
+ * Wraps a script that runs package manager commands outside a transaction. The result requires root, and defines
+ * `c3x_try` and the package manager's shell functions.
+ */
 export const withTool = (manager: PackageManager, patience: Patience, body: Script): Script =>
   lines([onlyRoot, tryWithLock(patience, manager.lock), manager.functions, body]);

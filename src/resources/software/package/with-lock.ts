@@ -1,16 +1,19 @@
 /**
- * @module Running a package manager's tool from our own shell, which catches what it prints: a lost connection, and with it a
- * closed stream, cannot end it half-way. While another process holds the manager's lock it is tried again.
+ * @module Runs package manager commands, and retries them while another process holds the lock. The shell captures
+ * their output, so that a lost connection cannot interrupt a command by closing its output stream.
  */
 import { raw, type Script, script } from "../../framework/index.ts";
 import type { Lock, Patience } from "./manager.ts";
 
-/** Shell text that ends the script where it is not root's. */
+/** A script that exits with an error unless it runs as root. */
 export const onlyRoot: Script = raw(
   `if [ "$(id -u)" != 0 ]; then echo 'managing packages requires root. Set become in the ssh block.' >&2; exit 1; fi`,
 );
 
-/** Shell text after which `c3x_try COMMAND…` does so, with what it printed in `$c3x_out`. */
+/**
+ * Returns a script that defines `c3x_try COMMAND…`. That function retries the command while the lock is held, and
+ * stores its output in `$c3x_out`.
+ */
 export const tryWithLock = (
   { lockTimeout }: Patience,
   { locked, fine = raw("'0 '*"), reporting }: Lock,

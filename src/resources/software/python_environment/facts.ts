@@ -1,6 +1,6 @@
 /**
- * @module Facts about virtual environments from the names of files and their owner, without running anything in
- * them: each installed project has a `NAME-VERSION.dist-info` (PyPA, "Recording installed projects").
+ * @module Reads virtual environments from file names and ownership alone, without running any code in them. Each
+ * installed project has a `NAME-VERSION.dist-info` directory (PyPA, "Recording installed projects").
  */
 
 import {
@@ -23,13 +23,16 @@ import newestRequirementsLibrary from "./newest-requirements.sh";
 import { type EnvironmentSettings, environmentSettings, projectOf } from "./schema.ts";
 
 export interface EnvironmentFacts extends ResolvedDirectory {
-  /** `broken`: its interpreter is gone, or is of another version by now. `occupied`: something else is at the path. */
+  /**
+   * The state of the environment. `broken` means that its interpreter is missing or now has a different version.
+   * `occupied` means that the path contains other files.
+   */
   readonly condition: "absent" | "occupied" | "broken" | "working";
   readonly versions: ReadonlyMap<string, string>;
   readonly hasNewerRequirements: boolean;
-  /** Of the directory, where the object has an `owner`. */
+  /** The owner of the directory. It is read only if the step sets `owner`. */
   readonly owner: string | undefined;
-  /** The interpreters of the host, if it lacks the wanted one. */
+  /** The Python interpreters on the host. It is undefined if the configured interpreter is installed. */
   readonly otherInterpreters: readonly string[] | undefined;
 }
 

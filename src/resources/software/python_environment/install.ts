@@ -1,5 +1,6 @@
 /**
- * @module The scripts that build, fill and empty a virtual environment. They run inside it, as its owner.
+ * @module Builds the scripts that create, populate and empty a virtual environment. They run inside its directory, as
+ * the owner of that directory.
  */
 
 import { type Desired, lines, raw, type Script, script } from "../../framework/index.ts";
@@ -9,18 +10,27 @@ import type { EnvironmentSettings } from "./schema.ts";
 import { requireTrustedEnvironment, requireTrustedReferences, requireTrustedSettings } from "./trust.ts";
 
 export interface EnvironmentChange {
-  /** `configure` rewrites `pyvenv.cfg` and keeps the packages; `switch` rebuilds unless the interpreter is the same program. */
+  /**
+   * The action for the environment itself. `configure` rewrites `pyvenv.cfg` and keeps the packages. `switch` rebuilds
+   * the environment unless the new interpreter is the same program.
+   */
   readonly venv: "create" | "rebuild" | "switch" | "configure" | "keep";
-  /** Projects that are no longer wanted for themselves. */
+  /** The projects that were removed from `packages`. */
   readonly uninstall: readonly string[];
-  /** Versions to return to, as `NAME==VERSION`. Constraints, so that a private project is never looked up in an index. */
+  /**
+   * The versions to restore, as `NAME==VERSION`. They are passed to pip as constraints, so that a private project is
+   * never looked up in an index.
+   */
   readonly constraints: readonly string[];
 }
 
-/** Deletes the files that `venv` and pip have created, and keeps all others. */
+/** A script that deletes the files that `venv` and pip created, and keeps all other files. */
 export const emptyEnvironment: Script = lines([requireTrustedEnvironment, raw(emptyEnvironmentScript)]);
 
-/** Python: creates an environment without pip and without `bin/activate`, whose absence marks it as incomplete. */
+/**
+ * A Python program that creates an environment without pip and without `bin/activate`. The missing `bin/activate` marks
+ * the environment as incomplete.
+ */
 const createBare = `import sys, venv
 class Builder(venv.EnvBuilder):
     def setup_scripts(self, context):
@@ -28,8 +38,9 @@ class Builder(venv.EnvBuilder):
 Builder(symlinks=True).create(sys.argv[1])`;
 
 /**
- * pip is installed separately. `venv` would run `python -m ensurepip` inside the environment (CPython gh-98251), which imports
- * from the working directory: another user's data directory named `html` would replace the standard module.
+ * Returns a script that creates, rebuilds or reconfigures the environment. pip is installed separately, because `venv`
+ * would run `python -m ensurepip` inside the environment (CPython gh-98251). That command imports from the working
+ * directory, so another user's data directory named `html` would shadow the standard module.
  */
 function venv(desired: Desired<EnvironmentSettings>, how: EnvironmentChange["venv"]): Script {
   const options = desired.system_site_packages ? ["--system-site-packages"] : [];
@@ -44,7 +55,7 @@ function venv(desired: Desired<EnvironmentSettings>, how: EnvironmentChange["ven
     case "configure":
       return script`${configure} || exit`;
     case "create":
-      // The directory was empty.
+      // The directory was empty, so these files can safely be deleted after a failure.
       return script`${requireEnsurepip}
 ${make} || { rm -rf bin include lib lib64 share .gitignore pyvenv.cfg; exit 1; }`;
     case "switch":
@@ -56,6 +67,7 @@ rm -rf bin/python bin/python3 bin/python3.* bin/activate lib/python3.* && ${make
   }
 }
 
+/** Returns a script that prepares the environment, and then installs and uninstalls its packages. */
 export function installEnvironment(desired: Desired<EnvironmentSettings>, change: EnvironmentChange): Script {
   const { requirements_file: file, index_url: index } = desired;
   const links = desired.find_links ?? [];
@@ -71,7 +83,7 @@ export function installEnvironment(desired: Desired<EnvironmentSettings>, change
   const inDirectory = (body: Script) =>
     script`( ${file === null ? raw("cd /") : script`cd -- "$(dirname -- ${file})" && { c3x_require_trusted . 2>/dev/null || cd /; }`} || exit
 ${body} ) || exit`;
-  // By pipes: the URL of a requirement may hold a token.
+  // The requirements are passed through pipes, because their URLs may contain tokens.
   const install = inDirectory(
     script`printf '%s\n' ${change.constraints} | { printf '%s\n' ${packages} | c3x_pip install ${options} -c /dev/fd/3 -r /dev/stdin; } 3<&0`,
   );
@@ -84,12 +96,14 @@ c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-vers
     requireTrustedSettings(desired),
     venv(desired, change.venv),
     ...(runsPip ? [inDirectory(requireTrustedReferences(file))] : []),
-    // Nothing is uninstalled unless the new list can be installed; what another package still needs comes back after it.
+    // Packages are uninstalled only after the new list has been installed successfully. The second installation
+    // restores any of them that another package still depends on.
     ...installs,
     ...(change.uninstall.length === 0
       ? []
       : [script`c3x_pip uninstall -y ${change.uninstall} || exit`, ...installs]),
-    // The time of the last installation; no earlier than that of the requirements, whose clock may have been ahead.
+    // The modification time of pyvenv.cfg records the last installation. It must not be earlier than that of the
+    // requirements files, which may be in the future because of clock skew.
     script`${raw(newestRequirementsLibrary)}
 newest=$(c3x_newest_requirements ${file ?? ""})
 # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.

@@ -3,7 +3,7 @@ import { checkRequirement, requirementUrl } from "./requirement.ts";
 
 const check = (requirement: string) => checkRequirement(requirement, (text) => text);
 
-// Most are examples of PEP 508 and of pip's "Requirement Specifiers".
+// Most cases are examples from PEP 508 and from pip's "Requirement Specifiers".
 test.each([
   "A.B-C_D",
   "name>=3,<2",
@@ -22,7 +22,7 @@ test.each([
   expect(check(requirement)).toBeUndefined();
 });
 
-// The line boundaries of Python's str.splitlines, with which pip splits the list.
+// pip splits the list with Python's str.splitlines, which treats all of these characters as line boundaries.
 test.each([..."\n\r\v\f\x1c\x1d\x1e\x85\u2028\u2029"])("refuses the line boundary %j", (boundary) => {
   expect(check(`shop==1.0${boundary}/tmp/evil.whl`)).toBeDefined();
   expect(check(`shop @ https://example.com/a${boundary}/tmp/evil.whl`)).toBeDefined();
@@ -41,7 +41,7 @@ test.each([
   "shop @ file:relative",
   "evil.whl",
   "evil.tar.gz[all]",
-])("refuses %s, which pip reads as more than a requirement", (requirement) => {
+])("rejects %s because pip would not read it as a plain requirement", (requirement) => {
   expect(check(requirement)).toBeDefined();
 });
 

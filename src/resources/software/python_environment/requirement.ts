@@ -1,9 +1,10 @@
 /**
- * @module The syntax of an element of `packages`.
+ * @module Validates and parses the elements of the `packages` setting.
  *
- * pip reads the list as a requirements file, which gives a meaning to more than PEP 508 does. A form feed and other control
- * characters end a line, a word that starts with `-` begins options, `#` begins a comment, `${NAME}` is expanded, and a string that
- * resembles a path is installed as a file (pip's "Requirements File Format"). Only PEP 508 and `--hash` are accepted.
+ * pip reads the list as a requirements file, whose syntax is a superset of PEP 508. A form feed and other control
+ * characters end a line, a word that starts with `-` begins options, `#` begins a comment, `${NAME}` is expanded, and a
+ * string that resembles a path is installed as a file (pip's "Requirements File Format"). Only PEP 508 and `--hash` are
+ * accepted.
  */
 import { allOf, type Check, matching } from "../../framework/index.ts";
 
@@ -19,10 +20,13 @@ const syntax = new RegExp(
 );
 const parse = (requirement: string) => syntax.exec(requirement.replace(new RegExp(hashes), ""));
 
-/** Options, variables, escapes, and `..` as a path segment: pip resolves even `name @ https://…/../..` as a local path. */
+/**
+ * Matches options, variables, escapes and `..` path segments. pip resolves even `name @ https://…/../..` as a local
+ * path.
+ */
 const specialToPip = / -|\$\{|\\|[/=](?:\.|%2e){2}(?:[/#&@ ;[]|%2f|$)/i;
 
-/** pip's `ARCHIVE_EXTENSIONS`. */
+/** Matches a requirement that pip would treat as a file name because it ends in one of pip's `ARCHIVE_EXTENSIONS`. */
 const archiveName =
   /^[^@;]*\.(?:whl|zip|tar|tgz|tbz|txz|tlz|tar\.(?:gz|bz2|xz|lz|lzma)) *(?:\[[^\]]*\] *)?(?:;|$)/i;
 
@@ -37,5 +41,5 @@ export const checkRequirement: Check<string> = allOf(
   },
 );
 
-/** Returns the location in a requirement of the form `NAME @ URL`, and undefined for any other. */
+/** Returns the URL of a requirement in the form `NAME @ URL`, or undefined for any other requirement. */
 export const requirementUrl = (requirement: string): string | undefined => parse(requirement)?.groups?.url;

@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_python_environment`.
- */
+/** @module Declares the settings of `conn3x_python_environment`. */
 
 import {
   absolutePath,
@@ -22,7 +20,7 @@ import { directoryOwner } from "../shared/as-owner.ts";
 import { timeout } from "../shared/settings.ts";
 import { checkRequirement } from "./requirement.ts";
 
-/** The project that a requirement (PEP 508) names, normalised (PEP 503). */
+/** Returns the project name of a requirement (PEP 508), normalised according to PEP 503. */
 export const projectOf = (requirement: string): string =>
   /^[\w.-]*/
     .exec(requirement)![0]

@@ -12,17 +12,18 @@ import type { EnvironmentSettings } from "./schema.ts";
 const listRecordedFiles: Script = script`sed -n 's|^\.\./\.\./\.\./\([^,]*\),.*|./\1|p' lib*/*/site-packages/*.dist-info/RECORD 2>/dev/null`;
 
 /**
- * Defines {@link trustChecks}, and ends the script unless the parts of the environment are trusted. Other entries of the directory,
- * such as an application's data, may belong to other users.
+ * A script that defines {@link trustChecks} and exits with an error if another user can modify the files of the
+ * environment. Other entries in the directory, such as an application's data, may belong to other users.
  */
 export const requireTrustedEnvironment: Script = script`${trustChecks}
 c3x_require_trusted . && c3x_require_trusted_tree pyvenv.cfg pip.conf bin lib lib64 include || exit
 ${listRecordedFiles} | sed 's|/[^/]*$||' | sort -u | c3x_require_trusted_list c3x_require_trusted || exit`;
 
 /**
- * After {@link requireTrustedEnvironment}: ends the script unless the interpreters, their standard libraries and the paths that the
- * settings name are trusted. The libraries below `/usr/lib` are part of the system and are not scanned. pip installs the
- * data files of wheels, such as manual pages, in `share`, and follows symbolic links there.
+ * Returns a script that exits with an error if another user can modify the interpreters, their standard libraries or
+ * the paths in the settings. It must run after {@link requireTrustedEnvironment}. The libraries below `/usr/lib` are
+ * part of the system and are not scanned. `share` is checked because pip installs data files such as manual pages
+ * there, and follows symbolic links when it does.
  */
 export function requireTrustedSettings(desired: Desired<EnvironmentSettings>): Script {
   const paths = [
@@ -42,8 +43,9 @@ done`;
 }
 
 /**
- * Python: prints the local paths that requirements files, pip's configuration files and `.pth` files refer to. It follows pip's
- * "Requirements File Format" and "Configuration", and the documentation of `site`. A word that might be a path is printed.
+ * A Python program that prints the local paths that requirements files, pip's configuration files and `.pth` files
+ * refer to. It follows pip's "Requirements File Format" and "Configuration", and the documentation of `site`. It prints
+ * every word that might be a path.
  */
 const listReferences = String.raw`import codecs, configparser, glob, os, re, shlex, sys
 from urllib.parse import unquote, urlsplit
@@ -125,8 +127,9 @@ for path in glob.glob(glob.escape(environment) + "/lib*/*/site-packages/*.pth"):
 `;
 
 /**
- * After {@link requireTrustedSettings}, in pip's working directory and with `environment` set: ends the script unless the paths that
- * pip finds in files are trusted. `-S` keeps Python from processing `.pth` files before they are checked.
+ * Returns a script that exits with an error if another user can modify a path that pip's input files refer to. It must
+ * run after {@link requireTrustedSettings}, in pip's working directory and with `environment` set. `-S` prevents Python
+ * from processing `.pth` files before they are checked.
  */
 export const requireTrustedReferences = (requirementsFile: string | null): Script =>
   script`references=$("$environment/bin/python" -I -S -c ${listReferences} "$environment" ${requirementsFile === null ? [] : [requirementsFile]}) || exit

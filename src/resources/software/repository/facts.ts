@@ -1,6 +1,4 @@
-/**
- * @module Facts about a repository: the host's package manager, and the two files that belong to the name there.
- */
+/** @module Detects the host's package manager, and reads the definition file and the key file of a repository. */
 
 import {
   computeSha256,
@@ -18,14 +16,17 @@ import type { RepositorySettings } from "./schema.ts";
 export interface RepositoryFacts {
   readonly manager: PackageManager;
   readonly format: RepositoryFormat;
-  /** Null without a file. */
+  /** The content of the repository's definition file, or null if the file does not exist. */
   readonly definition: string | null;
   readonly keySha256: string | null;
 }
 
 export type RepositorySubject = { readonly name: string; readonly key_name: string | null };
 
-/** The files of every manager: which one the host has is only known from the same answer. */
+/**
+ * Returns the repository's file paths for every package manager. All of them are read, because the host's package
+ * manager is detected in the same query.
+ */
 const candidates = (subject: RepositorySubject): readonly string[] =>
   [...formats.values()].flatMap((format) => [format.path(subject), format.keyPath(subject)]);
 

@@ -1,4 +1,4 @@
-/** Expected files are written by hand after the manual pages; apk has no other test. */
+/** The expected files are handwritten from the manual pages. This is the only test of the apk format. */
 import { expect, test } from "vitest";
 import { formats } from "./formats.ts";
 
@@ -16,7 +16,7 @@ const vendor = {
   options: null,
 };
 
-test("apt: options replace fields in any case, and an empty one drops its field", () => {
+test("overrides apt fields case-insensitively, and omits a field whose option is empty", () => {
   const options = { types: "deb deb-src", "Signed-By": "" };
   expect(
     formats.get("apt")!.render({ ...vendor, suites: ["a", "b"], architectures: ["arm64"], options }),
@@ -25,24 +25,27 @@ test("apt: options replace fields in any case, and an empty one drops its field"
   );
 });
 
-test("apk: one line, and a key under the name that signatures have", () => {
+test("renders an apk repository as one line, and stores its key under key_name", () => {
   const apk = formats.get("apk")!;
   expect(apk.withSwitch(apk.render(vendor), false)).toBe("#https://example.com/repo\n");
   expect(apk.check!(vendor)).toMatchObject([{ summary: "Missing key name" }]);
   expect(apk.keyPath({ ...vendor, key_name: "a@b.rsa.pub" })).toBe("/etc/apk/keys/a@b.rsa.pub");
 });
 
-test.each([...formats])("%s: the switch is read back, and is no part of the rest", (_, format) => {
-  for (const enabled of [true, false]) {
-    const text = format.withSwitch(format.render(vendor), enabled);
-    expect([format.disabled.test(text), format.withoutSwitch(text)]).toEqual([
-      !enabled,
-      format.render(vendor),
-    ]);
-  }
-});
+test.each([...formats])(
+  "%s: reads the enabled flag back and separates it from the definition",
+  (_, format) => {
+    for (const enabled of [true, false]) {
+      const text = format.withSwitch(format.render(vendor), enabled);
+      expect([format.disabled.test(text), format.withoutSwitch(text)]).toEqual([
+        !enabled,
+        format.render(vendor),
+      ]);
+    }
+  },
+);
 
-test.each(["dnf", "yum", "zypper"])("%s: a comma in url cannot add a second URL", (manager) => {
+test.each(["dnf", "yum", "zypper"])("%s: rejects a comma in url, which would add a second URL", (manager) => {
   const problems = (url: string) => formats.get(manager)!.check?.({ ...vendor, url }) ?? [];
   expect(problems("file:///srv/1,file:///var/tmp/a")).toMatchObject([{ summary: "URL contains a comma" }]);
   expect(problems("https://example.com/a%2Cb")).toEqual([]);

@@ -1,6 +1,6 @@
 /**
- * @module How each package manager defines a repository: sources.list(5) "DEB822-STYLE FORMAT", dnf.conf(5) "Repo Options",
- * zypper(8) "GPG checks", apk-repositories(5).
+ * @module Implements the repository file format of each package manager. See "DEB822-STYLE FORMAT" in sources.list(5),
+ * "Repo Options" in dnf.conf(5), "GPG checks" in zypper(8), and apk-repositories(5).
  */
 
 import {
@@ -23,20 +23,24 @@ type FileNames = Pick<Repository, "name" | "key_name">;
 /** The settings that determine the text of a repository's definition. */
 export type Definition = Pick<Repository, "name" | (typeof definitionSettings | typeof keySettings)[number]>;
 
+/** Describes how one package manager stores, activates and verifies a repository. */
 export interface RepositoryFormat {
   readonly path: (settings: FileNames) => string;
   readonly keyPath: (settings: FileNames) => string;
-  /** The definition without its switch, which somebody else may own. */
+  /** Renders the definition without the enabled flag, which may be externally managed. */
   readonly render: (settings: Definition) => string;
   readonly withSwitch: (definition: string, enabled: boolean) => string;
   readonly withoutSwitch: (text: string) => string;
-  /** Matches a definition that is turned off. */
+  /** Matches the definition of a disabled repository. */
   readonly disabled: RegExp;
-  /** What this manager cannot do with the settings, some of which may be unknown. */
+  /** Reports settings that this package manager requires or does not support. Some planned values may be unknown. */
   readonly check?: (planned: Pick<Planned<RepositorySettings>, keyof Definition>) => readonly Diagnostic[];
-  /** Makes the manager accept the files that were written. Scripts run after the manager's `functions`. */
+  /**
+   * Returns a script that makes the package manager load the new files. This script and `refresh` can call the package
+   * manager's `functions`.
+   */
   readonly activate?: (settings: Definition) => Script;
-  /** Fetches the index of this repository alone, and fails if it cannot be used. */
+  /** Returns a script that fetches only this repository's index, and fails if the index is unusable. */
   readonly refresh: (settings: Definition) => Script;
 }
 
@@ -45,7 +49,7 @@ export const hasKey = ({
   key_url: url,
 }: Pick<Planned<RepositorySettings>, "key" | "key_url">): boolean => key !== null || url !== null;
 
-/** The fields with the user's `options` over them; names are not case-sensitive. */
+/** Renders the generated fields, overridden by the user's `options`. Field names are case-insensitive. */
 function renderFields(
   settings: Definition,
   separator: string,
@@ -58,6 +62,7 @@ function renderFields(
   return [...fields.values()].join("");
 }
 
+/** Checks whether an apt suite is the path of a flat repository. */
 export const isFlat = (suite: string): boolean => suite.endsWith("/");
 
 const apt: RepositoryFormat = {
@@ -87,12 +92,13 @@ const apt: RepositoryFormat = {
           ),
         ]
       : [],
-  // Reads all sources: one that conflicts with another makes every command of apt fail.
+  // This command parses all sources, because a conflict between two sources would make every apt command fail.
   activate: () =>
     raw(
       "c3x_try apt-get -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= indextargets --no-release-info",
     ),
-  // Lists of its own: against those that it has, apt would not verify an unchanged index with the new key.
+  // The index is fetched into a temporary directory. With its existing lists, apt would not verify an unchanged index
+  // against the new key.
   refresh: (settings) => script`mkdir -m 755 "$c3x_scratch/lists" && chmod 711 "$c3x_scratch" &&
 c3x_apt -o ${`Dir::Etc::sourcelist=${apt.path(settings)}`} -o Dir::Etc::sourceparts=- -o "Dir::State::lists=$c3x_scratch/lists" \
   -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o APT::Update::Error-Mode=any update &&
@@ -189,7 +195,7 @@ const apk: RepositoryFormat = {
 case $c3x_out in *ERROR:* | *WARNING:*) c3x_print_output "$c3x_out"; false ;; esac`,
 };
 
-/** By the name of the package manager. */
+/** The repository formats, keyed by the name of the package manager. */
 export const formats: ReadonlyMap<string, RepositoryFormat> = new Map(
   Object.entries({ apt, dnf, yum: dnf, zypper, apk }),
 );

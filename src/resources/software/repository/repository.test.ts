@@ -18,7 +18,7 @@ const facts = (definition: string | null) => ({
   keySha256: null,
 });
 
-test("reads the switch separately from the definition, and the URL for an import", () => {
+test("reads the enabled flag separately from the definition, and reads the URL for an import", () => {
   expect(kind.observe(facts(enabled), vendor({}))).toMatchObject({ manager: "apt", rendered, enabled: null });
   expect(kind.observe(facts(disabled), vendor({ url: null }))).toMatchObject({
     url: "https://example.com/debian",
@@ -31,7 +31,12 @@ test.each<[string, PlainObject, string | null, readonly unknown[]]>([
   ["leaves an up-to-date file alone", {}, enabled, []],
   ["writes a missing file", {}, null, [running(enabled)]],
   ["enables a repository by default", {}, disabled, [running(enabled)]],
-  ["keeps an externally managed switch", { enabled: false, drift: { ignore: ["enabled"] } }, disabled, []],
+  [
+    "keeps an externally managed enabled flag",
+    { enabled: false, drift: { ignore: ["enabled"] } },
+    disabled,
+    [],
+  ],
   ["requires suites with apt", { suites: null }, null, [{ do: "refuse", summary: "Missing suites" }]],
 ])("%s", (_, settings, definition, operations) => {
   expect(kind.operate(vendor(settings), present(facts(definition)))).toMatchObject(operations);

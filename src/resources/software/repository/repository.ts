@@ -1,11 +1,13 @@
 /**
- * @module `conn3x_repository`: a source of packages, with its key.
+ * @module Defines `conn3x_repository`, which manages a package repository and its signing key.
  *
- * Faults of `apt_repository`, `apt_key`, `yum_repository` and their like that it avoids (test/e2e/software/repository.test.ts): a
- * wrong repository stays and breaks every later update; an edit adds a second entry; "Conflicting values set for option
- * Signed-By"; a binary key in a file named `.asc`; the next package is not found, because the lists count as fresh.
- *
- * Reported in gantsign/ansible-role-visual-studio-code#263.
+ * It avoids these bugs of `apt_repository`, `apt_key`, `yum_repository` and similar tools
+ * (gantsign/ansible-role-visual-studio-code#263; see test/e2e/software/repository.test.ts):
+ * - An invalid repository stays configured and breaks every later update.
+ * - Editing a repository adds a second entry.
+ * - apt fails with "Conflicting values set for option Signed-By".
+ * - A binary key is stored in a file with the extension `.asc`.
+ * - A package from the new repository is not found, because the package lists count as current.
  */
 
 import {
@@ -134,7 +136,10 @@ function readValues(
   };
 }
 
-/** The text is known once the host's package manager is. An unknown `key_sha256` is what makes an apply download the key. */
+/**
+ * Plans `rendered` and `key_sha256`. `rendered` is unknown until the host's package manager has been detected. An
+ * unknown `key_sha256` makes the apply download the key.
+ */
 function planFiles({ diff }: ModifyRequest<RepositorySettings>): void {
   const format = formats.get(definiteValue(diff.get("manager")) ?? "");
   const from = ["name", ...definitionSettings, ...keySettings] as const;

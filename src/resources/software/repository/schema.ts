@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_repository`.
- */
+/** @module Declares the settings of `conn3x_repository`. */
 import {
   allOf,
   bool,
@@ -28,7 +26,10 @@ export const definitionSettings = [
 ] as const;
 export const keySettings = ["key", "key_url", "key_checksum", "key_name"] as const;
 
-/** apt appends these words to the URL, so `..` would select a repository other than the one at `url`. */
+/**
+ * Validates suites, components and architectures. apt appends them to the URL, so `..` would select a repository other
+ * than the one at `url`.
+ */
 const words = each(
   allOf(
     matching(/^[^\s#]+$/, "a single word"),

@@ -1,6 +1,6 @@
 /**
- * @module The scripts that write and remove a repository. Both remove the stamp of the package lists, so that the next
- * `package` step fetches them.
+ * @module Builds the scripts that write and remove a repository. Both delete the stamp file of the package lists, so
+ * that the next `package` step updates the lists.
  */
 
 import { posix } from "node:path";
@@ -34,8 +34,9 @@ export interface RepositoryChange {
 }
 
 /**
- * Returns the key files that `options` name and, if signatures are not verified, the repository's directory on the host. A signed
- * repository may belong to any user. Of a path with a variable such as `$releasever`, the directory before the variable is returned.
+ * Returns the local paths that must be trusted: the key files in `options` and, if signatures are not verified, the
+ * repository's directory on the host. A signed repository may belong to any user. For a path with a variable such as
+ * `$releasever`, the directory before the variable is returned.
  */
 function localSources(desired: Definition): readonly string[] {
   const options = new Map(knownEntries(desired.options).map(([name, value]) => [name.toLowerCase(), value]));
@@ -70,7 +71,10 @@ function produceKey({
   return url === null ? undefined : downloadKey(url, checksum);
 }
 
-/** Writes the key and the definition, and fetches the index with them. If anything fails, both files are restored. */
+/**
+ * Returns a script that writes the key and the definition, and then tests them by fetching the index. It restores both
+ * files on failure.
+ */
 export function writeRepository(
   desired: Desired<RepositorySettings>,
   { manager, format }: RepositoryFacts,
@@ -97,7 +101,12 @@ export function writeRepository(
   );
 }
 
-/** @param createdKey whether the key's file was created for this repository: others may use one that was there before */
+/**
+ * Returns a script that deletes the repository's definition and, if the step created it, its key.
+ *
+ * @param createdKey whether the step created the key file; a file that already existed may be used by other
+ *   repositories
+ */
 export const deleteRepository = (
   prior: Stored<RepositorySettings>,
   { manager, format }: RepositoryFacts,

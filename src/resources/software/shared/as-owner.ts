@@ -28,7 +28,11 @@ import findOwnerLibrary from "./find-owner.sh";
 import reportLocationLibrary from "./report-location.sh";
 import reportOwnerLibrary from "./report-owner.sh";
 
-/** @param tool what runs as the owner */
+/**
+ * Declares the `owner` setting of a kind that runs a tool in a directory.
+ *
+ * @param tool the name of the program that runs as the owner, for the setting's description
+ */
 export const directoryOwner = (tool: string) =>
   string({
     optional: true,
@@ -73,12 +77,13 @@ const runScript = runAsUser({
 });
 
 /**
- * After `walk`, with a `c3x_refuse`.
+ * Defines the shell functions that run a script as the owner of the working directory. They require `walkFunctions` and
+ * a `c3x_refuse` function.
  *
- * - `c3x_find_owner` sets `c3x_user` to the name of the working directory's owner, empty for the acting user. It refuses a
- *   directory of the acting user that others can change.
- * - `c3x_as_user SCRIPT` runs it as that user. The script travels by a pipe, and inherits neither our terminal nor another
- *   descriptor.
+ * - `c3x_find_owner` sets `c3x_user` to the name of the directory's owner, or to an empty string for the effective
+ *   user. It refuses a directory that belongs to root but that other users can modify.
+ * - `c3x_as_user SCRIPT` runs the script as that user. The script is passed through a pipe, and inherits neither the
+ *   terminal nor any other file descriptor.
  */
 export const asOwner: Script = script`${raw(findOwnerLibrary)}
 c3x_as_user() {
@@ -89,9 +94,9 @@ c3x_as_user() {
 c3x_limit=`;
 
 /**
- * A whole script: enters the object's directory, creates it if need be, and runs `body` there as its owner. If that fails,
- * directories that were created and are still empty are removed.
- * `body` must check the files that it executes: see `paths/trusted-tree.ts`.
+ * Returns a complete script that enters the directory, creates it if necessary, and runs `body` there as its owner. On
+ * failure, it removes the directories that it created if they are still empty. `body` must check the files that it
+ * executes (see `paths/trusted-tree.ts`).
  */
 export function runAsOwner(
   { path, owner }: { readonly path: string; readonly owner: string | null },
@@ -109,9 +114,11 @@ trap - EXIT`,
 }
 
 /**
- * Begins a script in a directory, created if need be: `$c3x_created` is then more than 0, and a trap removes it if it stays empty.
+ * Returns a script that enters a directory and creates it if necessary. For a new directory, `$c3x_created` is greater
+ * than 0, and an exit trap removes the directory if it is still empty.
  *
- * @param owner the step's owner: in a directory such as `/tmp`, an existing directory of any other user is refused
+ * @param owner the step's owner; inside a shared directory such as `/tmp`, an existing directory of any other user is
+ *   refused
  */
 export const enterOrCreate = (
   path: string,
@@ -135,7 +142,7 @@ if [ "$uid" != "$c3x_owner" ]; then
   chown -- "$uid:$(id -g -- ${owner})" . || exit
 fi`;
 
-/** Defines `walk` and `c3x_report_location DIR`, whose output {@link unsafeLocation} parses. */
+/** Defines `walkFunctions` and `c3x_report_location DIR`, whose output {@link parseUnsafeLocation} reads. */
 export const reportLocation: Script = lines([walkFunctions, raw(reportLocationLibrary)]);
 
 /** Returns a failed read if the path is unsafe, and undefined if it is safe or was not checked. */

@@ -6,7 +6,11 @@ import type { Plain, PlainObject } from "../../../values/plain.ts";
 import type { StepKind } from "../../framework/kind.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 
-/** @param stdout the output of the kind's query for one object */
+/**
+ * Returns helpers that call a kind with the facts parsed from fixed host output.
+ *
+ * @param stdout the output of the kind's query for one object
+ */
 export function withHostOutput(kind: StepKind<unknown, Plain>, stdout: Buffer) {
   /** Returns the object and the result of its query, which are the first arguments of `operate` and `remove`. */
   function read(settings: PlainObject) {

@@ -7,9 +7,11 @@ test.each([
   "ftp://me:pw@example.com",
   "socks5h://me:pw@proxy",
   "s3://me:pw@bucket",
-])("%s has credentials", (url) => expect(rejectUrlCredentials(url, "")).toContain("must not contain"));
+])("rejects %s because it contains credentials", (url) =>
+  expect(rejectUrlCredentials(url, "")).toContain("must not contain"),
+);
 
 test.each(["ssh://git@example.com/a", "git@example.com:a", "https://example.com/@scope/a@1"])(
-  "%s has none",
+  "accepts %s because it contains no credentials",
   (url) => expect(rejectUrlCredentials(url, "")).toBeUndefined(),
 );

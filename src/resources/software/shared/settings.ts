@@ -1,6 +1,4 @@
-/**
- * @module Settings, checks and plan logic that the kinds which install software share.
- */
+/** @module Provides the settings and helpers that the software kinds share. */
 
 import { unescape as percentDecode } from "node:querystring";
 import { isDeepStrictEqual } from "node:util";
@@ -20,8 +18,8 @@ export const timeoutOf = (settings: { readonly timeout: number | null }): number
   settings.timeout ?? defaultTimeout;
 
 /**
- * Returns whether one of the settings differs from the prior object, or is set if there is no prior object. Writing out a default
- * counts as an edit.
+ * Checks whether any of the named settings differs from the prior object, or is set if there is no prior object.
+ * Explicitly setting a default value counts as an edit.
  */
 export const isEdited = <S>(
   { desired, prior, isSet, wasSet }: Pick<ApplyRequest<S, unknown>, "desired" | "prior" | "isSet" | "wasSet">,
@@ -33,13 +31,13 @@ export const isEdited = <S>(
   );
 
 /**
- * Returns the path on the host that an absolute path or a `file:` URL (RFC 8089) names, and undefined for any other location.
- * Of pip's `git+file:` and similar URLs, the revision after the last `@` is dropped.
+ * Returns the host path of an absolute path or a `file:` URL (RFC 8089), or undefined for any other location. For pip's
+ * `git+file:` and similar URLs, the revision after the last `@` is removed.
  */
 export function localPath(location: string): string | undefined {
   if (location.startsWith("/")) return location;
   const [, vcs, path] = /^(\w+\+)?file:(?:\/\/[^/]*)?(\/[^#?]*)/i.exec(location) ?? [];
   if (path === undefined) return undefined;
-  // No file name contains a NUL, and no shell word can.
+  // NUL is replaced because neither a file name nor a shell word can contain it.
   return percentDecode(vcs === undefined ? path : path.replace(/@[^@]*$/, "")).replaceAll("\0", "\x01");
 }

@@ -1,6 +1,4 @@
-/**
- * @module Installed snaps and their options: snap(8), `list` and `get`.
- */
+/** @module Reads the installed snaps and their options with `snap list` and `snap get`. See snap(8). */
 
 import {
   buildRecordsScript,
@@ -14,10 +12,13 @@ import {
 import type { SnapSettings } from "./schema.ts";
 
 export interface InstalledSnap {
-  /** `-` for a snap from a file. The list shortens a branch: `latest/stable/…`. */
+  /**
+   * The tracked channel, or `-` for a snap that was installed from a file. `snap list` abbreviates a branch, as in
+   * `latest/stable/…`.
+   */
   readonly tracking: string;
   readonly isHeld: boolean;
-  /** Its configuration as parsed JSON; empty where that was not asked for. */
+  /** The snap's configuration as parsed JSON. It is empty if the step does not set `options`. */
   readonly configuration: unknown;
 }
 
@@ -28,7 +29,10 @@ export interface SnapFacts {
 
 export type SnapSubject = readonly [name: string, withOptions: boolean];
 
-/** Without its socket, `snap` waits for two minutes before it gives up. */
+/**
+ * A script that lists the installed snaps. It checks for the snapd socket first, because `snap` would wait for it for
+ * two minutes.
+ */
 const list = script`list=
 if c3x_has snap; then
   [ -e /run/snapd.socket ] || c3x_fail 'snapd is not running. Start snapd.socket first'
@@ -51,7 +55,7 @@ export const snapFacts: FactQuery<SnapFacts, SnapSubject, Planned<SnapSettings>>
     ]),
   parse(stdout, subjects) {
     const [host, ...records] = parseRecords(stdout, subjects.length + 1);
-    // Name, version, revision, tracking, publisher, notes.
+    // The columns are name, version, revision, tracking, publisher and notes.
     const rows = new Map(
       splitNonEmptyLines(host!.get("list")).map((line) => [line.split(" ", 1)[0], line.trim().split(/ +/)]),
     );
@@ -67,7 +71,7 @@ export const snapFacts: FactQuery<SnapFacts, SnapSubject, Planned<SnapSettings>>
   },
 };
 
-/** snap may add a line about warnings of its own. */
+/** Parses the JSON object in the output of `snap get`, which may also contain a line about warnings. */
 function parseConfiguration(text: string): unknown {
   try {
     return JSON.parse(text.slice(text.indexOf("{"), text.lastIndexOf("}") + 1));

@@ -1,6 +1,4 @@
-/**
- * @module Settings of `conn3x_snap`.
- */
+/** @module Declares the settings of `conn3x_snap`. */
 import {
   bool,
   entries,
@@ -13,7 +11,10 @@ import {
 } from "../../framework/index.ts";
 import { timeout } from "../shared/settings.ts";
 
-/** `TRACK/RISK` or `TRACK/RISK/BRANCH`: a risk alone is of the track `latest`, a track alone is `stable`. */
+/**
+ * Expands a channel to `TRACK/RISK` or `TRACK/RISK/BRANCH`. The track defaults to `latest`, and the risk level to
+ * `stable`.
+ */
 export function fullChannel(channel: string): string {
   if (/^(stable|candidate|beta|edge)(\/|$)/.test(channel)) return `latest/${channel}`;
   return channel.includes("/") ? channel : `${channel}/stable`;

@@ -1,4 +1,4 @@
-/** What the client of snapd 2.57 printed for a made-up daemon. */
+/** The sample output was captured from the snapd 2.57 client, connected to a fake daemon. */
 
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
@@ -22,7 +22,7 @@ test.each<[PlainObject, PlainObject]>([
   ],
   [{ name: "c", channel: "stable" }, { channel: "-" }],
   [{ name: "d" }, { state: "absent" }],
-])("%j has the drift %j", (settings, drift) => {
+])("reads the settings %j with the drift %j", (settings, drift) => {
   const object = { state: null, channel: null, hold: null, options: null, ...settings };
   const [found] = snapKind.facts.parse(answer, [snapKind.facts.subject(object)]);
   expect(found?.state === "present" && snapKind.observe(found.facts, object)).toEqual({

@@ -1,9 +1,10 @@
 /**
- * @module `conn3x_snap`: a snap.
+ * @module Defines `conn3x_snap`, which manages a snap.
  *
- * Faults of its peers that it avoids (test/e2e/software/snap.test.ts): the channel of an installed snap is never changed (community.general#1606);
- * `stable` and `latest/stable`, or `80` and `"80"`, count as different on every run; an installation right after snapd's own
- * fails with "too early for operation".
+ * It avoids these bugs of similar tools (see test/e2e/software/snap.test.ts):
+ * - The channel of an installed snap is never changed (community.general#1606).
+ * - `stable` and `latest/stable`, or `80` and `"80"`, are reported as different on every run.
+ * - Installing a snap right after snapd itself fails with "too early for operation".
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -58,7 +59,10 @@ const tracks = ({ tracking }: InstalledSnap, channel: string): boolean =>
     ? fullChannel(channel).startsWith(tracking.slice(0, -1))
     : fullChannel(channel) === tracking;
 
-/** The value of a dotted key, spelled as `wanted` if it means the same; undefined if it is not set. */
+/**
+ * Returns the value of the option with a dotted key, or undefined if it is not set. If the value is equivalent to the
+ * configured one, the configured spelling is returned.
+ */
 function readOption({ configuration }: InstalledSnap, key: string, wanted: string): string | undefined {
   const value = key
     .split(".")
@@ -110,7 +114,7 @@ function listCommands(
   );
   const unset = knownEntries(prior?.options).flatMap(([key]) => (options.has(key) ? [] : [key]));
   const changesHold = desired.hold !== null && desired.hold !== (installed?.isHeld ?? false);
-  // The list does not show which branch is tracked.
+  // `snap list` does not show which branch is tracked, so the channel is compared with its prior value.
   const isOtherBranch = installed?.tracking.endsWith("…") && channel !== prior?.channel;
   return [
     ...(installed
@@ -128,7 +132,9 @@ function listCommands(
   ];
 }
 
-/** snapd refuses a change while it refreshes the same snap by itself. */
+/**
+ * Defines a `c3x_try` that retries while snapd refuses a change because it is automatically refreshing the same snap.
+ */
 const patiently = tryWithLock({ lockTimeout: 300 }, { locked: raw("*'change in progress'*") });
 
 function buildOperations(

@@ -1,5 +1,6 @@
 /**
- * @module Packages of Alpine: apk(8), apk-world(5), and its database, whose lines start with a letter each.
+ * @module Implements the package manager interface for Alpine's apk. See apk(8) and apk-world(5). Each line of apk's
+ * database starts with a letter that identifies the field.
  */
 
 import { lines, ResponseError, raw, type Script, script } from "../../../framework/index.ts";
@@ -16,7 +17,10 @@ import apkLibrary from "./apk.sh";
 
 export const apk: PackageManager = {
   name: "apk",
-  /** Name, version, what it provides, whether a file or script of it failed; then what is wanted by name. */
+  /**
+   * Prints each package's name, version, provided names and failure flags, followed by the explicitly installed
+   * packages in `world`.
+   */
   ask: () => script`for f in /lib/apk/db/installed /usr/lib/apk/db/installed; do
   if [ -r "$f" ]; then echo installed; grep -E '^([PVpf]:|$)' "$f"; break; fi
 done
@@ -33,7 +37,8 @@ echo end`,
   lists: {
     stamp: "/var/cache/apk/.conn3x-refreshed",
     sources: raw("/etc/apk/repositories /etc/apk/repositories.d /etc/apk/repositories.d/*"),
-    // What cannot be fetched is a warning, and counted at the end: `2 unavailable, 0 stale; 5000 distinct packages available`.
+    // apk only warns about an index that it cannot fetch, and counts it in the summary: `2 unavailable, 0 stale; 5000
+    // distinct packages available`.
     refresh: script`c3x_apk update || return
 case "$c3x_out" in
   *ERROR:* | *[1-9]' unavailable'* | *[1-9]' stale'* | *'errors;'*) c3x_print_output "$c3x_out"; return 1 ;;
@@ -51,13 +56,14 @@ esac`,
   c3x_apk add "$p=\${v#"$p"-}" || exit
 done`,
   unhold: (names) => script`c3x_apk add ${names}`,
-  // What is in `world` by its name is wanted.
+  // Adding a package to `world` marks it as manually installed.
   keep: (names) => script`c3x_apk add ${names}`,
 };
 
 /**
- * apk always takes away what nothing needs any more, and nothing else, unless `--rdepends` takes what depends on a package as
- * well: without that it leaves the package, and ends with status 0. What else goes for a conflict is not in `world` either.
+ * Builds the scripts for a package change. apk always removes dependencies that are no longer needed, but removes
+ * dependent packages only with `--rdepends`. Without that option, it keeps a package that others depend on and still
+ * exits with status 0. It resolves a conflict only by removing packages that are not in `world`.
  */
 function transaction({ verb, packages }: Change): Transaction {
   const names = packages.map(({ name }) => name);
@@ -83,13 +89,16 @@ c3x_apk del${purge} "$@" ${names}`,
   };
 }
 
-/** `nginx=1.24.0-r1`; `nginx=~1.24` stands for all versions that begin so. */
+/** Formats a package as an apk constraint, such as `nginx=1.24.0-r1`. A version prefix becomes `nginx=~1.24`. */
 function constraint({ name, version }: Wanted): string {
   if (version === undefined) return name;
   return version.endsWith("*") ? `${name}=~${version.replace(/[.\-_]?\*$/, "")}` : `${name}=${version}`;
 }
 
-/** A version that was asked for stays in `world`, and holds the package: that is another setting. */
+/**
+ * Returns a script that removes the version constraints from `world` after an installation. They would otherwise hold
+ * the packages, which only the `hold` setting should do.
+ */
 function letGo(wanted: readonly Wanted[]): Script {
   const names = wanted.filter(({ version }) => version !== undefined).map(({ name }) => name);
   return names.length === 0 ? raw(":") : script`c3x_apk add ${names}`;
@@ -135,11 +144,16 @@ function stateOf(name: string, stanzas: readonly Stanza[], world: readonly strin
   };
 }
 
-/** In `world` a name may have a version or the tag of a repository after it. */
+/**
+ * Checks whether `world` lists the package. An entry may have a version constraint or a repository tag after the name.
+ */
 const isWanted = (name: string, world: readonly string[]): boolean =>
   world.some((entry) => entry.replace(/[=<>~@].*/, "") === name);
 
-/** `nginx policy:`, then each version indented by two and with a colon, then where it is from, indented by four. */
+/**
+ * Parses the output of `apk policy`. Each package starts with a line such as `nginx policy:`. Its versions are indented
+ * by two spaces and end with a colon, and the sources of each version are indented by four spaces.
+ */
 function parseMore(answer: string, inventory: Inventory): Inventory {
   if (!/^end$/m.test(answer)) throw new ResponseError("apk did not list the available packages");
   if (!/^listed$/m.test(answer)) return inventory;

@@ -1,5 +1,6 @@
 /**
- * @module The package manager of Debian and its derivatives: apt-get(8), apt-mark(8), dpkg(1), apt.conf(5).
+ * @module Implements the package manager interface for Debian and its derivatives. See apt-get(8), apt-mark(8), dpkg(1)
+ * and apt.conf(5).
  *
  * Commands never prompt, and they keep configuration files that have been edited.
  */
@@ -11,12 +12,15 @@ import { askInstalled, askMore, parseInstalled, parseMore, readOnlyFunctions } f
 import refreshScript from "./refresh.sh";
 import repairScript from "./repair.sh";
 
-/** apt's own `DPkg::Lock::Timeout` covers not all of the locks, and exists from apt 1.9.11 only. */
+/**
+ * The patterns that detect a held lock. apt's `DPkg::Lock::Timeout` option is not used, because it does not cover all
+ * locks and requires apt 1.9.11.
+ */
 const lock: Lock = {
   locked: raw(
     "*'Could not get lock'* | *'Unable to lock'* | *'Unable to acquire'* | *'locked by another process'*",
   ),
-  // Complaints, what stands behind one space, and the packages that provide a name.
+  // The filter keeps errors, warnings, lines indented by one space, and the providers of a virtual package.
   reporting: raw(
     "sed -nE '/ is a virtual package provided by:$/,/^You should/{p;d;}; /^(E|W|Err|dpkg):|^ [^ ]/p' | grep .",
   ),
@@ -27,9 +31,9 @@ const functions = lines([raw(aptLibrary), readOnlyFunctions]);
 const repair = raw(repairScript);
 
 /**
- * An update that got only some of the lists ends with status 0 as well, and renews the directory, unless
- * `APT::Update::Error-Mode` says otherwise, which old versions do not know. The stamp is the one that apt's own timers and
- * other tools read and write.
+ * Describes how to update apt's package lists. A partial update also exits with status 0 and changes the directory's
+ * modification time, unless `APT::Update::Error-Mode` is set, which old versions do not support. The stamp file is
+ * shared with apt's timers and other tools.
  */
 const lists: Lists = {
   stamp: "/var/lib/apt/periodic/update-success-stamp",
@@ -55,7 +59,7 @@ function transaction({ verb, packages, overHold }: Change): Transaction {
           refused: raw("*'E: Packages need to be removed but'* | *'E: Unable to locate package'*"),
         },
       }),
-    // What is held is asked only where apt is allowed to change it.
+    // Held packages are queried only if apt is allowed to change them.
     simulate: script`c3x_holds=${overHold ? raw('"\n$(apt-mark showhold)\n"') : raw("")}
 c3x_try c3x_read_only apt-get -s -q -y${flags} ${verb} -- ${words} || return
 printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
@@ -64,13 +68,16 @@ c3x_apt "$@"${flags} ${verb} -- ${words}`,
   };
 }
 
-/** Whether apt can take it for nothing but the name of one package. With `-y` it changes none that is held. */
+/**
+ * Checks whether apt can interpret the request only as the exact name of one package. With `-y`, apt then refuses to
+ * change held packages.
+ */
 const isLiteral = ({ name, version }: Wanted): boolean =>
   version === undefined && /^[a-z0-9][a-z0-9-]*[a-z0-9]$/.test(name);
 
 /**
- * A name that no package has is reported here: apt would take it for a pattern, and a `+` at its end for a verb. A name that
- * several packages provide is apt's to refuse.
+ * Returns a script that fails if a name is not in the package lists. apt would otherwise interpret an unknown name as a
+ * pattern, and a trailing `+` as an install request. apt itself rejects a virtual package with several providers.
  */
 const known = (names: readonly string[]): Script => script`c3x_known=$(apt-cache policy -- ${names})
 c3x_arch=:$(dpkg --print-architecture)

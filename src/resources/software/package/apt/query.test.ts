@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { ResponseError } from "../../../framework/fact-query.ts";
 import { parseInstalled, parseMore } from "./query.ts";
 
-/** Captured on Debian 12. */
+/** Reads a fixture with output that was captured on Debian 12. */
 const captured = (name: string) => readFileSync(join(import.meta.dirname, `fixtures/${name}.txt`), "utf8");
 const names = [
   "conn3x-demo",
@@ -33,23 +33,23 @@ describe("parseInstalled", () => {
     ["libc6:i386", { state: "absent" }],
     ["mail-transport-agent", { state: "absent" }],
     ["awk", { state: "absent", providers: [] }],
-  ])("%s", (name, state) => {
+  ])("parses the state of %s", (name, state) => {
     expect(inventory.packages.get(name)).toMatchObject(state);
   });
 
-  test("the host's own architecture is no other name", () => {
+  test("treats a name with the native architecture as an alias of the plain name", () => {
     const real = names.map((name) => inventory.packages.get(name)!.realName);
     expect(real).toEqual(names.map((name) => (name === "libc6:amd64" ? "libc6" : undefined)));
     const missing = parseInstalled("amd64\nwhole\nstatus 1\n", ["x:amd64", "x:i386", "x"]).packages;
     expect([...missing.values()].map(({ realName }) => realName)).toEqual(["x", undefined, undefined]);
   });
 
-  test("a half-configured package means that something is to be finished", () => {
+  test("reports an interrupted installation if a package is half-configured", () => {
     expect(inventory.interrupted).toBe(true);
     expect(parseInstalled("amd64\nwhole\nstatus 1\n", ["a"]).interrupted).toBe(false);
   });
 
-  test("a name alone is not another architecture's package", () => {
+  test("does not match a plain name to a package of a foreign architecture", () => {
     const foreign = "amd64\nwhole\nlibc6\ti386\tinstall\tinstalled\t2.36\nstatus 0\n";
     const { packages } = parseInstalled(foreign, ["libc6", "libc6:i386"]);
     expect(packages.get("libc6")).toMatchObject({ state: "absent" });
@@ -57,17 +57,17 @@ describe("parseInstalled", () => {
   });
 
   test.each<[string, string]>([
-    ["nothing", ""],
+    ["empty output", ""],
     ["a failure of dpkg-query", "amd64\nwhole\nstatus 2\n"],
     ["a missing status", "amd64\nwhole\n"],
-    ["another form", "amd64\nwhole\nlibc6 2.36\nstatus 0\n"],
-    ["no word on integrity", "amd64\nstatus 0\n"],
-  ])("refuses %s", (_, answer) => {
+    ["a row in an unexpected format", "amd64\nwhole\nlibc6 2.36\nstatus 0\n"],
+    ["output without the integrity line", "amd64\nstatus 0\n"],
+  ])("rejects %s", (_, answer) => {
     expect(() => parseInstalled(answer, ["libc6"])).toThrow(ResponseError);
   });
 });
 
-describe("parseMore", () => {
+describe("parseDetails", () => {
   const { packages } = parseMore(captured("more"), parseInstalled(captured("installed"), names));
 
   test.each([
@@ -76,25 +76,25 @@ describe("parseMore", () => {
     ["apt", ["2.6.1"]],
     ["libc6:amd64", ["2.36-9+deb12u14"]],
     ["nosuch", []],
-    // apt told of nginx-light, which the name fits as a pattern.
+    // apt treated the name as a pattern and listed nginx-light.
     ["nginx-ligh.", []],
-    // Only mentioned by others.
+    // This name only appears in the metadata of other packages.
     ["mail-transport-agent", undefined],
-  ])("%s is available as %j", (name, versions) => {
+  ])("parses the available versions of %s as %j", (name, versions) => {
     expect(packages.get(name)?.available).toEqual(versions);
   });
 
-  test("installed packages stand in for a name", () => {
+  test("lists the installed providers of a virtual package", () => {
     expect(packages.get("awk")?.providers).toEqual(["mawk"]);
     expect(packages.get("mail-transport-agent")?.providers).toEqual([]);
   });
 
-  test("refuses another answer", () => {
+  test("rejects incomplete output", () => {
     const inventory = parseInstalled("amd64\nwhole\nstatus 1\n", ["a"]);
     expect(() => parseMore("providers\n", inventory)).toThrow(ResponseError);
   });
 
-  test("a name that is in no list is not available; without lists nobody knows", () => {
+  test("reports an unlisted package as unavailable only if the host has package lists", () => {
     const inventory = parseInstalled("amd64\nwhole\nstatus 1\n", ["a"]);
     const more = (lists: string) =>
       parseMore(`providers\navailable\n${lists}end\n`, inventory).packages.get("a");

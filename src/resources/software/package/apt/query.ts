@@ -1,6 +1,4 @@
-/**
- * @module What is asked of dpkg and apt, and the reading of it: dpkg-query(1), apt-cache(8).
- */
+/** @module Builds the queries for dpkg and apt, and parses their output. See dpkg-query(1) and apt-cache(8). */
 
 import { lines, ResponseError, raw, type Script, script } from "../../../framework/index.ts";
 import { absent, type Inventory, type PackageState, plainName } from "../manager.ts";
@@ -10,11 +8,15 @@ import readOnlyLibrary from "./read-only.sh";
 export const readOnlyFunctions = raw(readOnlyLibrary);
 
 /**
- * With an architecture a name does not find a package that is for all of them, so it is asked for without as well. One process for all names; its status says only whether some of them are unknown (1) or it failed (2). */
+ * Returns a script that queries the state of all packages with a single dpkg-query process. It exits with 1 if some
+ * names are unknown, and with 2 if it fails. Each name is also queried without its architecture, because a qualified
+ * name does not match an `Architecture: all` package.
+ */
 export const askInstalled = (names: readonly string[]): Script =>
   lines([
     script`dpkg --print-architecture`,
-    // What is half-done, and what dpkg had not finished writing down. `dpkg --audit` would look at the files of every package.
+    // This detects partly installed packages and pending database updates. `dpkg --audit` is avoided because it checks
+    // the files of every package.
     script`i=whole
 if grep -Eqs '^Status: .*(reinstreq| half-| unpacked| triggers-)' /var/lib/dpkg/status; then i=interrupted; fi
 for f in /var/lib/dpkg/updates/[0-9]*; do if [ -e "$f" ]; then i=interrupted; fi; done
@@ -24,13 +26,19 @@ echo "status $?"`,
     askAutomatic(names.map(plainName)),
   ]);
 
-/** What is installed for the sake of others only, of these names or of all: a line for each, as `apt-mark showauto` knows them. */
+/**
+ * Returns a script that prints one line for each automatically installed package, like `apt-mark showauto`. An empty
+ * `names` selects all packages.
+ */
 const askAutomatic = (names: readonly string[] = []): Script =>
   script`if [ -r ${extendedStates} ]; then awk -v n=${` ${names.join(" ")} `} 'BEGIN { RS = "" } /Auto-Installed: 1/ && (n == "  " || index(n, " " $2 " ")) { print "automatic\t" $2 "\t" $4 }' ${extendedStates}; fi`;
 
 const extendedStates = "/var/lib/apt/extended_states";
 
-/** Names with their architecture after a colon; a package that is for all architectures is listed under the host's own. */
+/**
+ * Parses the automatically installed packages as `NAME:ARCHITECTURE`. apt lists an `Architecture: all` package under
+ * the native architecture.
+ */
 const automaticIn = (text: string): ReadonlySet<string> =>
   new Set(
     [...text.matchAll(/^automatic\t(\S+)\t(\S+)$/gm)].map(
@@ -46,6 +54,11 @@ interface Row {
   readonly version: string;
 }
 
+/**
+ * Parses the output of {@link queryInstalled}.
+ *
+ * @throws ResponseError if the output is incomplete or dpkg-query failed
+ */
 export function parseInstalled(answer: string, names: readonly string[]): Inventory {
   const [native, integrity, ...rest] = answer.split("\n");
   const end = rest.findLastIndex((line) => line.startsWith("status "));
@@ -68,7 +81,7 @@ function parseRow(line: string): Row {
   return { name: name!, architecture: architecture!, want: want!, status: status!, version };
 }
 
-/** A name without an architecture is the host's own, or one for all. */
+/** Returns the state of one package. A name without an architecture matches the native architecture and `all`. */
 function stateOf(
   asked: string,
   native: string,
@@ -92,8 +105,9 @@ function stateOf(
 }
 
 /**
- * Installed packages whose `Provides` has one of the names; with `available`, what apt knows of them. (`grep` only keeps
- * the answer short: which lines count is seen when it is read.)
+ * Returns a script that lists the installed packages that provide one of the names. If `available` is true, it also
+ * lists the versions that apt can install. `grep` only reduces the size of the output, and the parser does the exact
+ * matching.
  */
 export const askMore = (names: readonly string[], available: boolean): Script =>
   lines([
@@ -105,13 +119,21 @@ export const askMore = (names: readonly string[], available: boolean): Script =>
     script`echo end`,
   ]);
 
-/** Where apt has no lists yet it knows nothing, and that says nothing. */
+/**
+ * Returns a script that lists the available versions. It prints nothing if apt has no package lists yet, because every
+ * package would then appear to be unavailable.
+ */
 const askLists = (names: readonly string[]): Script =>
   script`${readOnlyFunctions}
 for f in /var/lib/apt/lists/*_Packages*; do
   if [ -e "$f" ]; then echo lists; c3x_read_only apt-cache policy -- ${names}; break; fi
 done`;
 
+/**
+ * Adds the providers and available versions from the output of {@link queryDetails} to the inventory.
+ *
+ * @throws ResponseError if the output is incomplete
+ */
 export function parseMore(answer: string, inventory: Inventory): Inventory {
   const parts = /^providers\n([\s\S]*?)^available\n([\s\S]*?)^end\n$/m.exec(answer);
   if (parts === null) throw new ResponseError("apt did not list the available packages");
@@ -134,13 +156,19 @@ export function parseMore(answer: string, inventory: Inventory): Inventory {
   return { ...inventory, packages: new Map(packages) };
 }
 
-/** One of the providers that is wanted for itself is enough. */
+/**
+ * Returns the state fields for the providers of a virtual package. The package counts as automatically installed only
+ * if all of its providers are.
+ */
 const standing = (providers: readonly string[], automatic: ReadonlySet<string>) =>
   providers.length === 0
     ? { providers }
     : { providers, automatic: providers.every((name) => automatic.has(name)) };
 
-/** `installed<tab>exim4-daemon-light<tab>default-mta, mail-transport-agent (= 4)` */
+/**
+ * Maps each provided name to its installed providers. The input has lines such as
+ * `installed<tab>exim4-daemon-light<tab>default-mta, mail-transport-agent (= 4)`.
+ */
 function parseProviders(text: string): ReadonlyMap<string, readonly string[]> {
   const providers = new Map<string, string[]>();
   for (const line of text.split("\n")) {
@@ -154,8 +182,9 @@ function parseProviders(text: string): ReadonlyMap<string, readonly string[]> {
 }
 
 /**
- * Only what is exactly of that name: apt takes what it does not know for a pattern and lists all that fit. A name
- * without versions is one that others provide, or only mention.
+ * Returns the available versions of the package with exactly this name, because apt treats an unknown name as a pattern
+ * and lists all matches. Returns undefined for a name that apt lists without versions, which other packages only
+ * provide or refer to.
  */
 function versionsOf(
   known: ReadonlyMap<string, readonly string[]>,
@@ -166,7 +195,10 @@ function versionsOf(
   return isMentioned && versions.length === 0 ? undefined : versions;
 }
 
-/** A block for each name that apt knows; versions stand indented by five columns, the installed one after `***`. */
+/**
+ * Parses the output of `apt-cache policy`, which has one block per package. Versions are indented by five columns, and
+ * the installed version is marked with `***`.
+ */
 function parsePolicy(text: string): ReadonlyMap<string, readonly string[]> {
   const known = new Map<string, string[]>();
   let versions: string[] = [];

@@ -1,4 +1,4 @@
-# Runs commands of apt without writing to the host.
+# Runs apt commands without writing to the host.
 
 # c3x_read_only PROGRAM ARGUMENT...
 # Runs apt-get or apt-cache. As root, they rewrite outdated cache files, so each outdated cache is disabled. srcpkgcache.bin is

@@ -1,5 +1,6 @@
 /**
- * @module Packages of Fedora, RHEL and what descends from them: dnf(8), yum(8), dnf-versionlock(8).
+ * @module Implements the package manager interface for Fedora, RHEL and their derivatives. See dnf(8), yum(8) and
+ * dnf-versionlock(8).
  */
 
 import { lines, raw, type Script, script } from "../../../framework/index.ts";
@@ -15,16 +16,16 @@ import {
 import { askProviders, askRpm, type Offer, parseOffers, parseRpm, rpmName } from "../rpm.ts";
 import parseSimulationLibrary from "./parse-simulation.sh";
 
-/** Where the versionlock plugin of yum, dnf 4 and dnf 5 keeps what is held. */
+/** The files in which the versionlock plugins of yum, dnf 4 and dnf 5 store held packages. */
 const lockFiles = raw(
   "/etc/yum/pluginconf.d/versionlock.list /etc/dnf/plugins/versionlock.list /etc/dnf/versionlock.toml",
 );
 
 /**
- * What could be installed: `NAME<tab>ARCHITECTURE<tab>VERSION`. yum 3 has no `repoquery` of its own; its list goes on in a new
- * line where a column is too narrow.
+ * Scripts that list the available packages as `NAME<tab>ARCHITECTURE<tab>VERSION`. yum 3 has no built-in `repoquery`,
+ * and `yum list` wraps a row if a column is too narrow, so the wrapped lines are joined.
  *
- * @param words of shell: names, with or without a version
+ * @param words the package names as shell words, with or without a version
  */
 const queries: Readonly<Record<"dnf" | "yum", (words: Script) => Script>> = {
   dnf: (words) => script`dnf -q repoquery --available --qf '%{name}\t%{arch}\t%{evr}\n' ${words} 2>/dev/null`,
@@ -33,6 +34,7 @@ const queries: Readonly<Record<"dnf" | "yum", (words: Script) => Script>> = {
   awk 'NF == 3 { n = $1; sub(/\.[^.]*$/, "", n); a = $1; sub(/.*\./, "", a); print n "\t" a "\t" $2 }'`,
 };
 
+/** Creates the package manager implementation for dnf or yum. */
 export const dnfLike = (tool: "dnf" | "yum"): PackageManager => {
   const program = raw(tool);
   const versionlock = (verb: "add" | "delete", names: readonly string[]): Script =>
@@ -57,10 +59,10 @@ c3x_dnf versionlock ${verb} ${names.map(rpmName)}`;
         script`echo end`,
       ]),
     parseMore: (answer, inventory) => withReasons(answer, parseOffers(answer, inventory, offersOf)),
-    // Without `exit_on_lock` it waits for ever, and says so to nobody.
+    // Without `exit_on_lock`, the tool would wait for the lock indefinitely, and its message would never be shown.
     lock: {
       locked: raw("'200 '* | *'exit_on_lock'* | *'holding the yum lock'* | *'.rpm.lock'*"),
-      // As it ends with `--assumeno`.
+      // A simulation with `--assumeno` ends with one of these messages.
       fine: raw("'0 '* | *'Operation aborted'* | *'Exiting on user command'*"),
     },
     functions: script`export LC_ALL=C
@@ -69,7 +71,7 @@ c3x_dnf() { c3x_try ${program} -y -q --setopt=exit_on_lock=1 "$@"; }
 c3x_dry_run() { c3x_try ${program} --assumeno --setopt=exit_on_lock=1 \${c3x_plans:+-C} "$@"; }
 ${raw(parseSimulationLibrary)}`,
     lists: {
-      // dnf itself knows which of its lists are whole.
+      // dnf tracks by itself which of its package lists are complete.
       stamp: "/var/cache/dnf/.conn3x-refreshed",
       sources: raw("/etc/yum.repos.d /etc/yum.repos.d/*"),
       refresh: script`${program} -q -y --setopt=exit_on_lock=1 --setopt=skip_if_unavailable=0 clean expire-cache >/dev/null 2>&1
@@ -80,7 +82,7 @@ case "$c3x_out" in *Error:* | *'Failed to '* | *'Cannot download'*) c3x_print_ou
       ),
     },
     transaction: (change) => transaction(tool, change),
-    // An older one of our own would keep its version besides.
+    // An existing lock is deleted first, because it would continue to allow the old version.
     hold: (names) => script`(${versionlock("delete", names)}) >/dev/null 2>&1
 ${versionlock("add", names)}`,
     unhold: (names) => versionlock("delete", names),
@@ -92,7 +94,10 @@ c3x_dnf mark "$1" ${names.map(rpmName)}`
   };
 };
 
-/** Why each installed package is there: `NAME<tab>REASON`. It takes a second, so only what is to change is asked about. */
+/**
+ * Scripts that print the install reason of each package as `NAME<tab>REASON`. They take about a second, so they run
+ * only in the follow-up query.
+ */
 const reasons: Readonly<Record<"dnf" | "yum", Script>> = {
   dnf: raw("dnf -q -C repoquery --installed --qf '%{name}\\t%{reason}\\n' 2>/dev/null"),
   yum: raw(
@@ -100,7 +105,10 @@ const reasons: Readonly<Record<"dnf" | "yum", Script>> = {
   ),
 };
 
-/** `dep` and `weak` (dnf 4), `Dependency`, `Weak Dependency` (dnf 5) */
+/**
+ * Marks packages as automatically installed according to their install reasons. The relevant reasons are `dep` and
+ * `weak` in dnf 4, and `Dependency` and `Weak Dependency` in dnf 5.
+ */
 function withReasons(answer: string, inventory: Inventory): Inventory {
   const reported = /^reasons\n([\s\S]*?)^available$/m.exec(answer)?.[1] ?? "";
   if (reported === "") return inventory;
@@ -119,7 +127,10 @@ function withReasons(answer: string, inventory: Inventory): Inventory {
   };
 }
 
-/** Whether anything stands for `$p`: a process or two for one name, a second each. */
+/**
+ * Scripts that print the available packages that match or provide `$p`. They are a fallback, because each name needs up
+ * to two processes that take a second each.
+ */
 const slowly: Readonly<Record<"dnf" | "yum", Script>> = {
   dnf: raw(
     'dnf -q repoquery --available --whatprovides "$p" 2>/dev/null; dnf -q repoquery --available "$p" 2>/dev/null',
@@ -128,8 +139,8 @@ const slowly: Readonly<Record<"dnf" | "yum", Script>> = {
 };
 
 /**
- * Removals take along what depends on them, and leave what was needed by them alone. dnf goes down to an older version by
- * itself, yum by a command of its own.
+ * Builds the scripts for a package change. A removal also removes dependent packages, but keeps dependencies that are
+ * no longer needed. `dnf install` can downgrade a package, whereas yum needs the `downgrade` command.
  */
 function transaction(tool: "dnf" | "yum", { verb, packages, overHold }: Change): Transaction {
   const specs = packages.map(specOf);
@@ -158,7 +169,10 @@ c3x_dnf "$@"${raw(over)} install ${specs} && rpm -q -- ${specs.map(withoutEpoch)
   };
 }
 
-/** Reports a name that no package has, all names asked about at once. */
+/**
+ * Returns a script that fails if a package is neither installed nor available. It first queries all names with a single
+ * command.
+ */
 const known = (tool: "dnf" | "yum", specs: readonly string[]): Script => script`set --
 for p in ${specs}; do rpm -q -- "$p" >/dev/null 2>&1 || set -- "$@" "$p"; done
 if [ $# -gt 0 ]; then
@@ -171,7 +185,7 @@ for p in "$@"; do
   fi
 done`;
 
-/** `nginx-1:1.24.0-1.el9.x86_64` */
+/** Formats a package as an RPM package specification, such as `nginx-1:1.24.0-1.el9.x86_64`. */
 function specOf({ name, version }: Wanted): string {
   const [plain, architecture] = name.split(":");
   return [
@@ -183,8 +197,9 @@ function specOf({ name, version }: Wanted): string {
 const withoutEpoch = (spec: string): string => spec.replace(/-\d+:/, "-");
 
 /**
- * `nginx-1:1.24.0-1.el9.*` (dnf 4), `1:nginx-1.24.0-1.el7.*` (yum), `name = "nginx"` (dnf 5). With a `!` before it a
- * version is excluded, which holds nothing.
+ * Parses the names of the held packages from the versionlock files. The entries look like `nginx-1:1.24.0-1.el9.*` (dnf
+ * 4), `1:nginx-1.24.0-1.el7.*` (yum) or `name = "nginx"` (dnf 5). An entry that starts with `!` excludes a version and
+ * is not a hold.
  */
 function heldNames(text: string): ReadonlySet<string> {
   const names = text.split("\n").flatMap((line) => {
@@ -195,7 +210,7 @@ function heldNames(text: string): ReadonlySet<string> {
   return new Set(names);
 }
 
-/** `NAME<tab>ARCHITECTURE<tab>VERSION` */
+/** Parses lines of the form `NAME<tab>ARCHITECTURE<tab>VERSION`. */
 const offersOf = (listed: string): readonly Offer[] =>
   listed.split("\n").flatMap((line) => {
     const [name, architecture, version, ...more] = line.split("\t");

@@ -1,6 +1,4 @@
-/**
- * @module Packages of Arch Linux: pacman(8), pacman.conf(5).
- */
+/** @module Implements the package manager interface for Arch Linux. See pacman(8) and pacman.conf(5). */
 
 import { lines, ResponseError, raw, script } from "../../../framework/index.ts";
 import {
@@ -18,7 +16,7 @@ import pacmanLibrary from "./pacman.sh";
 
 export const pacman: PackageManager = {
   name: "pacman",
-  /** All that is installed: asked for by name, it would end with an error at the first that is not. */
+  /** Lists all installed packages, because a query by name fails if one of the packages is not installed. */
   ask: () => script`echo installed
 pacman -Q
 echo "status $?"
@@ -26,7 +24,7 @@ pacman -Qdq | sed 's/^/automatic /'
 sed -n 's/^[[:blank:]]*IgnorePkg[[:blank:]]*=/ignored/p' /etc/pacman.conf 2>/dev/null
 echo end`,
   parse: parseInstalled,
-  /** `-T` prints those names that nothing installed stands for. */
+  /** Uses `pacman -T`, which prints the names that no installed package provides. */
   askMore: (names, available) =>
     lines([
       script`echo missing`,
@@ -55,9 +53,10 @@ case "$c3x_out" in *error:* | *'failed to '*) c3x_print_output "$c3x_out"; retur
 };
 
 /**
- * What depends on a package goes with it only by an option; a conflict is decided by a question, whose answer is no
- * unless `--ask` says otherwise: 4 is that of conflicts (`ALPM_QUESTION_CONFLICT_PKG`). Its dry run does not look for
- * conflicts, so that both sides' fields are read. A package that is ignored is changed where it is asked for by name.
+ * Builds the scripts for a package change. pacman removes dependent packages only with `-c`. It prompts before it
+ * resolves a conflict and declines by default, which `--ask 4` (`ALPM_QUESTION_CONFLICT_PKG`) overrides. A dry run does
+ * not detect conflicts, so they are derived from the metadata of the new and the installed packages. pacman changes a
+ * package in IgnorePkg if it is requested by name.
  */
 function transaction({ verb, packages }: Change): Transaction {
   const versions = (name: string) => script`pacman -Si -- ${name} 2>/dev/null | sed -n 's/^Version *: //p'`;
@@ -79,7 +78,10 @@ c3x_pacman "$@" -S --needed -- ${words}`,
   };
 }
 
-/** Whoever wants one held writes it into the configuration: then it is. */
+/**
+ * Returns a script that fails unless IgnorePkg in pacman.conf already lists the packages. pacman has no command that
+ * sets a hold.
+ */
 const ignored = (names: readonly string[]) =>
   script`c3x_ignored=" $(sed -n 's/^[[:blank:]]*IgnorePkg[[:blank:]]*=//p' /etc/pacman.conf 2>/dev/null | tr '\n\t' '  ') "
 for p in ${names}; do
@@ -116,7 +118,10 @@ function parseInstalled(answer: string, names: readonly string[]): Inventory {
   }
 }
 
-/** Fields of `-Si` are `Name            : nginx`, a paragraph for each package. */
+/**
+ * Parses the output of `pacman -T` and `pacman -Si`. The latter prints one paragraph per package, with fields such as
+ * `Name : nginx`.
+ */
 function parseMore(answer: string, inventory: Inventory): Inventory {
   const parts = /^missing\n([\s\S]*?)^available\n([\s\S]*?)^end$/m.exec(answer);
   if (parts === null) throw new ResponseError("pacman did not list the available packages");
@@ -130,7 +135,7 @@ function parseMore(answer: string, inventory: Inventory): Inventory {
   const packages = [...inventory.packages].map(([name, state]): [string, PackageState] => {
     const isProvided = state.state === "absent" && !missing.has(name);
     const available = parts[2] === "" ? {} : { available: known.get(name) ?? [] };
-    // pacman does not say which package provides the name.
+    // pacman does not report which package provides the name.
     return [name, { ...state, providers: isProvided ? ["another package"] : [], ...available }];
   });
   return { ...inventory, packages: new Map(packages) };

@@ -1,6 +1,4 @@
-/**
- * @module Packages of SUSE: zypper(8), and its exit codes.
- */
+/** @module Implements the package manager interface for SUSE. See zypper(8), which also lists the exit codes. */
 
 import { lines, raw, script } from "../../../framework/index.ts";
 import {
@@ -14,7 +12,7 @@ import {
 import { askProviders, askRpm, type Offer, parseOffers, parseRpm, rpmName } from "../rpm.ts";
 import zypperLibrary from "./zypper.sh";
 
-/** Writes nothing, and takes no lock. */
+/** A `zypper search` command that neither writes to the host nor takes the lock. */
 const search = script`ZYPP_LOGFILE=/dev/null ZYPP_READONLY_HACK=1 zypper --non-interactive --quiet --no-refresh search -t package`;
 
 export const zypper: PackageManager = {
@@ -46,8 +44,8 @@ export const zypper: PackageManager = {
     ]),
   parseMore: (answer, inventory) => parseOffers(answer, inventory, offersOf),
   allNames: script`${search} | cut -s -d '|' -f 2`,
-  // 7: another process holds the lock. 102 and 103: done, and a reboot or a new zypper is advised; 106: without a repository that
-  // cannot be fetched.
+  // Status 7 means that another process holds the lock. 102 and 103 mean success with a recommendation to reboot or to
+  // restart zypper. 106 means that an unreachable repository was skipped.
   lock: {
     locked: raw("'7 '*"),
     fine: raw("'0 '* | '102 '* | '103 '* | '106 '*"),
@@ -70,12 +68,12 @@ case "$c3x_status $c3x_out" in '106 '* | *Warning* | *Skipping* | *'Could not re
     script`c3x_try sed -i ${names.flatMap((name) => ["-e", `/^${plainName(name).replace(/[.]/g, "\\.")}$/d`])} ${autoInstalled}`,
 };
 
-/** What is there for others' sake only: a name a line. */
+/** The file in which zypper lists the automatically installed packages, one per line. */
 const autoInstalled = "/var/lib/zypp/AutoInstalled";
 
 /**
- * A lock is in force for whatever is asked, so it gives way only while the change is made. What cannot be solved is not
- * done, unless something is to go for it.
+ * Builds the scripts for a package change. A zypper lock blocks even an explicit request, so it is removed for the
+ * duration of the change. `--force-resolution` is applied only if the simulation found removals that are allowed.
  */
 function transaction({ verb, packages, overHold }: Change): Transaction {
   const names = packages.map(({ name }) => plainName(name));
@@ -106,11 +104,14 @@ return "$c3x_done"`,
   };
 }
 
-/** `i+ | nginx | package | 1.21.5-150400.1.8 | x86_64 | Main Repository`: status, name, type, version, architecture. */
+/**
+ * Parses the table of `zypper search -s`. A row such as `i+ | nginx | package | 1.21.5-150400.1.8 | x86_64 | Main
+ * Repository` contains the status, name, type, version, architecture and repository.
+ */
 const offersOf = (listed: string): readonly Offer[] =>
   listed.split("\n").flatMap((line) => {
     const [, name, type, version, architecture, repository] = line.split("|").map((cell) => cell.trim());
-    // What is installed and in no repository cannot be installed again.
+    // An installed package that is not in any repository cannot be installed again.
     const isOffer = type === "package" && repository !== "(System Packages)";
     return isOffer ? [{ name: name!, architecture: architecture!, version: version! }] : [];
   });
